@@ -1,11 +1,11 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.handoff.Inbox;
-import io.flotilla.client.routing.Endpoints;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun;
@@ -59,8 +59,8 @@ final class ClientCore {
     this.replicas = new ReplicaClient(seams, deadlineNanos);
     this.coordination = new Tasks(seams.loop(), () -> router.map().isPresent());
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
-    endpoints.onDenied(this::deny);
-    issuers.onDenied(this::deny);
+    endpoints.onDenied(denial -> deny(FlotillaException.denied(denial)));
+    issuers.onDenied(denial -> deny(FlotillaException.denied(denial)));
     this.watchers = new Watchers(seams, config.endpoints(), watch);
     this.cuts = new Cuts(seams, config.endpoints(), watch);
     this.views = new Views(seams, config.endpoints(), cuts);

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.routing.Endpoints;
 import io.flotilla.v1.StatusResponse;
 import java.util.LinkedHashSet;
 import java.util.List;

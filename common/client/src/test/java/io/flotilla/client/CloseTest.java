@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.routing.Endpoints;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

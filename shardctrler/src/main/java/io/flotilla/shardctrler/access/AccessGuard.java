@@ -10,8 +10,10 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.UserChange;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,6 +21,10 @@ import java.util.Set;
 public final class AccessGuard {
   /** Tokens expire and users become stale without a change of the table. */
   private static final long RECHECK_NANOS = 250_000_000L;
+
+  /** These streams carry many requests, and check each one themselves. */
+  private static final List<String> SELF_CHECKING =
+      List.of(PublicApi.Kv.BATCH.name(), PublicApi.Watches.POLL.name());
 
   private final EventLoop loop;
   private final MethodRights rights;
@@ -40,8 +46,8 @@ public final class AccessGuard {
       return rights.check(call.method(), call.access(), call.request());
     }
     boolean carriesHashes =
-        call.method().equals(MethodRights.CHANGE_USER)
-            || call.method().equals(MethodRights.EXPORT_USERS);
+        call.method().equals(PublicApi.Users.CHANGE.name())
+            || call.method().equals(PublicApi.Users.EXPORT.name());
     if (carriesHashes && call.access().equals(Access.FULL)) {
       return Optional.of(
           new RpcFailure(
@@ -57,7 +63,7 @@ public final class AccessGuard {
    * with.
    */
   public static Call pinned(Call call) {
-    if (!call.method().equals(MethodRights.CHANGE_USER)
+    if (!call.method().equals(PublicApi.Users.CHANGE.name())
         || call.access() instanceof Access.Unrestricted) {
       return call;
     }
@@ -77,8 +83,7 @@ public final class AccessGuard {
 
   /** Opens a stream that ends when its caller loses the rights for it. */
   public RpcStream.Listener accept(String method, RpcStream stream, StreamHandler handler) {
-    if (stream.access() instanceof Access.Unrestricted
-        || MethodRights.SELF_CHECKING.contains(method)) {
+    if (stream.access() instanceof Access.Unrestricted || SELF_CHECKING.contains(method)) {
       return handler.accept(stream);
     }
     GuardedStream guarded =

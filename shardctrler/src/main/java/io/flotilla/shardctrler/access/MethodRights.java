@@ -1,58 +1,43 @@
 package io.flotilla.shardctrler.access;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.BackupAccess;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Right;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.internal.v1.PinRequest;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.TakeCutRequest;
 import io.flotilla.shardctrler.users.Login;
 import io.flotilla.shardctrler.users.RequestRates;
-import io.flotilla.v1.FeedRequest;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.Operation;
-import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.UserChange;
-import io.flotilla.v1.ViewGetRequest;
-import io.flotilla.v1.ViewScanRequest;
-import io.flotilla.v1.WatchKeysRequest;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * What a user needs for each method of the client port. A method that is not listed is for nodes.
- */
+/** Checks the {@link Right} of each method. A method that is not declared is for nodes. */
 public final class MethodRights {
-  /** These streams carry many requests, and check each one themselves. */
-  static final List<String> SELF_CHECKING =
-      List.of("flotilla.v1.Kv/Batch", "flotilla.v1.Watches/Poll");
-
-  static final String CHANGE_USER = "flotilla.v1.Users/Change";
-  static final String EXPORT_USERS = "flotilla.v1.Users/Export";
-
-  /** A node answers this one from its own copy of the users. */
-  public static final String SELF = "flotilla.v1.Users/Self";
-
-  private static final String PUBLIC = "flotilla.v1.";
-  private static final String INTERNAL = "flotilla.internal.v1.";
-
-  private final Map<String, Rule> rules = new TreeMap<>();
+  private final Map<String, Rule<ByteString>> rules = new TreeMap<>();
   private final RequestRates lookups;
   private final KeyRights keys;
 
-  private interface Rule {
-    Optional<RpcFailure> check(Access access, ByteString request)
-        throws InvalidProtocolBufferException;
+  private interface Rule<Q> {
+    Optional<RpcFailure> check(Access access, Q request) throws InvalidProtocolBufferException;
   }
 
   /**
@@ -61,199 +46,111 @@ public final class MethodRights {
   public MethodRights(RequestRates lookups, KeyRights keys) {
     this.keys = keys;
     this.lookups = lookups;
-    addKeys();
-    addViews();
-    addCluster();
+    addOperations();
+    addOwnRules();
+    for (Method<?, ?> method : Method.declaredIn(PublicApi.class, InternalApi.class).values()) {
+      Check.that(
+          rules.containsKey(method.name()) == (method.right() == Right.OWN_RULE),
+          "%s needs either a right or a rule",
+          method);
+      rules.putIfAbsent(method.name(), (access, request) -> check(method.right(), access));
+    }
   }
 
-  /** The listed methods. */
+  /** The declared methods. */
   public Set<String> methods() {
     return new TreeSet<>(rules.keySet());
   }
 
   Optional<RpcFailure> check(String method, Access access, ByteString request) {
     try {
-      return rules.getOrDefault(method, MethodRights::node).check(access, request);
+      Rule<ByteString> rule = rules.get(method);
+      return rule == null ? check(Right.NODE, access) : rule.check(access, request);
     } catch (InvalidProtocolBufferException malformed) {
-      return Optional.of(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+      return Optional.of(LoopServer.MALFORMED);
     }
   }
 
-  private void addKeys() {
-    // A call whose request is a case of Operation needs what that case needs.
-    for (Descriptors.MethodDescriptor method :
-        KvOuterClass.getDescriptor().findServiceByName("Kv").getMethods()) {
+  private Optional<RpcFailure> check(Right right, Access access) {
+    return switch (right) {
+      case NODE, OWN_RULE ->
+          Optional.of(
+              new RpcFailure(
+                  RpcFailure.Code.PERMISSION_DENIED, "this call needs a node certificate"));
+      case ADMIN -> admin(access);
+      case BACKUP -> access instanceof Login login ? login.checkBackup() : admin(access);
+      case ANY_ROLE ->
+          (access instanceof Login login ? login.checkAnyRight() : access.checkLogin())
+              .or(() -> check(Right.LOOKUP, access));
+      case LOOKUP -> access.checkLogin().or(() -> lookups.charge(access.number(), 1));
+      case LOGIN -> access.checkLogin();
+    };
+  }
+
+  /** A call whose request is a case of {@link Operation} needs what that case needs. */
+  private void addOperations() {
+    ServiceDescriptor kv = KvOuterClass.getDescriptor().findServiceByName("Kv");
+    for (MethodDescriptor method : kv.getMethods()) {
       Operation.getDescriptor().getFields().stream()
           .filter(
               field ->
                   field.getContainingOneof() != null
                       && field.getMessageType().equals(method.getInputType()))
-          .forEach(field -> add(operation(field), PUBLIC + "Kv", method.getName()));
+          .forEach(field -> rules.put(kv.getFullName() + "/" + method.getName(), operation(field)));
     }
-    add(this::lookup, PUBLIC + "Kv", "OpenSession");
-    add(
-        (access, request) ->
-            keys.transaction()
-                .apply(TransactRequest.parseFrom(request), access)
-                .or(() -> access.charge(1)),
-        PUBLIC + "Kv",
-        "Transact");
-    add(MethodRights::node, INTERNAL + "Transactions", "Settle");
-    // The service checks each operation.
-    add((access, request) -> access.checkLogin(), PUBLIC + "Kv", "Execute");
-    SELF_CHECKING.forEach(method -> rules.put(method, (access, request) -> access.checkLogin()));
-    add(MethodRights::watch, PUBLIC + "Watches", "Watch");
-    add(
-        (access, request) ->
-            BackupAccess.checkRead(access, FeedRequest.parseFrom(request).getPrefix()),
-        PUBLIC + "Watches",
-        "Feed");
-    add(MethodRights::node, INTERNAL + "Kv", "Execute");
-    add(MethodRights::node, INTERNAL + "Clock", "Read");
-    add(MethodRights::node, INTERNAL + "RedisCluster", "Describe");
-    add(this::cut, INTERNAL + "Cuts", "Take");
-    add(MethodRights::node, INTERNAL + "Cuts", "Coordinate", "Round");
   }
 
-  /** The name of a view gives no right: each read needs what it needs outside a view. */
-  private void addViews() {
-    add(this::anyRight, PUBLIC + "Views", "Open", "KeepAlive", "Close");
-    add(this::anyRight, INTERNAL + "Pins", "Keep", "Drop");
+  private void addOwnRules() {
     add(
-        (access, request) ->
-            read(access, Operation.newBuilder().setGet(ViewGetRequest.parseFrom(request).getGet())),
-        PUBLIC + "Views",
-        "Get");
+        PublicApi.Kv.TRANSACT,
+        (access, request) -> keys.transaction().apply(request, access).or(() -> access.charge(1)));
     add(
-        (access, request) ->
-            read(
-                access,
-                Operation.newBuilder().setScan(ViewScanRequest.parseFrom(request).getScan())),
-        PUBLIC + "Views",
-        "Scan",
-        "Count");
+        PublicApi.Watches.WATCH,
+        (access, watch) ->
+            access.check(Role.READ, watch.hasPrefix() ? watch.getPrefix() : watch.getKey()));
+    add(PublicApi.Watches.FEED, (access, feed) -> BackupAccess.checkRead(access, feed.getPrefix()));
+    add(InternalApi.Cuts.TAKE, this::cut);
+    add(PublicApi.Views.GET, (access, get) -> admit(access, operation().setGet(get.getGet())));
+    add(PublicApi.Views.SCAN, (access, scan) -> admit(access, operation().setScan(scan.getScan())));
     add(
-        (access, request) ->
-            read(
-                access,
-                Operation.newBuilder().mergeFrom(PinRequest.parseFrom(request).getOperation())),
-        INTERNAL + "Pins",
-        "Read");
-  }
-
-  private Optional<RpcFailure> read(Access access, Operation.Builder operation) {
-    return keys.operation().apply(operation.build(), access);
-  }
-
-  private void addCluster() {
-    Rule admin = (access, request) -> admin(access);
-    add(this::lookup, PUBLIC + "Controller", "Query", "WatchAfter");
-    add((access, request) -> access.checkLogin(), PUBLIC + "Controller", "Watch");
+        PublicApi.Views.COUNT,
+        (access, scan) -> admit(access, operation().setScan(scan.getScan())));
     add(
-        admin,
-        PUBLIC + "Controller",
-        "Join",
-        "Leave",
-        "Abandon",
-        "Move",
-        "Rebalance",
-        "Cancel",
-        "Pin",
-        "Unpin");
-    add(
-        admin,
-        PUBLIC + "Controller",
-        "Replace",
-        "Drain",
-        "TransferLeader",
-        "SetPlacement",
-        "ForgetNode",
-        "RaiseEpochs");
-    add(admin, PUBLIC + "Controller", "Moves", "Nodes", "Placement");
-    add(admin, PUBLIC + "Users", "List");
-    rules.put(SELF, (access, request) -> access.checkLogin());
-    rules.put(CHANGE_USER, MethodRights::changeUser);
+        InternalApi.Pins.READ,
+        (access, request) -> admit(access, operation().mergeFrom(request.getOperation())));
+    add(PublicApi.Users.CHANGE, MethodRights::changeUser);
     // An interrupted init has no controller yet. A node that has a cluster changes nothing on Init.
-    add(
-        (access, request) -> access.checkLogin().filter(RpcFailure::isDenial),
-        INTERNAL + "Node",
-        "Hello");
-    add((access, request) -> admin(access).filter(RpcFailure::isDenial), INTERNAL + "Node", "Init");
-    // A backup records the cluster's id, which only the status has.
-    Rule backup = (access, request) -> backup(access);
-    add(backup, PUBLIC + "Controller", "Status");
-    rules.put(EXPORT_USERS, backup);
-    add(backup, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
-    add(backup, INTERNAL + "Monitor", "BackupTaken");
-    // The commands for verification and recovery call these.
-    add(admin, INTERNAL + "Node", "Seats", "Replicas", "Links", "Profile", "Compact");
-    add(admin, INTERNAL + "Audit", "Chains", "Digest", "Digests");
-    add(admin, INTERNAL + "Monitor", "Health", "Events", "BundleFile");
-    add(admin, INTERNAL + "Group", "Piece");
-    add(admin, INTERNAL + "Recovery", "Evacuate");
-    add(admin, INTERNAL + "Rebuild", "Seat", "Groups");
-    add(
-        MethodRights::node,
-        INTERNAL + "Group",
-        "Command",
-        "Report",
-        "TransferLeader",
-        "ChangeMembers");
-    add(
-        MethodRights::node,
-        INTERNAL + "Node",
-        "Register",
-        "LeaseBlock",
-        "SyncUsers",
-        "CompareUsers");
-    add(MethodRights::node, INTERNAL + "Forward", "Controller");
-    add(MethodRights::node, INTERNAL + "Relay", "Call", "Stream");
+    add(InternalApi.Node.HELLO, (access, any) -> access.checkLogin().filter(RpcFailure::isDenial));
+    add(InternalApi.Node.INIT, (access, any) -> admin(access).filter(RpcFailure::isDenial));
   }
 
-  private void add(Rule rule, String service, String... methods) {
-    for (String method : methods) {
-      rules.put(service + "/" + method, rule);
-    }
+  private <Q extends MessageLite> void add(Method<Q, ?> method, Rule<Q> rule) {
+    rules.put(
+        method.name(), (access, bytes) -> rule.check(access, method.requests().parseFrom(bytes)));
   }
 
-  private Rule operation(FieldDescriptor field) {
+  private Rule<ByteString> operation(FieldDescriptor field) {
     Parser<? extends Message> parser =
         ((Message) Operation.getDefaultInstance().getField(field)).getParserForType();
     return (access, request) ->
-        keys.operation()
-            .apply(
-                Operation.newBuilder().setField(field, parser.parseFrom(request)).build(), access);
+        admit(access, operation().setField(field, parser.parseFrom(request)));
   }
 
-  private Optional<RpcFailure> lookup(Access access, ByteString unused) {
-    return access.checkLogin().or(() -> lookups.charge(access.number(), 1));
+  private static Operation.Builder operation() {
+    return Operation.newBuilder();
   }
 
-  private Optional<RpcFailure> cut(Access access, ByteString request)
-      throws InvalidProtocolBufferException {
-    boolean isBackup = TakeCutRequest.parseFrom(request).getPins().getIsBackup();
-    return anyRight(access, request).or(() -> isBackup ? backup(access) : Optional.empty());
+  private Optional<RpcFailure> admit(Access access, Operation.Builder operation) {
+    return keys.operation().apply(operation.build(), access);
   }
 
-  private static Optional<RpcFailure> backup(Access access) {
-    return access instanceof Login login ? login.checkBackup() : admin(access);
+  /** A cut shows no key, and a user who reads any keys needs cuts for views and feeds. */
+  private Optional<RpcFailure> cut(Access access, TakeCutRequest request) {
+    return check(Right.ANY_ROLE, access)
+        .or(() -> request.getPins().getIsBackup() ? check(Right.BACKUP, access) : Optional.empty());
   }
 
-  /** A cut shows no key, and whoever reads any keys needs cuts for views and feeds. */
-  private Optional<RpcFailure> anyRight(Access access, ByteString request) {
-    return (access instanceof Login login ? login.checkAnyRight() : access.checkLogin())
-        .or(() -> lookup(access, request));
-  }
-
-  private static Optional<RpcFailure> watch(Access access, ByteString request)
-      throws InvalidProtocolBufferException {
-    WatchKeysRequest watch = WatchKeysRequest.parseFrom(request);
-    return access.check(Role.READ, watch.hasPrefix() ? watch.getPrefix() : watch.getKey());
-  }
-
-  private static Optional<RpcFailure> changeUser(Access access, ByteString request)
-      throws InvalidProtocolBufferException {
-    UserChange change = UserChange.parseFrom(request);
+  private static Optional<RpcFailure> changeUser(Access access, UserChange change) {
     return switch (change.getChangeCase()) {
       case GRANT -> access.check(Role.ADMIN, change.getGrant().getPrefix());
       case REVOKE -> access.check(Role.ADMIN, change.getRevoke());
@@ -269,10 +166,5 @@ public final class MethodRights {
 
   private static Optional<RpcFailure> admin(Access access) {
     return access.check(Role.ADMIN, ByteString.EMPTY);
-  }
-
-  private static Optional<RpcFailure> node(Access unusedAccess, ByteString unusedRequest) {
-    return Optional.of(
-        new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "this call needs a node certificate"));
   }
 }

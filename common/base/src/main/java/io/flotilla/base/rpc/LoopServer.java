@@ -1,10 +1,16 @@
 package io.flotilla.base.rpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.runtime.EventLoop;
+import java.util.function.Function;
 
 /** Serves calls on a loop, and rejects malformed requests on behalf of all services. */
 public final class LoopServer {
+  /** The answer to a request that does not parse. */
+  public static final RpcFailure MALFORMED =
+      new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request");
+
   private final EventLoop loop;
   private final RpcServer server;
 
@@ -14,21 +20,50 @@ public final class LoopServer {
   }
 
   /** Serves one method. */
-  public interface Method {
+  public interface Handler<Q, R extends MessageLite> {
+    /** Takes a request, on the loop. It may throw if bytes inside the request do not parse. */
+    void serve(Q request, Reply<R> reply) throws InvalidProtocolBufferException;
+  }
+
+  /** Binds a unary method. */
+  public <Q extends MessageLite, R extends MessageLite> void bind(
+      Method<Q, R> method, Handler<Q, R> handler) {
+    server.bind(
+        method.name(), (call, reply) -> loop.execute(() -> serve(method, handler, call, reply)));
+  }
+
+  /** Binds a unary method that answers at once. */
+  public <Q extends MessageLite, R extends MessageLite> void answer(
+      Method<Q, R> method, Function<Q, R> response) {
+    bind(method, (request, reply) -> reply.answer(response.apply(request)));
+  }
+
+  /** Gives a call that is on the loop already to its handler. */
+  public static <Q extends MessageLite, R extends MessageLite> void serve(
+      Method<Q, R> method, Handler<Q, R> handler, Call call, RpcReply reply) {
+    try {
+      handler.serve(method.requests().parseFrom(call.request()), new Reply<>(call, reply));
+    } catch (InvalidProtocolBufferException malformed) {
+      reply.fail(MALFORMED);
+    }
+  }
+
+  /** Serves one method by its bytes. */
+  public interface Untyped {
     /** Takes {@code call}, on the loop; {@code reply} must be completed exactly once. */
     void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException;
   }
 
-  /** Binds a unary method. */
-  public void bind(String name, Method method) {
+  /** Binds a unary method by its name. */
+  public void bind(String name, Untyped method) {
     server.bind(name, (call, reply) -> loop.execute(() -> serve(method, call, reply)));
   }
 
-  private static void serve(Method method, Call call, RpcReply reply) {
+  private static void serve(Untyped method, Call call, RpcReply reply) {
     try {
       method.serve(call, reply);
     } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+      reply.fail(MALFORMED);
     }
   }
 }

@@ -46,6 +46,11 @@ public record RpcFailure(Code code, String message) {
     return code == Code.UNAUTHENTICATED || code == Code.PERMISSION_DENIED;
   }
 
+  /** Whether the receiver has refused the request. */
+  public boolean isRefusal() {
+    return isDefinite() && code != Code.UNSENT;
+  }
+
   /** Whether this failure proves that the request had, and will have, no effect. */
   public boolean isDefinite() {
     return code != Code.NO_ANSWER && code != Code.UNKNOWN_OUTCOME;

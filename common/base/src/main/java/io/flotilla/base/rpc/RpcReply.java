@@ -1,9 +1,25 @@
 package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
+import java.util.function.Consumer;
 
 /** Receives the response or the failure of one {@link Call}, exactly once. */
 public interface RpcReply {
+  /** Calls one of the two callbacks directly. */
+  static RpcReply of(Consumer<ByteString> onResponse, Consumer<RpcFailure> onFailure) {
+    return new RpcReply() {
+      @Override
+      public void answer(ByteString response) {
+        onResponse.accept(response);
+      }
+
+      @Override
+      public void fail(RpcFailure failure) {
+        onFailure.accept(failure);
+      }
+    };
+  }
+
   /** The answer. */
   void answer(ByteString response);
 

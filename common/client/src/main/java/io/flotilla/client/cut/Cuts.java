@@ -1,6 +1,7 @@
 package io.flotilla.client.cut;
 
 import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
@@ -12,7 +13,6 @@ import io.flotilla.client.MapWatch;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
-import io.flotilla.client.routing.Endpoints;
 import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.internal.v1.TakeCutRequest;

@@ -10,6 +10,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.Secrets;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.deploy.audit.AuditedLogins;
 import io.flotilla.deploy.config.ServerConfig;
@@ -74,7 +75,7 @@ final class ClientPorts {
     users.onChange(guard::recheck);
     this.router = new MethodRouter(guard);
     router.bind(
-        MethodRights.SELF,
+        PublicApi.Users.SELF.name(),
         (call, reply) -> reply.answer(users.table().listing(call.access().name()).toByteString()));
     this.grpc =
         new GrpcServerHost(

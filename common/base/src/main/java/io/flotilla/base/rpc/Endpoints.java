@@ -1,10 +1,8 @@
-package io.flotilla.client.routing;
+package io.flotilla.base.rpc;
 
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.FlotillaException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,23 +21,27 @@ public final class Endpoints {
 
   private final List<String> configured;
   private List<String> all;
-  private Consumer<FlotillaException> onDenied = denial -> {};
+  private Consumer<RpcFailure> onDenied = denial -> {};
   private Map<Integer, GroupMembers> groups = Collections.emptyMap();
   private int current;
   private int timeoutFactor = 1;
   private Optional<RpcFailure> failure = Optional.empty();
 
-  /** Starts at a random node, so that not all clients use the first one listed. */
-  public Endpoints(List<String> configured, RandomGenerator random) {
+  /** Starts at the first node. */
+  public Endpoints(List<String> configured) {
     this.configured = configured;
     this.all = configured;
+  }
+
+  /** Starts at a random node, so that not all clients use the first one listed. */
+  public Endpoints(List<String> configured, RandomGenerator random) {
+    this(configured);
     this.current = random.nextInt(configured.size());
   }
 
   /** Starts at the node that {@code other} uses, so that both need only one connection. */
   public Endpoints(Endpoints other) {
-    this.configured = other.configured;
-    this.all = configured;
+    this(other.configured);
     this.current = other.current;
   }
 
@@ -66,21 +68,28 @@ public final class Endpoints {
     }
   }
 
+  /** Makes {@code address} the current node, if it is known. */
+  public void prefer(String address) {
+    if (all.contains(address)) {
+      current = all.indexOf(address);
+    }
+  }
+
   /** Sets the listener for refused credentials. */
-  public void onDenied(Consumer<FlotillaException> listener) {
+  public void onDenied(Consumer<RpcFailure> listener) {
     onDenied = listener;
   }
 
   /** Notes why a request failed. */
   public void failed(RpcFailure reason) {
     if (reason.isDenial()) {
-      onDenied.accept(FlotillaException.denied(reason));
+      onDenied.accept(reason);
     }
     if (reason.code() == RpcFailure.Code.NO_ANSWER) {
       timeoutFactor = Math.min(TIMEOUT_FACTOR_MAX, timeoutFactor + 1);
     }
     // An explicit refusal explains more than another node's timeout.
-    if (isRefusal(reason) || failure.filter(Endpoints::isRefusal).isEmpty()) {
+    if (reason.isRefusal() || failure.filter(RpcFailure::isRefusal).isEmpty()) {
       failure = Optional.of(reason);
     }
   }
@@ -122,9 +131,5 @@ public final class Endpoints {
     merged.addAll(known);
     all = merged;
     current = Math.max(0, merged.indexOf(kept));
-  }
-
-  private static boolean isRefusal(RpcFailure reason) {
-    return reason.isDefinite() && reason.code() != RpcFailure.Code.UNSENT;
   }
 }

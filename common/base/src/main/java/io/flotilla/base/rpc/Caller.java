@@ -1,0 +1,109 @@
+package io.flotilla.base.rpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.runtime.EventLoop;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Sends one request to one node, once. {@link Retry} repeats requests. Any thread. */
+public final class Caller {
+  /** The failure for a response that does not parse. The call may have taken effect. */
+  public static final RpcFailure MALFORMED =
+      new RpcFailure(RpcFailure.Code.NO_ANSWER, "the answer is malformed");
+
+  private final Rpc rpc;
+  private final Executor callbacks;
+  private final boolean awaitsConnection;
+
+  /** The outcome of a call. Exactly one of the two is present. */
+  public record Result<R>(Optional<R> response, Optional<RpcFailure> failure) {
+    static <R> Result<R> of(R response) {
+      return new Result<>(Optional.of(response), Optional.empty());
+    }
+
+    static <R> Result<R> failed(RpcFailure failure) {
+      return new Result<>(Optional.empty(), Optional.of(failure));
+    }
+  }
+
+  private Caller(Rpc rpc, Executor callbacks, boolean awaitsConnection) {
+    this.rpc = rpc;
+    this.callbacks = callbacks;
+    this.awaitsConnection = awaitsConnection;
+  }
+
+  /** Each callback runs in a new task of {@code loop}. */
+  public static Caller on(EventLoop loop, Rpc rpc) {
+    return new Caller(rpc, loop::execute, false);
+  }
+
+  /** For code without a loop. The callbacks run on the transport's thread. */
+  public static Caller direct(Rpc rpc) {
+    return new Caller(rpc, Runnable::run, false);
+  }
+
+  /** A caller that has no other node to try. See {@link Rpc#askWhenConnected}. */
+  public Caller whenConnected() {
+    return new Caller(rpc, callbacks, true);
+  }
+
+  /** Sends {@code request}, and calls exactly one of the two callbacks. */
+  public <Q extends MessageLite, R extends MessageLite> void ask(
+      String address,
+      Method<Q, R> method,
+      Q request,
+      long timeoutNanos,
+      Consumer<R> onResponse,
+      Consumer<RpcFailure> onFailure) {
+    Consumer<ByteString> parse =
+        bytes -> {
+          try {
+            onResponse.accept(method.responses().parseFrom(bytes));
+          } catch (InvalidProtocolBufferException malformed) {
+            onFailure.accept(MALFORMED);
+          }
+        };
+    send(address, method.name(), request.toByteString(), timeoutNanos, parse, onFailure);
+  }
+
+  /** Sends {@code request}. The future never fails. */
+  public <Q extends MessageLite, R extends MessageLite> CompletableFuture<Result<R>> ask(
+      String address, Method<Q, R> method, Q request, long timeoutNanos) {
+    CompletableFuture<Result<R>> result = new CompletableFuture<>();
+    ask(
+        address,
+        method,
+        request,
+        timeoutNanos,
+        response -> result.complete(Result.of(response)),
+        failure -> result.complete(Result.failed(failure)));
+    return result;
+  }
+
+  /** Passes a call that this node has received on to another, and reads neither message. */
+  public void passOn(String address, Call call, RpcReply reply) {
+    send(address, call.method(), call.request(), call.remainingNanos(), reply::answer, reply::fail);
+  }
+
+  private void send(
+      String address,
+      String method,
+      ByteString request,
+      long timeoutNanos,
+      Consumer<ByteString> onResponse,
+      Consumer<RpcFailure> onFailure) {
+    RpcReply reply =
+        RpcReply.of(
+            response -> callbacks.execute(() -> onResponse.accept(response)),
+            failure -> callbacks.execute(() -> onFailure.accept(failure)));
+    if (awaitsConnection) {
+      rpc.askWhenConnected(address, method, request, timeoutNanos, reply);
+    } else {
+      rpc.ask(address, method, request, timeoutNanos, reply);
+    }
+  }
+}

@@ -1,0 +1,302 @@
+package io.flotilla.base.rpc;
+
+import static io.flotilla.base.rpc.Method.once;
+import static io.flotilla.base.rpc.Method.repeatable;
+import static io.flotilla.base.rpc.Right.ADMIN;
+import static io.flotilla.base.rpc.Right.ANY_ROLE;
+import static io.flotilla.base.rpc.Right.BACKUP;
+import static io.flotilla.base.rpc.Right.NODE;
+import static io.flotilla.base.rpc.Right.OWN_RULE;
+
+import io.flotilla.internal.v1.BackupCloseRequest;
+import io.flotilla.internal.v1.BackupCloseResponse;
+import io.flotilla.internal.v1.BackupOpenRequest;
+import io.flotilla.internal.v1.BackupOpenResponse;
+import io.flotilla.internal.v1.BackupPageRequest;
+import io.flotilla.internal.v1.BackupPageResponse;
+import io.flotilla.internal.v1.BackupRows;
+import io.flotilla.internal.v1.BackupRowsRequest;
+import io.flotilla.internal.v1.BackupTakenRequest;
+import io.flotilla.internal.v1.BackupTakenResponse;
+import io.flotilla.internal.v1.BundleFileRequest;
+import io.flotilla.internal.v1.BundleFileResponse;
+import io.flotilla.internal.v1.ChainsRequest;
+import io.flotilla.internal.v1.ChainsResponse;
+import io.flotilla.internal.v1.ClockRequest;
+import io.flotilla.internal.v1.ClockResponse;
+import io.flotilla.internal.v1.CompactRequest;
+import io.flotilla.internal.v1.CompactResponse;
+import io.flotilla.internal.v1.ControllerAnswer;
+import io.flotilla.internal.v1.ControllerCall;
+import io.flotilla.internal.v1.CutRoundRequest;
+import io.flotilla.internal.v1.CutRoundResponse;
+import io.flotilla.internal.v1.DigestRequest;
+import io.flotilla.internal.v1.DigestResponse;
+import io.flotilla.internal.v1.DigestsRequest;
+import io.flotilla.internal.v1.DigestsResponse;
+import io.flotilla.internal.v1.EvacuateRequest;
+import io.flotilla.internal.v1.EvacuateResponse;
+import io.flotilla.internal.v1.EventsRequest;
+import io.flotilla.internal.v1.EventsResponse;
+import io.flotilla.internal.v1.GroupCommandRequest;
+import io.flotilla.internal.v1.GroupCommandResponse;
+import io.flotilla.internal.v1.GroupMembersRequest;
+import io.flotilla.internal.v1.GroupMembersResponse;
+import io.flotilla.internal.v1.GroupTransferRequest;
+import io.flotilla.internal.v1.GroupTransferResponse;
+import io.flotilla.internal.v1.GroupsReport;
+import io.flotilla.internal.v1.GroupsReportRequest;
+import io.flotilla.internal.v1.HealthRequest;
+import io.flotilla.internal.v1.HelloRequest;
+import io.flotilla.internal.v1.HelloResponse;
+import io.flotilla.internal.v1.InitRequest;
+import io.flotilla.internal.v1.InitResponse;
+import io.flotilla.internal.v1.LeaseBlockRequest;
+import io.flotilla.internal.v1.LeaseBlockResponse;
+import io.flotilla.internal.v1.LinksRequest;
+import io.flotilla.internal.v1.LinksResponse;
+import io.flotilla.internal.v1.MoveReport;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.PieceRequest;
+import io.flotilla.internal.v1.PieceResponse;
+import io.flotilla.internal.v1.PinRequest;
+import io.flotilla.internal.v1.PinResponse;
+import io.flotilla.internal.v1.ProfileRequest;
+import io.flotilla.internal.v1.ProfileResponse;
+import io.flotilla.internal.v1.RedisNode;
+import io.flotilla.internal.v1.RedisNodeRequest;
+import io.flotilla.internal.v1.RegisterRequest;
+import io.flotilla.internal.v1.RegisterResponse;
+import io.flotilla.internal.v1.RelayRequest;
+import io.flotilla.internal.v1.RelayedFrame;
+import io.flotilla.internal.v1.ReplicasRequest;
+import io.flotilla.internal.v1.ReplicasResponse;
+import io.flotilla.internal.v1.ReportResponse;
+import io.flotilla.internal.v1.SeatReport;
+import io.flotilla.internal.v1.SeatReportRequest;
+import io.flotilla.internal.v1.SeatsRequest;
+import io.flotilla.internal.v1.SeatsResponse;
+import io.flotilla.internal.v1.SettleRequest;
+import io.flotilla.internal.v1.SettleResponse;
+import io.flotilla.internal.v1.SyncUsersRequest;
+import io.flotilla.internal.v1.SyncUsersResponse;
+import io.flotilla.internal.v1.TakeCutRequest;
+import io.flotilla.internal.v1.TakeCutResponse;
+
+/**
+ * The methods that only Flotilla's own nodes, clients and commands call. Each service is an
+ * interface of its own, so that a process loads only the messages that it uses.
+ */
+public final class InternalApi {
+  private static final String PACKAGE = "flotilla.internal.v1.";
+
+  private InternalApi() {}
+
+  /** Compares the replicas of a group. */
+  public interface Audit {
+    Method<ChainsRequest, ChainsResponse> CHAINS =
+        repeatable(
+            PACKAGE + "Audit/Chains", ChainsRequest.parser(), ChainsResponse.parser(), ADMIN);
+    Method<DigestRequest, DigestResponse> DIGEST =
+        repeatable(
+            PACKAGE + "Audit/Digest", DigestRequest.parser(), DigestResponse.parser(), ADMIN);
+    Method<DigestsRequest, DigestsResponse> DIGESTS =
+        repeatable(
+            PACKAGE + "Audit/Digests", DigestsRequest.parser(), DigestsResponse.parser(), ADMIN);
+  }
+
+  /** Reads the rows of one group at one position of its log. */
+  public interface Backup {
+    Method<BackupOpenRequest, BackupOpenResponse> OPEN =
+        repeatable(
+            PACKAGE + "Backup/Open",
+            BackupOpenRequest.parser(),
+            BackupOpenResponse.parser(),
+            BACKUP);
+    Method<BackupPageRequest, BackupPageResponse> PAGE =
+        repeatable(
+            PACKAGE + "Backup/Page",
+            BackupPageRequest.parser(),
+            BackupPageResponse.parser(),
+            BACKUP);
+    Method<BackupRowsRequest, BackupRows> ROWS =
+        repeatable(
+            PACKAGE + "Backup/Rows", BackupRowsRequest.parser(), BackupRows.parser(), BACKUP);
+    Method<BackupCloseRequest, BackupCloseResponse> CLOSE =
+        repeatable(
+            PACKAGE + "Backup/Close",
+            BackupCloseRequest.parser(),
+            BackupCloseResponse.parser(),
+            BACKUP);
+  }
+
+  /** Reads a node's wall clock. */
+  public interface Clock {
+    Method<ClockRequest, ClockResponse> READ =
+        repeatable(PACKAGE + "Clock/Read", ClockRequest.parser(), ClockResponse.parser(), NODE);
+  }
+
+  /** Finds a position in every shard at which all of them stood together. */
+  public interface Cuts {
+    Method<TakeCutRequest, TakeCutResponse> TAKE =
+        repeatable(
+            PACKAGE + "Cuts/Take", TakeCutRequest.parser(), TakeCutResponse.parser(), OWN_RULE);
+    Method<TakeCutRequest, TakeCutResponse> COORDINATE =
+        repeatable(
+            PACKAGE + "Cuts/Coordinate", TakeCutRequest.parser(), TakeCutResponse.parser(), NODE);
+    Method<CutRoundRequest, CutRoundResponse> ROUND =
+        repeatable(
+            PACKAGE + "Cuts/Round", CutRoundRequest.parser(), CutRoundResponse.parser(), NODE);
+  }
+
+  /** Passes a call on to the controller's leader. */
+  public interface Forward {
+    Method<ControllerCall, ControllerAnswer> CONTROLLER =
+        once(
+            PACKAGE + "Forward/Controller",
+            ControllerCall.parser(),
+            ControllerAnswer.parser(),
+            NODE);
+  }
+
+  /** Changes a data group, and moves its shards. */
+  public interface Group {
+    Method<GroupCommandRequest, GroupCommandResponse> COMMAND =
+        repeatable(
+            PACKAGE + "Group/Command",
+            GroupCommandRequest.parser(),
+            GroupCommandResponse.parser(),
+            NODE);
+    Method<PieceRequest, PieceResponse> PIECE =
+        repeatable(PACKAGE + "Group/Piece", PieceRequest.parser(), PieceResponse.parser(), ADMIN);
+    Method<GroupTransferRequest, GroupTransferResponse> TRANSFER_LEADER =
+        repeatable(
+            PACKAGE + "Group/TransferLeader",
+            GroupTransferRequest.parser(),
+            GroupTransferResponse.parser(),
+            NODE);
+    Method<GroupMembersRequest, GroupMembersResponse> CHANGE_MEMBERS =
+        repeatable(
+            PACKAGE + "Group/ChangeMembers",
+            GroupMembersRequest.parser(),
+            GroupMembersResponse.parser(),
+            NODE);
+    Method<MoveReport, ReportResponse> REPORT =
+        repeatable(PACKAGE + "Group/Report", MoveReport.parser(), ReportResponse.parser(), NODE);
+  }
+
+  /** Reports the health and the events of a node. */
+  public interface Monitor {
+    Method<HealthRequest, NodeHealth> HEALTH =
+        repeatable(PACKAGE + "Monitor/Health", HealthRequest.parser(), NodeHealth.parser(), ADMIN);
+    Method<EventsRequest, EventsResponse> EVENTS =
+        repeatable(
+            PACKAGE + "Monitor/Events", EventsRequest.parser(), EventsResponse.parser(), ADMIN);
+    Method<BundleFileRequest, BundleFileResponse> BUNDLE_FILE =
+        repeatable(
+            PACKAGE + "Monitor/BundleFile",
+            BundleFileRequest.parser(),
+            BundleFileResponse.parser(),
+            ADMIN);
+    Method<BackupTakenRequest, BackupTakenResponse> BACKUP_TAKEN =
+        repeatable(
+            PACKAGE + "Monitor/BackupTaken",
+            BackupTakenRequest.parser(),
+            BackupTakenResponse.parser(),
+            BACKUP);
+  }
+
+  /** Describes a node, and joins it to a cluster. */
+  public interface Node {
+    Method<HelloRequest, HelloResponse> HELLO =
+        repeatable(PACKAGE + "Node/Hello", HelloRequest.parser(), HelloResponse.parser(), OWN_RULE);
+    Method<InitRequest, InitResponse> INIT =
+        repeatable(PACKAGE + "Node/Init", InitRequest.parser(), InitResponse.parser(), OWN_RULE);
+    Method<RegisterRequest, RegisterResponse> REGISTER =
+        repeatable(
+            PACKAGE + "Node/Register", RegisterRequest.parser(), RegisterResponse.parser(), NODE);
+    Method<LeaseBlockRequest, LeaseBlockResponse> LEASE_BLOCK =
+        repeatable(
+            PACKAGE + "Node/LeaseBlock",
+            LeaseBlockRequest.parser(),
+            LeaseBlockResponse.parser(),
+            NODE);
+    Method<SeatsRequest, SeatsResponse> SEATS =
+        repeatable(PACKAGE + "Node/Seats", SeatsRequest.parser(), SeatsResponse.parser(), ADMIN);
+    Method<ReplicasRequest, ReplicasResponse> REPLICAS =
+        repeatable(
+            PACKAGE + "Node/Replicas", ReplicasRequest.parser(), ReplicasResponse.parser(), ADMIN);
+    Method<LinksRequest, LinksResponse> LINKS =
+        repeatable(PACKAGE + "Node/Links", LinksRequest.parser(), LinksResponse.parser(), ADMIN);
+    Method<ProfileRequest, ProfileResponse> PROFILE =
+        repeatable(
+            PACKAGE + "Node/Profile", ProfileRequest.parser(), ProfileResponse.parser(), ADMIN);
+    Method<SyncUsersRequest, SyncUsersResponse> SYNC_USERS =
+        repeatable(
+            PACKAGE + "Node/SyncUsers",
+            SyncUsersRequest.parser(),
+            SyncUsersResponse.parser(),
+            NODE);
+    Method<SyncUsersRequest, SyncUsersResponse> COMPARE_USERS =
+        repeatable(
+            PACKAGE + "Node/CompareUsers",
+            SyncUsersRequest.parser(),
+            SyncUsersResponse.parser(),
+            NODE);
+    Method<CompactRequest, CompactResponse> COMPACT =
+        repeatable(
+            PACKAGE + "Node/Compact", CompactRequest.parser(), CompactResponse.parser(), ADMIN);
+  }
+
+  /** Reads the states that nodes keep for a view. */
+  public interface Pins {
+    Method<PinRequest, PinResponse> READ =
+        repeatable(PACKAGE + "Pins/Read", PinRequest.parser(), PinResponse.parser(), OWN_RULE);
+    Method<PinRequest, PinResponse> KEEP =
+        repeatable(PACKAGE + "Pins/Keep", PinRequest.parser(), PinResponse.parser(), ANY_ROLE);
+    Method<PinRequest, PinResponse> DROP =
+        repeatable(PACKAGE + "Pins/Drop", PinRequest.parser(), PinResponse.parser(), ANY_ROLE);
+  }
+
+  /** Collects what the nodes know of a lost controller. */
+  public interface Rebuild {
+    Method<SeatReportRequest, SeatReport> SEAT =
+        repeatable(
+            PACKAGE + "Rebuild/Seat", SeatReportRequest.parser(), SeatReport.parser(), ADMIN);
+    Method<GroupsReportRequest, GroupsReport> GROUPS =
+        repeatable(
+            PACKAGE + "Rebuild/Groups", GroupsReportRequest.parser(), GroupsReport.parser(), ADMIN);
+  }
+
+  /** Moves the shards of a lost group elsewhere. */
+  public interface Recovery {
+    Method<EvacuateRequest, EvacuateResponse> EVACUATE =
+        repeatable(
+            PACKAGE + "Recovery/Evacuate",
+            EvacuateRequest.parser(),
+            EvacuateResponse.parser(),
+            ADMIN);
+  }
+
+  /** Describes a node to the Redis ports of the others. */
+  public interface RedisCluster {
+    Method<RedisNodeRequest, RedisNode> DESCRIBE =
+        repeatable(
+            PACKAGE + "RedisCluster/Describe", RedisNodeRequest.parser(), RedisNode.parser(), NODE);
+  }
+
+  /** Takes calls around a dead link. */
+  public interface Relay {
+    Method<RelayRequest, RelayedFrame> CALL =
+        once(PACKAGE + "Relay/Call", RelayRequest.parser(), RelayedFrame.parser(), NODE);
+    Method<RelayedFrame, RelayedFrame> STREAM =
+        once(PACKAGE + "Relay/Stream", RelayedFrame.parser(), RelayedFrame.parser(), NODE);
+  }
+
+  /** Ends the locks of transactions. */
+  public interface Transactions {
+    Method<SettleRequest, SettleResponse> SETTLE =
+        repeatable(
+            PACKAGE + "Transactions/Settle", SettleRequest.parser(), SettleResponse.parser(), NODE);
+  }
+}

@@ -1,0 +1,62 @@
+package io.flotilla.base.rpc;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.flotilla.base.check.Check;
+import java.lang.reflect.Field;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One call of the client port, as its callers, its handler and the check of rights know it. The
+ * constants are in {@link InternalApi} and in the client's {@code PublicApi}.
+ *
+ * @param name the full gRPC name, such as {@code flotilla.v1.Kv/Get}
+ * @param isRepeatable whether a caller may send a request again that may have had its effect
+ */
+public record Method<Q extends MessageLite, R extends MessageLite>(
+    String name, Parser<Q> requests, Parser<R> responses, Right right, boolean isRepeatable) {
+  /** A method that does no harm if a request arrives twice. */
+  public static <Q extends MessageLite, R extends MessageLite> Method<Q, R> repeatable(
+      String name, Parser<Q> requests, Parser<R> responses, Right right) {
+    return new Method<>(name, requests, responses, right, true);
+  }
+
+  /** A method whose request is sent again only if it cannot have had an effect. */
+  public static <Q extends MessageLite, R extends MessageLite> Method<Q, R> once(
+      String name, Parser<Q> requests, Parser<R> responses, Right right) {
+    return new Method<>(name, requests, responses, right, false);
+  }
+
+  /** This method for a request that changes nothing. */
+  public Method<Q, R> asRepeatable() {
+    return repeatable(name, requests, responses, right);
+  }
+
+  /** By name, the constants of the interfaces inside {@code apis}. */
+  public static SortedMap<String, Method<?, ?>> declaredIn(Class<?>... apis) {
+    TreeMap<String, Method<?, ?>> all = new TreeMap<>();
+    for (Class<?> api : apis) {
+      for (Class<?> service : api.getClasses()) {
+        for (Field constant : service.getFields()) {
+          Method<?, ?> method = valueOf(constant);
+          Check.that(all.put(method.name, method) == null, "%s is declared twice", method.name);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static Method<?, ?> valueOf(Field constant) {
+    try {
+      return (Method<?, ?>) constant.get(null);
+    } catch (IllegalAccessException hidden) {
+      throw new LinkageError("a method's constant must be public", hidden);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,303 @@
+package io.flotilla.client.request;
+
+import static io.flotilla.base.rpc.Method.once;
+import static io.flotilla.base.rpc.Method.repeatable;
+import static io.flotilla.base.rpc.Right.ADMIN;
+import static io.flotilla.base.rpc.Right.ANY_ROLE;
+import static io.flotilla.base.rpc.Right.BACKUP;
+import static io.flotilla.base.rpc.Right.LOGIN;
+import static io.flotilla.base.rpc.Right.LOOKUP;
+import static io.flotilla.base.rpc.Right.NODE;
+import static io.flotilla.base.rpc.Right.OWN_RULE;
+
+import io.flotilla.base.rpc.Method;
+import io.flotilla.v1.AbandonRequest;
+import io.flotilla.v1.AppendRequest;
+import io.flotilla.v1.AppendResponse;
+import io.flotilla.v1.BatchRequest;
+import io.flotilla.v1.BatchResponse;
+import io.flotilla.v1.CancelRequest;
+import io.flotilla.v1.ChangeResponse;
+import io.flotilla.v1.CompareAndSetRequest;
+import io.flotilla.v1.CompareAndSetResponse;
+import io.flotilla.v1.CountResponse;
+import io.flotilla.v1.DeleteIfVersionRequest;
+import io.flotilla.v1.DeleteIfVersionResponse;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
+import io.flotilla.v1.DeleteRequest;
+import io.flotilla.v1.DeleteResponse;
+import io.flotilla.v1.DrainRequest;
+import io.flotilla.v1.FeedRequest;
+import io.flotilla.v1.FeedResponse;
+import io.flotilla.v1.ForgetNodeRequest;
+import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.IncrementRequest;
+import io.flotilla.v1.IncrementResponse;
+import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.LeaseRequest;
+import io.flotilla.v1.LeaseResponse;
+import io.flotilla.v1.LeaveRequest;
+import io.flotilla.v1.ListUsersRequest;
+import io.flotilla.v1.MoveRequest;
+import io.flotilla.v1.MovesRequest;
+import io.flotilla.v1.MovesResponse;
+import io.flotilla.v1.NodesRequest;
+import io.flotilla.v1.NodesResponse;
+import io.flotilla.v1.OpenSessionRequest;
+import io.flotilla.v1.OpenSessionResponse;
+import io.flotilla.v1.OpenViewRequest;
+import io.flotilla.v1.OpenViewResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.PinRequest;
+import io.flotilla.v1.PlacementRequest;
+import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.PollRequests;
+import io.flotilla.v1.PollResponses;
+import io.flotilla.v1.PutIfVersionRequest;
+import io.flotilla.v1.PutIfVersionResponse;
+import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.PutResponse;
+import io.flotilla.v1.PutWithRequest;
+import io.flotilla.v1.QueryRequest;
+import io.flotilla.v1.QueryResponse;
+import io.flotilla.v1.RaiseEpochsRequest;
+import io.flotilla.v1.RebalanceRequest;
+import io.flotilla.v1.RebalanceResponse;
+import io.flotilla.v1.ReplaceRequest;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import io.flotilla.v1.SetPlacementRequest;
+import io.flotilla.v1.StatusRequest;
+import io.flotilla.v1.StatusResponse;
+import io.flotilla.v1.TouchRequest;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.TransactResponse;
+import io.flotilla.v1.TransferLeaderRequest;
+import io.flotilla.v1.TransferLeaderResponse;
+import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserList;
+import io.flotilla.v1.ViewGetRequest;
+import io.flotilla.v1.ViewRequest;
+import io.flotilla.v1.ViewResponse;
+import io.flotilla.v1.ViewScanRequest;
+import io.flotilla.v1.WatchKeysRequest;
+import io.flotilla.v1.WatchKeysResponse;
+import io.flotilla.v1.WatchRequest;
+
+/** The methods of the gRPC API. Not for applications. */
+public final class PublicApi {
+  private static final String PACKAGE = "flotilla.v1.";
+
+  private PublicApi() {}
+
+  /**
+   * Reads and changes the shard map. A backup needs the status, which has the id of the cluster.
+   */
+  public interface Controller {
+    Method<JoinRequest, ChangeResponse> JOIN =
+        once(PACKAGE + "Controller/Join", JoinRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<LeaveRequest, ChangeResponse> LEAVE =
+        once(PACKAGE + "Controller/Leave", LeaveRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<AbandonRequest, ChangeResponse> ABANDON =
+        once(
+            PACKAGE + "Controller/Abandon",
+            AbandonRequest.parser(),
+            ChangeResponse.parser(),
+            ADMIN);
+    Method<MoveRequest, ChangeResponse> MOVE =
+        once(PACKAGE + "Controller/Move", MoveRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<RebalanceRequest, RebalanceResponse> REBALANCE =
+        once(
+            PACKAGE + "Controller/Rebalance",
+            RebalanceRequest.parser(),
+            RebalanceResponse.parser(),
+            ADMIN);
+    Method<CancelRequest, ChangeResponse> CANCEL =
+        once(PACKAGE + "Controller/Cancel", CancelRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<PinRequest, ChangeResponse> PIN =
+        once(PACKAGE + "Controller/Pin", PinRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<PinRequest, ChangeResponse> UNPIN =
+        once(PACKAGE + "Controller/Unpin", PinRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<ReplaceRequest, ChangeResponse> REPLACE =
+        once(
+            PACKAGE + "Controller/Replace",
+            ReplaceRequest.parser(),
+            ChangeResponse.parser(),
+            ADMIN);
+    Method<DrainRequest, ChangeResponse> DRAIN =
+        once(PACKAGE + "Controller/Drain", DrainRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<TransferLeaderRequest, TransferLeaderResponse> TRANSFER_LEADER =
+        once(
+            PACKAGE + "Controller/TransferLeader",
+            TransferLeaderRequest.parser(),
+            TransferLeaderResponse.parser(),
+            ADMIN);
+    Method<QueryRequest, QueryResponse> QUERY =
+        repeatable(
+            PACKAGE + "Controller/Query", QueryRequest.parser(), QueryResponse.parser(), LOOKUP);
+    Method<WatchRequest, QueryResponse> WATCH_AFTER =
+        repeatable(
+            PACKAGE + "Controller/WatchAfter",
+            WatchRequest.parser(),
+            QueryResponse.parser(),
+            LOOKUP);
+    Method<WatchRequest, QueryResponse> WATCH =
+        repeatable(
+            PACKAGE + "Controller/Watch", WatchRequest.parser(), QueryResponse.parser(), LOGIN);
+    Method<MovesRequest, MovesResponse> MOVES =
+        repeatable(
+            PACKAGE + "Controller/Moves", MovesRequest.parser(), MovesResponse.parser(), ADMIN);
+    Method<NodesRequest, NodesResponse> NODES =
+        repeatable(
+            PACKAGE + "Controller/Nodes", NodesRequest.parser(), NodesResponse.parser(), ADMIN);
+    Method<StatusRequest, StatusResponse> STATUS =
+        repeatable(
+            PACKAGE + "Controller/Status", StatusRequest.parser(), StatusResponse.parser(), BACKUP);
+    Method<PlacementRequest, PlacementResponse> PLACEMENT =
+        repeatable(
+            PACKAGE + "Controller/Placement",
+            PlacementRequest.parser(),
+            PlacementResponse.parser(),
+            ADMIN);
+    Method<SetPlacementRequest, ChangeResponse> SET_PLACEMENT =
+        once(
+            PACKAGE + "Controller/SetPlacement",
+            SetPlacementRequest.parser(),
+            ChangeResponse.parser(),
+            ADMIN);
+    Method<ForgetNodeRequest, ChangeResponse> FORGET_NODE =
+        once(
+            PACKAGE + "Controller/ForgetNode",
+            ForgetNodeRequest.parser(),
+            ChangeResponse.parser(),
+            ADMIN);
+    Method<RaiseEpochsRequest, ChangeResponse> RAISE_EPOCHS =
+        repeatable(
+            PACKAGE + "Controller/RaiseEpochs",
+            RaiseEpochsRequest.parser(),
+            ChangeResponse.parser(),
+            ADMIN);
+  }
+
+  /** Reads and writes keys. Batches check the rights for each of their operations. */
+  public interface Kv {
+    Method<GetRequest, GetResponse> GET =
+        repeatable(PACKAGE + "Kv/Get", GetRequest.parser(), GetResponse.parser(), OWN_RULE);
+    Method<PutRequest, PutResponse> PUT =
+        once(PACKAGE + "Kv/Put", PutRequest.parser(), PutResponse.parser(), OWN_RULE);
+    Method<AppendRequest, AppendResponse> APPEND =
+        once(PACKAGE + "Kv/Append", AppendRequest.parser(), AppendResponse.parser(), OWN_RULE);
+    Method<DeleteRequest, DeleteResponse> DELETE =
+        once(PACKAGE + "Kv/Delete", DeleteRequest.parser(), DeleteResponse.parser(), OWN_RULE);
+    Method<CompareAndSetRequest, CompareAndSetResponse> COMPARE_AND_SET =
+        once(
+            PACKAGE + "Kv/CompareAndSet",
+            CompareAndSetRequest.parser(),
+            CompareAndSetResponse.parser(),
+            OWN_RULE);
+    Method<PutIfVersionRequest, PutIfVersionResponse> PUT_IF_VERSION =
+        once(
+            PACKAGE + "Kv/PutIfVersion",
+            PutIfVersionRequest.parser(),
+            PutIfVersionResponse.parser(),
+            OWN_RULE);
+    Method<DeleteIfVersionRequest, DeleteIfVersionResponse> DELETE_IF_VERSION =
+        once(
+            PACKAGE + "Kv/DeleteIfVersion",
+            DeleteIfVersionRequest.parser(),
+            DeleteIfVersionResponse.parser(),
+            OWN_RULE);
+    Method<IncrementRequest, IncrementResponse> INCREMENT =
+        once(
+            PACKAGE + "Kv/Increment",
+            IncrementRequest.parser(),
+            IncrementResponse.parser(),
+            OWN_RULE);
+    Method<ScanRequest, ScanResponse> SCAN =
+        repeatable(PACKAGE + "Kv/Scan", ScanRequest.parser(), ScanResponse.parser(), OWN_RULE);
+    Method<PutWithRequest, PutIfVersionResponse> PUT_WITH =
+        once(
+            PACKAGE + "Kv/PutWith",
+            PutWithRequest.parser(),
+            PutIfVersionResponse.parser(),
+            OWN_RULE);
+    Method<TouchRequest, PutIfVersionResponse> TOUCH =
+        once(PACKAGE + "Kv/Touch", TouchRequest.parser(), PutIfVersionResponse.parser(), OWN_RULE);
+    Method<LeaseRequest, LeaseResponse> LEASE =
+        once(PACKAGE + "Kv/Lease", LeaseRequest.parser(), LeaseResponse.parser(), OWN_RULE);
+    Method<TransactRequest, TransactResponse> TRANSACT =
+        once(
+            PACKAGE + "Kv/Transact", TransactRequest.parser(), TransactResponse.parser(), OWN_RULE);
+    Method<ScanRequest, CountResponse> COUNT =
+        repeatable(PACKAGE + "Kv/Count", ScanRequest.parser(), CountResponse.parser(), OWN_RULE);
+    Method<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
+        once(
+            PACKAGE + "Kv/DeleteRange",
+            DeleteRangeRequest.parser(),
+            DeleteRangeResponse.parser(),
+            OWN_RULE);
+    Method<BatchRequest, BatchResponse> EXECUTE =
+        once(PACKAGE + "Kv/Execute", BatchRequest.parser(), BatchResponse.parser(), LOGIN);
+    Method<OpenSessionRequest, OpenSessionResponse> OPEN_SESSION =
+        repeatable(
+            PACKAGE + "Kv/OpenSession",
+            OpenSessionRequest.parser(),
+            OpenSessionResponse.parser(),
+            LOOKUP);
+    Method<BatchRequest, BatchResponse> BATCH =
+        once(PACKAGE + "Kv/Batch", BatchRequest.parser(), BatchResponse.parser(), LOGIN);
+
+    /** An operation that one node passes on to another. No proto file declares this method. */
+    Method<Operation, Outcome> FORWARDED =
+        once("flotilla.internal.v1.Kv/Execute", Operation.parser(), Outcome.parser(), NODE);
+  }
+
+  /** Reads and changes the users. */
+  public interface Users {
+    Method<UserChange, ChangeResponse> CHANGE =
+        once(PACKAGE + "Users/Change", UserChange.parser(), ChangeResponse.parser(), OWN_RULE);
+    Method<ListUsersRequest, UserList> LIST =
+        repeatable(PACKAGE + "Users/List", ListUsersRequest.parser(), UserList.parser(), ADMIN);
+    Method<ListUsersRequest, UserList> SELF =
+        repeatable(PACKAGE + "Users/Self", ListUsersRequest.parser(), UserList.parser(), LOGIN);
+    Method<ListUsersRequest, UserList> EXPORT =
+        repeatable(PACKAGE + "Users/Export", ListUsersRequest.parser(), UserList.parser(), BACKUP);
+  }
+
+  /** Reads all keys at one moment. A read needs the same rights as outside a view. */
+  public interface Views {
+    Method<OpenViewRequest, OpenViewResponse> OPEN =
+        repeatable(
+            PACKAGE + "Views/Open", OpenViewRequest.parser(), OpenViewResponse.parser(), ANY_ROLE);
+    Method<ViewGetRequest, GetResponse> GET =
+        repeatable(PACKAGE + "Views/Get", ViewGetRequest.parser(), GetResponse.parser(), OWN_RULE);
+    Method<ViewScanRequest, ScanResponse> SCAN =
+        repeatable(
+            PACKAGE + "Views/Scan", ViewScanRequest.parser(), ScanResponse.parser(), OWN_RULE);
+    Method<ViewScanRequest, CountResponse> COUNT =
+        repeatable(
+            PACKAGE + "Views/Count", ViewScanRequest.parser(), CountResponse.parser(), OWN_RULE);
+    Method<ViewRequest, ViewResponse> KEEP_ALIVE =
+        repeatable(
+            PACKAGE + "Views/KeepAlive", ViewRequest.parser(), ViewResponse.parser(), ANY_ROLE);
+    Method<ViewRequest, ViewResponse> CLOSE =
+        repeatable(PACKAGE + "Views/Close", ViewRequest.parser(), ViewResponse.parser(), ANY_ROLE);
+  }
+
+  /** Follows changes. A poll checks the rights for each of its requests. */
+  public interface Watches {
+    Method<WatchKeysRequest, WatchKeysResponse> WATCH =
+        repeatable(
+            PACKAGE + "Watches/Watch",
+            WatchKeysRequest.parser(),
+            WatchKeysResponse.parser(),
+            OWN_RULE);
+    Method<FeedRequest, FeedResponse> FEED =
+        repeatable(PACKAGE + "Watches/Feed", FeedRequest.parser(), FeedResponse.parser(), OWN_RULE);
+    Method<PollRequests, PollResponses> POLL =
+        repeatable(PACKAGE + "Watches/Poll", PollRequests.parser(), PollResponses.parser(), LOGIN);
+  }
+}
