@@ -1,8 +1,10 @@
 package io.flotilla.shardkv.node;
 
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
@@ -44,6 +46,7 @@ import java.util.function.Supplier;
 public final class DataNode {
   private final NodeAccess node;
   private final Seams seams;
+  private final Scope scope;
   private final MapMemory memory;
   private final Operations operations;
   private final MoveService moves;
@@ -69,6 +72,7 @@ public final class DataNode {
       WallClock clock) {
     this.node = node;
     this.seams = node.seams();
+    this.scope = new Scope(seams.loop());
     List<String> controllers = controllersOf(node);
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
     ClientConfig clientConfig = ClientConfig.of(controllers);
@@ -93,7 +97,7 @@ public final class DataNode {
             controllers,
             node.level(),
             watch::refresh);
-    this.settler = new Settler(node, operations, watch::refresh);
+    this.settler = new Settler(node, scope, operations, watch::refresh);
     this.pins = new ViewPins(node, steady);
     this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
@@ -121,7 +125,7 @@ public final class DataNode {
     moves.bind(seams.server());
     sessions.bind(seams.server());
     chains.bind(seams.server());
-    settler.bind(seams.server());
+    settler.bind(new LoopServer(scope, seams.server()));
     cuts.bind(seams.server());
     new DigestService(seams.loop(), operations).bind(seams.server());
     views.bind(seams.server());
@@ -159,7 +163,7 @@ public final class DataNode {
     chains.stop();
     time.stop();
     watches.stop();
-    settler.stop();
+    scope.close();
     views.stop();
     pins.stop();
     operations.traffic().stop();

@@ -2,8 +2,6 @@ package io.flotilla.shardkv.settle;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.SettleRequest;
@@ -31,8 +29,6 @@ import java.util.function.Consumer;
  * one log entry in each group. Owned by the loop.
  */
 final class SettleService {
-  static final String METHOD = "flotilla.internal.v1.Transactions/Settle";
-
   /** The most steps in one request, and in one log entry. */
   static final int STEPS_MAX = 256;
 
@@ -56,11 +52,6 @@ final class SettleService {
     this.alarm = new Alarm(loop, this::flush);
     operations.beforeWrite(this::flush);
     operations.lockedReads().onWait(this::readWaits);
-  }
-
-  void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    serve(
-        SettleRequest.parseFrom(call.request()), response -> reply.answer(response.toByteString()));
   }
 
   void serve(SettleRequest request, Consumer<SettleResponse> then)

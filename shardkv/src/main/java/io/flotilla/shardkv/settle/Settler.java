@@ -1,9 +1,10 @@
 package io.flotilla.shardkv.settle;
 
 import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.InternalApi.Transactions;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.RpcServer;
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Alarm;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.txn.Decision;
@@ -65,27 +66,27 @@ public final class Settler {
     }
   }
 
-  private final EventLoop loop;
+  private final Scope scope;
   private final Operations operations;
   private final Meter meter;
   private final SettleService service;
   private final StepSender sender;
   private final TreeMap<Integer, Progress> groups = new TreeMap<>();
   private final TreeSet<Integer> changed = new TreeSet<>();
-  private boolean isTicking;
-  private boolean isStopped;
+  private final Alarm ticks;
 
-  public Settler(NodeAccess node, Operations operations, Runnable refreshMap) {
-    this.loop = node.seams().loop();
+  public Settler(NodeAccess node, Scope scope, Operations operations, Runnable refreshMap) {
+    this.scope = scope;
+    this.ticks = new Alarm(scope, this::tick);
     this.operations = operations;
     this.meter = node.seams().meter();
-    this.service = new SettleService(loop, operations);
+    this.service = new SettleService(node.seams().loop(), operations);
     this.sender = new StepSender(node, operations, service, refreshMap);
   }
 
   /** Binds the method that other nodes call. */
-  public void bind(RpcServer server) {
-    new LoopServer(loop, server).bind(SettleService.METHOD, service::serve);
+  public void bind(LoopServer server) {
+    server.bind(Transactions.SETTLE, (request, reply) -> service.serve(request, reply::answer));
   }
 
   /** A replica was opened here. */
@@ -106,7 +107,7 @@ public final class Settler {
     if (!changed.contains(gid) && rows(gid).isPresent()) {
       changed.add(gid);
       if (changed.size() == 1) {
-        loop.execute(this::pushNew);
+        scope.execute(this::pushNew);
       }
     }
   }
@@ -121,16 +122,11 @@ public final class Settler {
     sender.hurry();
   }
 
-  /** Starts no more steps. */
-  public void stop() {
-    isStopped = true;
-  }
-
   /** The rows of a group, if it has any and is led here. */
   private Optional<TransactionRows> rows(int gid) {
     return operations
         .group(gid)
-        .filter(group -> !isStopped && group.isLedHere())
+        .filter(group -> !scope.isClosed() && group.isLedHere())
         .map(group -> group.machine().transactions())
         .filter(rows -> !rows.isEmpty());
   }
@@ -152,14 +148,12 @@ public final class Settler {
   }
 
   private void tickLater() {
-    if (!isTicking && !groups.isEmpty()) {
-      isTicking = true;
-      loop.schedule(TICK_NANOS, this::tick);
+    if (!groups.isEmpty()) {
+      ticks.ringWithin(TICK_NANOS);
     }
   }
 
   private void tick() {
-    isTicking = false;
     groups.keySet().removeIf(gid -> rows(gid).isEmpty());
     int locks = 0;
     int decisions = 0;
@@ -229,7 +223,7 @@ public final class Settler {
 
   /** A timeout only makes the leader ask home. Only home's answer frees the lock. */
   private void endIfOld(Progress progress, Lock lock) {
-    long now = loop.nanoTime();
+    long now = scope.nanoTime();
     long age = now - progress.firstSeenNanos.computeIfAbsent(lock.id(), id -> now);
     if (age >= lock.prepare().holdMillis() * NANOS_PER_MILLI && progress.ending.add(lock.id())) {
       sender.add(lock.end(), verdict -> ended(progress, lock.id(), verdict));

@@ -1,16 +1,15 @@
 package io.flotilla.shardkv.settle;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Transactions;
 import io.flotilla.base.rpc.Leaders;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Step;
@@ -50,7 +49,8 @@ final class StepSender {
   }
 
   private final EventLoop loop;
-  private final Seams seams;
+  private final Caller caller;
+  private final Meter meter;
   private final Operations operations;
   private final SettleService local;
   private final SettleNotes notes;
@@ -65,8 +65,9 @@ final class StepSender {
   private boolean isUrgent;
 
   StepSender(NodeAccess node, Operations operations, SettleService local, Runnable refreshMap) {
-    this.seams = node.seams();
-    this.loop = seams.loop();
+    this.loop = node.seams().loop();
+    this.caller = Caller.on(loop, node.seams().rpc());
+    this.meter = node.seams().meter();
     this.operations = operations;
     this.local = local;
     this.notes = new SettleNotes(node, local);
@@ -159,24 +160,20 @@ final class StepSender {
 
   private void call(
       NodeAddress node, Outbox outbox, SettleRequest request, Consumer<SettleResponse> then) {
-    seams.meter().count("flotilla_txn_settle_calls_total", 1);
+    meter.count("flotilla_txn_settle_calls_total", 1);
     outbox.isCalling = true;
     Consumer<SettleResponse> ended =
         response -> {
           outbox.isCalling = false;
           then.accept(response);
         };
-    seams
-        .rpc()
-        .ask(
-            node.client(),
-            SettleService.METHOD,
-            request.toByteString(),
-            CALL_NANOS,
-            Replies.onLoop(
-                loop,
-                bytes -> ended.accept(parse(bytes)),
-                failure -> ended.accept(SettleResponse.getDefaultInstance())));
+    caller.ask(
+        node.client(),
+        Transactions.SETTLE,
+        request,
+        CALL_NANOS,
+        ended,
+        failure -> ended.accept(SettleResponse.getDefaultInstance()));
   }
 
   private void learn(GroupMembers group, int asked, SettleResponse response) {
@@ -207,13 +204,5 @@ final class StepSender {
     return Branch.ofCode(reply.getBranch())
         .filter(branch -> reply.getServed())
         .map(branch -> new Verdict(branch, reply.getTicket()));
-  }
-
-  private static SettleResponse parse(ByteString bytes) {
-    try {
-      return SettleResponse.parseFrom(bytes);
-    } catch (InvalidProtocolBufferException malformed) {
-      return SettleResponse.getDefaultInstance();
-    }
   }
 }
