@@ -26,11 +26,11 @@ public final class SimByteStream implements ByteStream {
   /** One in so many pieces is cut short. */
   private static final int CUT_SHARE = 4;
 
-  private record Piece(ByteString bytes, Runnable taken) {}
+  private record Fragment(ByteString bytes, Runnable taken) {}
 
   private final EventLoop loop;
   private final RandomGenerator random;
-  private final ArrayDeque<Piece> unread = new ArrayDeque<>();
+  private final ArrayDeque<Fragment> unread = new ArrayDeque<>();
   private final Frames frames = new Frames();
   private Optional<RpcStream> stream = Optional.empty();
   private Optional<Listener> listener = Optional.empty();
@@ -119,7 +119,7 @@ public final class SimByteStream implements ByteStream {
 
   private void deliver() {
     while (!isPaused && !isClosed && !unread.isEmpty()) {
-      Piece piece = unread.remove();
+      Fragment piece = unread.remove();
       piece.taken.run();
       listener.orElseThrow().onBytes(piece.bytes.asReadOnlyByteBuffer());
     }
@@ -171,7 +171,7 @@ public final class SimByteStream implements ByteStream {
     public void onFrame(ByteString frame, Runnable taken) {
       loop.execute(
           () -> {
-            unread.add(new Piece(frame, taken));
+            unread.add(new Fragment(frame, taken));
             deliver();
           });
     }

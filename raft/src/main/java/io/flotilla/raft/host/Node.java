@@ -11,8 +11,8 @@ import io.flotilla.raft.detour.Relay;
 import io.flotilla.raft.directory.Ballast;
 import io.flotilla.raft.directory.BootFile;
 import io.flotilla.raft.directory.DirectoryWatch;
-import io.flotilla.raft.rollback.HistoryFile;
-import io.flotilla.raft.rollback.HistoryWriter;
+import io.flotilla.raft.rollback.LineageFile;
+import io.flotilla.raft.rollback.LineageWriter;
 import io.flotilla.raft.rollback.RollbackGuard;
 import io.flotilla.raft.transport.PeerDirectory;
 import io.flotilla.raft.transport.PeerLinks;
@@ -58,7 +58,7 @@ public final class Node {
   private Optional<Disk.Lock> lock = Optional.empty();
   private long boot;
   private long nonce;
-  private Optional<HistoryFile> history = Optional.empty();
+  private Optional<LineageFile> history = Optional.empty();
   private Optional<RollbackGuard> guard = Optional.empty();
   private Optional<RaftHost> host = Optional.empty();
   private Optional<PeerDiscovery> discovery = Optional.empty();
@@ -133,7 +133,7 @@ public final class Node {
 
   private void boot(Disk.Lock taken, Identity identity) {
     try {
-      HistoryFile past = HistoryFile.read(seams.disk());
+      LineageFile past = LineageFile.read(seams.disk());
       if (past.refusal().isPresent()) {
         taken.close();
         fail(past.refusal().get());
@@ -169,7 +169,7 @@ public final class Node {
     return uninitialized;
   }
 
-  private void directoryOpen(Disk.Lock taken, Identity identity, long number, HistoryFile past) {
+  private void directoryOpen(Disk.Lock taken, Identity identity, long number, LineageFile past) {
     history = Optional.of(past);
     lock = Optional.of(taken);
     boot = number;
@@ -325,8 +325,8 @@ public final class Node {
   }
 
   private void startGuard(GuardedNode node) {
-    HistoryWriter writer =
-        new HistoryWriter(seams.loop(), seams.fileLoop(), seams.meter(), history.orElseThrow());
+    LineageWriter writer =
+        new LineageWriter(seams.loop(), seams.fileLoop(), seams.meter(), history.orElseThrow());
     RollbackGuard started = new RollbackGuard(seams.loop(), directory, writer, node);
     guard = Optional.of(started);
     node.links().guardWith(started);

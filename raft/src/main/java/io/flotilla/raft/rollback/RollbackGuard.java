@@ -22,8 +22,8 @@ import java.util.TreeSet;
  */
 public final class RollbackGuard implements FrameGate {
   private final Host host;
-  private final HistoryWriter writer;
-  private final History history;
+  private final LineageWriter writer;
+  private final Lineage lineage;
   private final StartupWait startup;
 
   /** By store id of the peer: see {@link Stamps#confirmed}. */
@@ -54,16 +54,16 @@ public final class RollbackGuard implements FrameGate {
   }
 
   /** A guard that has not started. */
-  public RollbackGuard(EventLoop loop, PeerDirectory directory, HistoryWriter writer, Host host) {
+  public RollbackGuard(EventLoop loop, PeerDirectory directory, LineageWriter writer, Host host) {
     this.host = host;
     this.writer = writer;
-    this.history = writer.history();
-    this.startup = new StartupWait(loop, directory, history, host::pulse);
+    this.lineage = writer.lineage();
+    this.startup = new StartupWait(loop, directory, lineage, host::pulse);
   }
 
   /** Records this start and asks the peers. Called before anything is appended to the log. */
   public void start() {
-    history.started(host.now());
+    lineage.started(host.now());
     writer.sync(() -> {});
     startup.ask();
   }
@@ -89,7 +89,7 @@ public final class RollbackGuard implements FrameGate {
     return new Stamps(
         host.now(),
         startup.isWaiting(),
-        history.ofPeer(store),
+        lineage.ofPeer(store),
         confirmed.getOrDefault(store, Stamp.NONE));
   }
 
@@ -123,7 +123,7 @@ public final class RollbackGuard implements FrameGate {
       return Optional.empty();
     }
     Stamp now = host.now();
-    Optional<String> evidence = history.contradiction(echo, now);
+    Optional<String> evidence = lineage.contradiction(echo, now);
     if (echo.isOfSameStart(now)) {
       confirmed.remove(frame.header().fromStore());
     } else if (evidence.isEmpty()) {
@@ -164,14 +164,14 @@ public final class RollbackGuard implements FrameGate {
     if (own.equals(Stamp.NONE)) {
       return true;
     }
-    Stamp known = history.ofPeer(store);
+    Stamp known = lineage.ofPeer(store);
     boolean isSameStart = own.isOfSameStart(known);
     boolean isConfirmed = known.equals(Stamp.NONE) || known.equals(stamps.confirmed());
     if (stamps.isStarting() || !(isSameStart || isConfirmed)) {
       return false;
     }
     if (!isSameStart || own.batch() > known.batch()) {
-      history.remember(store, own);
+      lineage.remember(store, own);
       writer.changed();
     }
     return true;
@@ -181,7 +181,7 @@ public final class RollbackGuard implements FrameGate {
   private void refuse(String evidence) {
     stop();
     host.halt();
-    history.rolledBack(evidence);
+    lineage.rolledBack(evidence);
     writer.sync(() -> host.refuse(refusal(evidence)));
   }
 

@@ -21,7 +21,7 @@ final class StartupWait {
 
   private final EventLoop loop;
   private final PeerDirectory directory;
-  private final History history;
+  private final Lineage lineage;
   private final IntConsumer pulse;
 
   /** Nodes that have answered or cannot be reached. */
@@ -30,12 +30,12 @@ final class StartupWait {
   private boolean hasDeadline;
   private boolean isOver;
 
-  StartupWait(EventLoop loop, PeerDirectory directory, History history, IntConsumer pulse) {
+  StartupWait(EventLoop loop, PeerDirectory directory, Lineage lineage, IntConsumer pulse) {
     this.loop = loop;
     this.directory = directory;
-    this.history = history;
+    this.lineage = lineage;
     this.pulse = pulse;
-    this.isOver = !history.hasPeers();
+    this.isOver = !lineage.hasPeers();
   }
 
   /** Asks until the deadline: the directory of peers fills while the node starts. */
@@ -64,7 +64,7 @@ final class StartupWait {
 
   private List<Integer> missing() {
     return directory.all().stream()
-        .filter(peer -> !history.ofPeer(peer.store()).equals(Stamp.NONE))
+        .filter(peer -> !lineage.ofPeer(peer.store()).equals(Stamp.NONE))
         .map(NodeAddress::node)
         .filter(node -> !settled.contains(node))
         .toList();

@@ -3,11 +3,11 @@
  *
  * <pre>
  * RollbackGuard       stamps frames, checks the echoes of peers, refuses the node
- *   History           own starts and the peers' stamps; what contradicts them (pure)
+ *   Lineage           own starts and the peers' stamps; what contradicts them (pure)
  *   LeaderEvidence    what Raft messages prove without stamps (pure)
  *   StartupWait       the peers that a starting node still waits for
- *   HistoryWriter     when the history is saved
- *     HistoryFile     its format
+ *   LineageWriter     when the lineage is saved
+ *     LineageFile     its format
  * </pre>
  */
 package io.flotilla.raft.rollback;

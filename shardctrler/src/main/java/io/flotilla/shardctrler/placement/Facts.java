@@ -29,7 +29,7 @@ final class Facts {
 
   private final ControllerState state;
   private final Reports reports;
-  private final Optional<NodeHistory> history;
+  private final Optional<NodeObservations> history;
   private final int self;
   private final Sizes sizes;
   private final TreeMap<Integer, Long> operations = new TreeMap<>();
@@ -44,7 +44,7 @@ final class Facts {
   Facts(
       ControllerState state,
       Reports reports,
-      Optional<NodeHistory> history,
+      Optional<NodeObservations> history,
       int self,
       long groupBytes) {
     this.state = state;

@@ -34,8 +34,8 @@ public final class PlacementDriver {
   private final Decisions decisions;
   private final Cluster cluster;
   private final long groupBytes;
-  private final NodeHistory nodes;
-  private final LeaderHistory leaders;
+  private final NodeObservations nodes;
+  private final RecentLeaders leaders;
   private Optional<Reports> latest = Optional.empty();
   private Optional<Timeout> idle = Optional.empty();
   private List<Replacement> ended;
@@ -63,8 +63,8 @@ public final class PlacementDriver {
     this.decisions = decisions;
     this.cluster = cluster;
     this.groupBytes = config.groupBytes();
-    this.nodes = new NodeHistory(config.replaceAfterNanos(), loop.nanoTime());
-    this.leaders = new LeaderHistory(loop.nanoTime());
+    this.nodes = new NodeObservations(config.replaceAfterNanos(), loop.nanoTime());
+    this.leaders = new RecentLeaders(loop.nanoTime());
     this.ended = List.copyOf(state.get().replacements().ended());
   }
 

@@ -47,7 +47,7 @@ public final class ControllerState {
   long epochFloor;
 
   private final PlacementState placement = new PlacementState();
-  private final MapHistory history;
+  private final MapVersions history;
   private final MapDraft draft;
   private final TreeMap<Long, Move> moves = new TreeMap<>();
   private final TreeMap<Integer, Long> moveOfShard = new TreeMap<>();
@@ -58,10 +58,10 @@ public final class ControllerState {
 
   /** The state of a new cluster. */
   ControllerState(int shardCount, SessionBlocks blocks) {
-    this(new MapHistory(ShardMap.empty(shardCount)), blocks, 1);
+    this(new MapVersions(ShardMap.empty(shardCount)), blocks, 1);
   }
 
-  ControllerState(MapHistory history, SessionBlocks blocks, long nextMove) {
+  ControllerState(MapVersions history, SessionBlocks blocks, long nextMove) {
     this.history = history;
     this.blocks = blocks;
     this.draft = new MapDraft(history.latest());
@@ -190,7 +190,7 @@ public final class ControllerState {
     return !blocks.live().isEmpty();
   }
 
-  MapHistory history() {
+  MapVersions history() {
     return history;
   }
 

@@ -58,7 +58,7 @@ public record RebuiltState(
     block += (incarnation - Seats.INCARNATION) * BLOCK_GAP;
     ControllerState state =
         new ControllerState(
-            new MapHistory(map), new SessionBlocks(block), Seats.firstNumber(incarnation) + 1);
+            new MapVersions(map), new SessionBlocks(block), Seats.firstNumber(incarnation) + 1);
     state.blocks.restore(0, expireBefore, List.of());
     state.restore(seats);
     if (!users.isEmpty()) {

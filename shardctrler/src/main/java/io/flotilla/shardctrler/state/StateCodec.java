@@ -132,7 +132,7 @@ final class StateCodec {
         replacement.getReason());
   }
 
-  private static void encodeHistory(MapHistory history, ControllerBlob.Builder blob) {
+  private static void encodeHistory(MapVersions history, ControllerBlob.Builder blob) {
     ShardMap oldest = history.oldest();
     blob.setShardCount(oldest.shardCount()).setOldestVersion(oldest.version());
     for (int shard = 0; shard < oldest.shardCount(); shard++) {
@@ -147,12 +147,12 @@ final class StateCodec {
     }
   }
 
-  private static MapHistory history(ControllerBlob blob) {
+  private static MapVersions history(ControllerBlob blob) {
     List<ShardEntry> shards = blob.getOldestShardsList().stream().map(Messages::entry).toList();
     TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
     blob.getOldestGroupsList()
         .forEach(group -> groups.put(group.getGid(), Messages.members(group)));
-    MapHistory history = new MapHistory(new ShardMap(blob.getOldestVersion(), shards, groups));
+    MapVersions history = new MapVersions(new ShardMap(blob.getOldestVersion(), shards, groups));
     blob.getDeltasList().forEach(delta -> history.append(delta(delta)));
     return history;
   }

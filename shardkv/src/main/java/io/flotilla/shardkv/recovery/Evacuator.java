@@ -38,7 +38,7 @@ final class Evacuator {
   private final Census census;
   private final StallWatch watch;
   private final RecoveryPlan plan;
-  private final Optional<Archive> archive;
+  private final Optional<SavedShards> savedShards;
   private final TreeMap<Integer, SavedShard> saved = new TreeMap<>();
 
   /** By the id of their move. */
@@ -63,13 +63,13 @@ final class Evacuator {
       Census census,
       StallWatch watch,
       RecoveryPlan plan,
-      Optional<Archive> archive,
+      Optional<SavedShards> savedShards,
       ShardMap map) {
     this.calls = calls;
     this.census = census;
     this.watch = watch;
     this.plan = plan;
-    this.archive = archive;
+    this.savedShards = savedShards;
     this.map = map;
     this.servingAtFirst = census.serving(map);
     plan.getShardsList().forEach(shard -> saved.put(shard.getShard(), shard));
@@ -172,7 +172,7 @@ final class Evacuator {
     for (int piece = 0; piece < PIECES_MAX && !due.isEmpty(); piece++) {
       List<CompletableFuture<Optional<PieceResponse>>> answers = new ArrayList<>();
       for (ShardCopy copy : due) {
-        answers.add(calls.send(targetOf(copy), copy.next(archive)));
+        answers.add(calls.send(targetOf(copy), copy.next(savedShards)));
       }
       for (int i = 0; i < due.size(); i++) {
         ShardCopy copy = due.get(i);

@@ -22,9 +22,9 @@ import java.util.stream.IntStream;
 /**
  * One run of the recovery of groups that have lost their majority: check, save, move.
  *
- * <p>The cluster is not changed before the archive is durable. A shard is not served before all of
- * it has arrived, so saved rows never replace what a client wrote. A lost group stays in the map,
- * and its replicas on their disks, until its last shard is served elsewhere.
+ * <p>The cluster is not changed before the saved shards are durable. A shard is not served before
+ * all of it has arrived, so saved rows never replace what a client wrote. A lost group stays in the
+ * map, and its replicas on their disks, until its last shard is served elsewhere.
  *
  * <p>One thread, which waits through {@link RecoverySeams#waiter} only.
  */
@@ -56,7 +56,7 @@ public final class Recovery {
   public List<Integer> run(RecoveryOrder order) throws IOException {
     Optional<SaveDirectory> directory = order.directory();
     Optional<RecoveryPlan> earlier =
-        directory.isPresent() ? Archive.planIn(directory.get()) : Optional.empty();
+        directory.isPresent() ? SavedShards.planIn(directory.get()) : Optional.empty();
     StatusResponse status = calls.controller(AdminClient::status);
     awaitLivingNodes(watch(order, Kind.UNAVAILABLE));
     if (earlier.isPresent()) {
@@ -76,23 +76,23 @@ public final class Recovery {
     if (directory.isEmpty()) {
       return move(order, emptyPlan(status.getCluster(), chosen), Optional.empty());
     }
-    try (Archive archive = Archive.open(directory.get())) {
+    try (SavedShards savedShards = SavedShards.open(directory.get())) {
       RecoveryPlan plan;
       do {
-        plan = save(order, chosen, emptyPlan(status.getCluster(), chosen).toBuilder(), archive);
+        plan = save(order, chosen, emptyPlan(status.getCluster(), chosen).toBuilder(), savedShards);
       } while (hasGainedShards(chosen));
-      archive.seal(plan);
-      directory.get().export(archive, plan, map);
-      return move(order, plan, Optional.of(archive));
+      savedShards.seal(plan);
+      directory.get().export(savedShards, plan, map);
+      return move(order, plan, Optional.of(savedShards));
     }
   }
 
   private List<Integer> resume(RecoveryOrder order, SaveDirectory directory, RecoveryPlan plan)
       throws IOException {
-    try (Archive archive = Archive.open(directory)) {
+    try (SavedShards savedShards = SavedShards.open(directory)) {
       listener.say("resuming with the records saved in " + directory.name());
-      directory.export(archive, plan, map);
-      return move(order, plan, Optional.of(archive));
+      directory.export(savedShards, plan, map);
+      return move(order, plan, Optional.of(savedShards));
     }
   }
 
@@ -157,16 +157,16 @@ public final class Recovery {
     return plan.build();
   }
 
-  /** Fills {@code archive} and {@code plan} with what the surviving replicas hold. */
+  /** Fills {@code savedShards} and {@code plan} with what the surviving replicas hold. */
   private RecoveryPlan save(
-      RecoveryOrder order, List<Integer> chosen, RecoveryPlan.Builder plan, Archive archive)
+      RecoveryOrder order, List<Integer> chosen, RecoveryPlan.Builder plan, SavedShards savedShards)
       throws IOException {
-    archive.begin();
+    savedShards.begin();
     Saver saver =
         new Saver(
             calls,
             watch(order, Kind.UNAVAILABLE),
-            archive,
+            savedShards,
             shard -> chosen.contains(map.shard(shard).owner()));
     for (Prospect lost : census.lost(map)) {
       if (lost.best().isPresent()) {
@@ -185,7 +185,8 @@ public final class Recovery {
     return plan.build();
   }
 
-  private List<Integer> move(RecoveryOrder order, RecoveryPlan plan, Optional<Archive> archive)
+  private List<Integer> move(
+      RecoveryOrder order, RecoveryPlan plan, Optional<SavedShards> savedShards)
       throws IOException {
     warn(
         plan,
@@ -209,7 +210,7 @@ public final class Recovery {
             + records
             + " records to groups that serve");
     ShardMap after =
-        new Evacuator(calls, census, watch(order, Kind.UNFINISHED), plan, archive, map).run();
+        new Evacuator(calls, census, watch(order, Kind.UNFINISHED), plan, savedShards, map).run();
     for (GroupMembers group : after.groups().values()) {
       if (!map.groups().containsKey(group.gid())) {
         listener.say("group " + group.gid() + " is new, on nodes " + group.nodeIds());

@@ -17,5 +17,5 @@ public interface SaveDirectory {
   Disk open() throws IOException;
 
   /** Adds the saved records in the format of a backup, unless an earlier run has done so. */
-  void export(Archive archive, RecoveryPlan plan, ShardMap map) throws IOException;
+  void export(SavedShards savedShards, RecoveryPlan plan, ShardMap map) throws IOException;
 }

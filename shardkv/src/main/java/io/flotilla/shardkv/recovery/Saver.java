@@ -36,7 +36,7 @@ final class Saver {
 
   private final RecoveryCalls calls;
   private final StallWatch watch;
-  private final Archive archive;
+  private final SavedShards savedShards;
   private final IntPredicate isWanted;
   private final TreeMap<Integer, SavedShard> best = new TreeMap<>();
   private long records;
@@ -44,10 +44,10 @@ final class Saver {
   /**
    * @param isWanted which shards to save; of the others it only notes the best copy
    */
-  Saver(RecoveryCalls calls, StallWatch watch, Archive archive, IntPredicate isWanted) {
+  Saver(RecoveryCalls calls, StallWatch watch, SavedShards savedShards, IntPredicate isWanted) {
     this.calls = calls;
     this.watch = watch;
-    this.archive = archive;
+    this.savedShards = savedShards;
     this.isWanted = isWanted;
   }
 
@@ -115,11 +115,11 @@ final class Saver {
     if (isWanted.test(shard)) {
       BackupRowsRequest first =
           BackupRowsRequest.newBuilder().setBackup(backup).setShard(shard).build();
-      copy.setStart(archive.end());
+      copy.setStart(savedShards.end());
       save(node, first.toBuilder(), copy.getCountsBuilder());
       // Without the sessions, a client's retry would take effect a second time.
       save(node, first.toBuilder().setSessions(true), copy.getCountsBuilder());
-      copy.setEnd(archive.end());
+      copy.setEnd(savedShards.end());
     }
     best.put(shard, copy.build());
   }
@@ -130,7 +130,7 @@ final class Saver {
     do {
       page = ask(node, "Rows", request.build(), RecoveryCalls.CALL_NANOS, BackupRows.parser());
       if (page.getRowsCount() > 0) {
-        archive.append(page);
+        savedShards.append(page);
         page.getRowsList().forEach(row -> count(row, counts));
         request.setAfter(page.getRows(page.getRowsCount() - 1).getKey());
       }

@@ -28,7 +28,7 @@ final class ShardCopy {
     SENDING,
     /** It did not answer, or does not know the move yet. */
     WAITING,
-    /** It holds rows from the lost group or from another archive; only a new move helps. */
+    /** It holds rows from the lost group or from another recovery; only a new move helps. */
     FOREIGN,
     /** It holds the whole shard. */
     ARRIVED
@@ -69,17 +69,17 @@ final class ShardCopy {
     return state;
   }
 
-  /** Bytes of the archive that the target holds. */
+  /** Bytes of the saved rows that the target holds. */
   long sentBytes() {
     return offset - saved.getStart();
   }
 
-  /** The piece that the target needs next. An empty shard needs no archive. */
-  PieceRequest next(Optional<Archive> archive) throws IOException {
-    Archive.Page page =
+  /** The piece that the target needs next. An empty shard needs no saved rows. */
+  PieceRequest next(Optional<SavedShards> savedShards) throws IOException {
+    SavedShards.Page page =
         offset < saved.getEnd()
-            ? archive.orElseThrow().read(offset)
-            : new Archive.Page(List.of(), offset);
+            ? savedShards.orElseThrow().read(offset)
+            : new SavedShards.Page(List.of(), offset);
     List<MovedRow> rows = page.rows().stream().map(this::renumbered).toList();
     PieceRequest.Builder piece =
         PieceRequest.newBuilder()

@@ -6,7 +6,7 @@
  *   <li>{@code Recovery} is the procedure: check, save, move. {@code RecoveryOrder} is its input.
  *   <li>{@code Census} asks the nodes for their replicas; {@code Prospect} judges one group.
  *   <li>{@code Preconditions} refuses what would lose data.
- *   <li>{@code Saver} copies the surviving replicas into the {@code Archive}.
+ *   <li>{@code Saver} copies the surviving replicas into the {@code SavedShards}.
  *   <li>{@code Evacuator} has the controller move the shards; a {@code ShardCopy} sends one.
  *   <li>{@code RecoveryCalls} asks and waits; {@code StallWatch} ends a wait without progress.
  * </ul>

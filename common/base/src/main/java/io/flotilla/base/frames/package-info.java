@@ -1,5 +1,5 @@
 /**
- * Streams as plain frames on a connection of their own, which cost far less than gRPC. This code
+ * Streams as native frames on a connection of their own, which cost far less than gRPC. This code
  * runs in the simulator. Each object belongs to the loop of its sockets.
  *
  * <pre>

@@ -139,8 +139,8 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   }
 
   /**
-   * This client, with the streams of {@code method} as plain frames where a server accepts them. It
-   * needs a loop, on which those streams must be opened and used.
+   * This client, with the streams of {@code method} as native frames where a server accepts them.
+   * It needs a loop, on which those streams must be opened and used.
    */
   public Rpc withFrames(String method) {
     return new FramedRpc(

@@ -119,7 +119,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   }
 
   /**
-   * Also serves the streams of {@code method} as plain frames. Its handler must use them only on
+   * Also serves the streams of {@code method} as native frames. Its handler must use them only on
    * this port's loop.
    */
   public void acceptFrames(String method) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A {@link Wire} with its own peer port and one stream to each peer. The stream uses plain frames,
+ * A {@link Wire} with its own peer port and one stream to each peer. The stream uses native frames,
  * or gRPC if the peer does not accept them.
  *
  * <p>Any thread may send; frames keep the order of the sending thread. A send never blocks: frames
@@ -117,7 +117,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
     return host.address();
   }
 
-  /** The peers that send to this node in plain frames. */
+  /** The peers that send to this node in native frames. */
   public int framedConnections() {
     return host.framedConnections();
   }

@@ -14,8 +14,8 @@ import io.flotilla.deploy.view.Reasons;
 import io.flotilla.internal.v1.MovedRow;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
-import io.flotilla.shardkv.recovery.Archive;
 import io.flotilla.shardkv.recovery.SaveDirectory;
+import io.flotilla.shardkv.recovery.SavedShards;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -69,7 +69,7 @@ public final class RecoveryDirectory implements SaveDirectory {
   }
 
   @Override
-  public void export(Archive archive, RecoveryPlan plan, ShardMap map) throws IOException {
+  public void export(SavedShards savedShards, RecoveryPlan plan, ShardMap map) throws IOException {
     if (Files.exists(directory.resolve(Checksums.NAME))) {
       return;
     }
@@ -85,7 +85,9 @@ public final class RecoveryDirectory implements SaveDirectory {
       for (SavedShard shard : plan.getShardsList()) {
         if (shard.getGid() != 0) {
           writer.extend(
-              shard.getShard(), BackupIndex.Shard.EMPTY, run -> export(archive, shard, run, tally));
+              shard.getShard(),
+              BackupIndex.Shard.EMPTY,
+              run -> export(savedShards, shard, run, tally));
         }
         tally.jobDone();
       }
@@ -98,11 +100,12 @@ public final class RecoveryDirectory implements SaveDirectory {
   }
 
   /** Returns the shard's version. */
-  private static long export(Archive archive, SavedShard shard, Restore.RowSink run, Tally tally)
+  private static long export(
+      SavedShards savedShards, SavedShard shard, Restore.RowSink run, Tally tally)
       throws IOException {
     long offset = shard.getStart();
     while (offset < shard.getEnd()) {
-      Archive.Page page = archive.read(offset);
+      SavedShards.Page page = savedShards.read(offset);
       for (MovedRow row : page.rows()) {
         if (row.getKind() == MovedRow.Kind.DATA) {
           run.write(

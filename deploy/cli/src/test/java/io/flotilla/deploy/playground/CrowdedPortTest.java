@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Crowds and bad callers send plain frames to a server process with a small heap, which exits if it
- * runs out. {@code -Dflotilla.connections=5000} enlarges the crowds, and the heap with them.
+ * Crowds and bad callers send native frames to a server process with a small heap, which exits if
+ * it runs out. {@code -Dflotilla.connections=5000} enlarges the crowds, and the heap with them.
  */
 @Tag("process")
 final class CrowdedPortTest {

@@ -275,7 +275,7 @@ public final class ServerNode implements AutoCloseable {
     SystemMetrics.gauge(
         registry,
         "flotilla_port_framed_connections",
-        "Open connections of clients and peers that carry plain frames instead of gRPC.",
+        "Open connections of clients and peers that carry native frames instead of gRPC.",
         () -> clients.grpc.framedConnections() + wire.framedConnections());
     clients.open(tls, registry);
     LOG.info(

@@ -66,7 +66,7 @@ final class Rewrites {
       return;
     }
     boolean hasOldTables =
-        format() != TableFormat.PLAIN
+        format() != TableFormat.PAIRS
             && !manifest.tables().stream().allMatch(TableEntry::hasBlocks);
     Optional<MergeRules.Run> due =
         hasOldTables && merges.isEmpty()
@@ -127,7 +127,7 @@ final class Rewrites {
     boolean isAtLevel = seams.level().getAsInt() >= FeatureLevel.FOURTH;
     // SAFETY blocks-need-their-level: an older node could not read a snapshot of these tables
     if (!isAtLevel && !files.newest().manifest().needsFourthLevel()) {
-      return TableFormat.PLAIN;
+      return TableFormat.PAIRS;
     }
     return seams.sizes().format();
   }
@@ -161,7 +161,7 @@ final class Rewrites {
       LayerWriter.Sources sources = sources(new Overlay(seams.memory()), inputs);
       // The old manifest cannot say that a part of a table is gone.
       long tableBytes =
-          sources.format() == TableFormat.PLAIN ? Long.MAX_VALUE : sources.tableBytesMax();
+          sources.format() == TableFormat.PAIRS ? Long.MAX_VALUE : sources.tableBytesMax();
       MergeRules.Step step =
           MergeRules.step(inputs.stream().map(Layer::entry).toList(), first, tableBytes);
       next = step.next();

@@ -46,7 +46,7 @@ final class Duplicate implements Scenario {
 
   Outcome play(Story story, long seed) {
     story.part("Without sessions: the machine appends whatever the log says");
-    End naive = retry(story, seed, PlainText::new, List.of(), ByteString.copyFromUtf8("x"));
+    End naive = retry(story, seed, AppendedText::new, List.of(), ByteString.copyFromUtf8("x"));
     story.because(
         "The client asked once and the value is \"%s\". The log cannot drop the second copy,"
             + " because it sees two separate commands.",
@@ -110,7 +110,7 @@ final class Duplicate implements Scenario {
   }
 
   /** Appends and remembers nothing else. */
-  private static final class PlainText implements LabMachine {
+  private static final class AppendedText implements LabMachine {
     private final StringBuilder text = new StringBuilder();
 
     @Override

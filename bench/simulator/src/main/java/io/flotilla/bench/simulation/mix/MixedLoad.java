@@ -97,7 +97,7 @@ public final class MixedLoad {
       return;
     }
     endNanos = simulation.now() + nanos;
-    offer(6, new PlainRequests(keys, random));
+    offer(6, new BasicRequests(keys, random));
     for (int number = 1; number <= Math.min(CLIENTS, clientsMax); number++) {
       addClient("mixed" + number, rpc -> rpc);
     }

@@ -16,11 +16,11 @@
  * ├ Users, UserGate                          a client with few rights; its login
  * ├ Placement, WrongClock, OldLevel          features of the nodes
  * ├ Quota, Compactions, LargeValues          features of their disks
- * ├ Frames                                   sends the batches as plain frames
+ * ├ Frames                                   sends the batches as native frames
  * └ ShortSessions, TightLimits               other settings
  * MixedLoad                                  the calls of all features on the same keys
  * ├ MixedClient, MixedKeys                   one process; the keys, values and lifetimes
- * └ PlainRequests, TimedRequests             calls without and with a lifetime
+ * └ BasicRequests, TimedRequests             calls without and with a lifetime
  * AppliedChanges                             tells the model of changes and locks
  * └ StoredChanges, NodeHistory               which nodes must have a change on disk
  * TimeDoubts, LeaseGraces                    tell it of the outages that allow and require a grace

@@ -8,12 +8,12 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.internal.v1.RecoveryPlan;
-import io.flotilla.shardkv.recovery.Archive;
 import io.flotilla.shardkv.recovery.Recovery;
 import io.flotilla.shardkv.recovery.RecoveryListener;
 import io.flotilla.shardkv.recovery.RecoveryOrder;
 import io.flotilla.shardkv.recovery.RecoverySeams;
 import io.flotilla.shardkv.recovery.SaveDirectory;
+import io.flotilla.shardkv.recovery.SavedShards;
 import io.flotilla.sim.SimCrash;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -126,7 +126,7 @@ final class RecoveryTool implements SaveDirectory, RecoveryListener {
 
   /** The backup format needs real files; the test of the command covers it. */
   @Override
-  public void export(Archive archive, RecoveryPlan plan, ShardMap map) {}
+  public void export(SavedShards savedShards, RecoveryPlan plan, ShardMap map) {}
 
   @Override
   public void say(String line) {

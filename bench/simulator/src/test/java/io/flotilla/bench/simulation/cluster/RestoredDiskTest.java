@@ -8,7 +8,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.core.message.Message;
-import io.flotilla.raft.rollback.HistoryFile;
+import io.flotilla.raft.rollback.LineageFile;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
@@ -168,7 +168,7 @@ final class RestoredDiskTest {
     node(1).wipe();
     for (ClusterNode node : cluster.nodes()) {
       node.restart();
-      node.process().disk().delete(HistoryFile.NAME);
+      node.process().disk().delete(LineageFile.NAME);
     }
     assertNoAlarm();
     node(3).process().crash(false);
@@ -200,7 +200,7 @@ final class RestoredDiskTest {
 
     for (int id = 1; id <= 2; id++) {
       node(id).restart();
-      node(id).process().disk().delete(HistoryFile.NAME);
+      node(id).process().disk().delete(LineageFile.NAME);
     }
 
     assertThat(get()).isEqualTo("new");
@@ -208,7 +208,7 @@ final class RestoredDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"boots", HistoryFile.NAME})
+  @ValueSource(strings = {"boots", LineageFile.NAME})
   void aLostRecordOfStartsIsNoAlarm(String file) throws DiskException {
     beginWithJudges(1);
     writeWithoutNode3(2);

@@ -16,6 +16,6 @@ final class KeyJudge {
   Decision decide(List<KeyOp> ops) {
     return AppendOrder.decide(history, ops)
         .or(() -> ValueChains.decide(history, ops, budget))
-        .orElseGet(() -> PlainJobs.decide(history, ops, budget));
+        .orElseGet(() -> GeneralJobs.decide(history, ops, budget));
   }
 }

@@ -4,7 +4,7 @@
  *
  * <p>Keys are judged one by one (locality: a history is linearizable if each key's is). Each key
  * uses the cheapest exact algorithm: {@code AppendOrder} for append-only keys, {@code ValueChains}
- * if all written values differ, and {@code PlainJobs} otherwise. The last two use {@code
+ * if all written values differ, and {@code GeneralJobs} otherwise. The last two use {@code
  * JobSearch}, the search of Wing and Gong with Lowe's cache of dead ends.
  *
  * <pre>
@@ -15,7 +15,7 @@
  * │ ├ ValueChains                      for keys whose written values all differ
  * │ │ ├ ValueGraph, ValueWindows       writers, readers and lifetime of each value
  * │ │ └ Zones, KeyStates               chains as jobs; the states that matter
- * │ ├ PlainJobs, KvModel               for all other keys; a correct store
+ * │ ├ GeneralJobs, KvModel             for all other keys; a correct store
  * │ └ JobSearch                        searches for a valid order
  * │   ├ Job, Mark, Transitions         a step, its time bounds, its effect
  * │   ├ EventList, OpenJobs            jobs that must happen; jobs that may

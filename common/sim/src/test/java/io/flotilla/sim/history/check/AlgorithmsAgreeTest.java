@@ -38,7 +38,7 @@ class AlgorithmsAgreeTest {
       }
       KeyHistory history = new KeyHistory("k");
       operations.forEach(operation -> history.add(0, operation));
-      Outcome all = PlainJobs.decide(history, history.judged(), BUDGET).outcome();
+      Outcome all = GeneralJobs.decide(history, history.judged(), BUDGET).outcome();
       if (all != Outcome.UNDECIDED) {
         String shown = operations.stream().map(Object::toString).collect(Collectors.joining("\n"));
         Outcome judged = new KeyJudge(history, BUDGET).decide(history.judged()).outcome();

@@ -24,7 +24,7 @@ final class CommandTable {
   /** How much of a client's word an error repeats. */
   private static final int QUOTED_BYTES_MAX = 128;
 
-  /** The commands that {@link Session} and {@link Keyspace} serve. */
+  /** The commands that {@link ConnectionState} and {@link Keyspace} serve. */
   private static final List<Command> WITHOUT_RULE =
       List.of(
           Command.keyless("multi", 1, CONNECTION),

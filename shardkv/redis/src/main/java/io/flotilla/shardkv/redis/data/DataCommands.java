@@ -4,7 +4,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.redis.Command;
-import io.flotilla.shardkv.redis.DataSession;
+import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -43,7 +43,7 @@ public final class DataCommands {
     this.isOrdered = isOrdered;
   }
 
-  /** The commands that a session executes. */
+  /** The commands that a {@link DataConnection} executes. */
   public static List<Command> table() {
     return CommandTable.commands();
   }
@@ -62,14 +62,14 @@ public final class DataCommands {
   }
 
   /**
-   * Opens the session of a connection.
+   * Opens the state of a connection.
    *
    * @param masters present on the cluster face
    * @param memory the connection's account, for the values that its commands read
    */
-  public DataSession open(Optional<Masters> masters, CallerMemory memory) {
+  public DataConnection open(Optional<Masters> masters, CallerMemory memory) {
     CommandOrder order =
         isOrdered ? new PipelineOrder(store, queues) : new PerKeyOrder(store, queues);
-    return new Session(store, order, new Keyspace(store, cursors, masters, memory), memory);
+    return new ConnectionState(store, order, new Keyspace(store, cursors, masters, memory), memory);
   }
 }

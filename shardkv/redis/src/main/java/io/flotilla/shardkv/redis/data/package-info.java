@@ -5,12 +5,12 @@
  * functions, which are in {@code Strings}, {@code SetCommand}, {@code Counters}, {@code Bits},
  * {@code CommonSubsequence}, {@code Expiries} and {@code Keys}.
  *
- * <p>A {@code Session} holds a connection's MULTI and {@code WatchedKeys}. Its {@code CommandOrder}
- * is a {@code PipelineOrder}, which keeps all its commands in order, or a {@code PerKeyOrder}.
- * {@code KeyQueues} gathers the commands of one key from all connections. A {@code Commit} reads
- * their rows, runs them to a {@code Draft}, and writes if the rows are unchanged, unless {@code
- * Shortcuts} has a native operation that does the same. {@code SteadyRows} confirms the reads of a
- * pipeline.
+ * <p>A {@code ConnectionState} holds a connection's MULTI and {@code WatchedKeys}. Its {@code
+ * CommandOrder} is a {@code PipelineOrder}, which keeps all its commands in order, or a {@code
+ * PerKeyOrder}. {@code KeyQueues} gathers the commands of one key from all connections. A {@code
+ * Commit} reads their rows, runs them to a {@code Draft}, and writes if the rows are unchanged,
+ * unless {@code Shortcuts} has a native operation that does the same. {@code SteadyRows} confirms
+ * the reads of a pipeline.
  *
  * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}. {@code HeldValues}
  * counts what a command has read and computed against its connection's budget.

@@ -8,7 +8,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.RedisNode;
 import io.flotilla.shardkv.redis.Command;
-import io.flotilla.shardkv.redis.DataSession;
+import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.data.DataCommands;
@@ -34,7 +34,7 @@ final class Dispatcher {
   private final Runnable onResumed;
   private final Runnable onQuit;
   private final Login login;
-  private final DataSession session;
+  private final DataConnection data;
   private final ConnectionCommands connection;
 
   /** The slot of the commands that MULTI has queued on the cluster face. */
@@ -51,7 +51,7 @@ final class Dispatcher {
     this.onResumed = onResumed;
     this.onQuit = onQuit;
     this.login = new Login(stream, face.logins());
-    this.session = face.data().open(face.topology().map(Masters.class::cast), stream.memory());
+    this.data = face.data().open(face.topology().map(Masters.class::cast), stream.memory());
     this.connection = new ConnectionCommands(face, login, id);
     isWaiting = true;
     login.reset(
@@ -83,12 +83,12 @@ final class Dispatcher {
 
   /** The memory of transactions, which the queue of replies does not see. */
   long heldBytes() {
-    return session.heldBytes();
+    return data.heldBytes();
   }
 
   void close() {
     isClosed = true;
-    session.reset();
+    data.reset();
   }
 
   /**
@@ -97,7 +97,7 @@ final class Dispatcher {
   void dispatch(Request request, Place place, boolean hasRoom) {
     Optional<Command> known = face.server().find(request.keyword(0));
     if (known.isEmpty()) {
-      refuse(DataCommands.unknown(request, session.isQueuing()), place);
+      refuse(DataCommands.unknown(request, data.isQueuing()), place);
       return;
     }
     Command command = known.get();
@@ -144,8 +144,8 @@ final class Dispatcher {
 
   /** Answers with an error, which inside MULTI also fails the transaction. */
   void refuse(Reply error, Place place) {
-    if (session.isQueuing()) {
-      session.spoil();
+    if (data.isQueuing()) {
+      data.spoil();
     }
     place.answer(error, connection.protocol());
   }
@@ -159,11 +159,11 @@ final class Dispatcher {
 
   private void refuse(Command command, Reply error, Place place) {
     if (command.name().equals("exec") && error instanceof Reply.Failure failure) {
-      session.reset();
+      data.reset();
       String reason = failure.line().replaceFirst("^ERR ", "");
       refuse(new Reply.Failure("EXECABORT Transaction discarded because of: " + reason), place);
     } else {
-      session.refused(command);
+      data.refused(command);
       place.answer(error, connection.protocol());
     }
   }
@@ -199,10 +199,10 @@ final class Dispatcher {
       done.accept(Reply.OK);
       onQuit.run();
     } else if (command.name().equals("reset")) {
-      session.reset();
+      data.reset();
       isWaiting = true;
       connection.reset(done);
-    } else if (session.isQueuing()) {
+    } else if (data.isQueuing()) {
       refuse(Reply.error("Command not allowed inside a transaction"), place);
     } else {
       isWaiting = true;
@@ -217,14 +217,14 @@ final class Dispatcher {
       return;
     }
     Topology topology = face.topology().get();
-    if (!session.isQueuing()) {
+    if (!data.isQueuing()) {
       queuedSlot = NO_SLOT;
     }
     int slot = slotOf(command.keys(request));
     if (slot == SEVERAL_SLOTS) {
       refuse(command, CROSS_SLOT, place);
     } else if (queuedSlot == SEVERAL_SLOTS && command.name().equals("exec")) {
-      session.reset();
+      data.reset();
       refuse(CROSS_SLOT, place);
     } else if (!needsTopology(command, slot, topology)) {
       executeIn(slot, command, request, place);
@@ -266,15 +266,15 @@ final class Dispatcher {
     int protocol = connection.protocol();
     if (!ServerCommands.isOfPort(command)) {
       Access access = login.access().orElseThrow();
-      session.execute(
+      data.execute(
           command,
           request,
           access,
           command.kind() == Command.Kind.READ
               ? reply -> place.answerRead(reply, protocol)
               : reply -> place.answer(reply, protocol));
-    } else if (session.isQueuing()) {
-      place.answer(session.queue(request, () -> connection.execute(command, request)), protocol);
+    } else if (data.isQueuing()) {
+      place.answer(data.queue(request, () -> connection.execute(command, request)), protocol);
     } else {
       place.answerRead(connection.execute(command, request), protocol);
     }

@@ -96,7 +96,7 @@ public final class TableFile {
     if (entry.hasBlocks()) {
       return new TableFile(entry, table, values, new BlockRecords(table, entry, cache), start);
     }
-    PlainRecords records = new PlainRecords(table, entry);
+    PairRecords records = new PairRecords(table, entry);
     return new TableFile(
         entry, table, values, records, start.length > 0 ? start : records.firstKey());
   }

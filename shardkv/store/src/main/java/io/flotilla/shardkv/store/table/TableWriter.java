@@ -48,7 +48,7 @@ public final class TableWriter implements AutoCloseable {
     this.number = number;
     this.values = new ValuesSink(disk, directory, number, format);
     this.cache = cache;
-    boolean hasBlocks = format != TableFormat.PLAIN;
+    boolean hasBlocks = format != TableFormat.PAIRS;
     this.table = AppendFile.create(disk, directory + "/" + FileEntry.tableName(number));
     this.volume = new TableVolume(table, hasBlocks);
     this.sink =

@@ -62,7 +62,7 @@ final class ValuesSink implements AutoCloseable {
     int offset = Math.toIntExact(writtenBytes());
     CRC32C crc = new CRC32C();
     ByteString stored =
-        format == TableFormat.PLAIN
+        format == TableFormat.PAIRS
             ? value
             : UnsafeByteOperations.unsafeWrap(Packing.pack(value.toByteArray(), format));
     own.get().append(stored, crc, ownCrc);

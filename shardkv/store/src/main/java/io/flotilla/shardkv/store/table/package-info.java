@@ -7,7 +7,7 @@
  * ├ LargeValue                            reads a value from a values file
  * ├ Records                               the two layouts
  * │ ├ BlockRecords, Block, Packing        compressed blocks, verified when they are read
- * │ └ PlainRecords                        one pair for each row
+ * │ └ PairRecords                         one pair for each row
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
  * ├ TableCache                            bounds the filters and blocks on the heap
  * ├ ColdReads                             keeps lookups from reading around their pages

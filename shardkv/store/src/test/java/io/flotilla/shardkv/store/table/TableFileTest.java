@@ -103,7 +103,7 @@ final class TableFileTest {
     assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.BLOCKS) / 5);
 
     rows.replaceAll((key, row) -> Row.of(noise(row.value().size()), row.counter()));
-    assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.PLAIN) * 21 / 20);
+    assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.PAIRS) * 21 / 20);
   }
 
   /** A table without blocks is verified when it is opened, so only later flips can reach it. */
@@ -130,7 +130,7 @@ final class TableFileTest {
         file.loadFilter(false);
         for (Map.Entry<byte[], Row> row : rows.entrySet()) {
           Optional<Row> found = find(file, row.getKey());
-          assertThat(found.map(row.getValue()::equals).orElse(format == TableFormat.PLAIN))
+          assertThat(found.map(row.getValue()::equals).orElse(format == TableFormat.PAIRS))
               .isTrue();
         }
       } catch (StoreDamage damage) {

@@ -7,7 +7,7 @@ import io.flotilla.v1.ScanRequest;
 import java.util.random.RandomGenerator;
 
 /** The calls that need no feature, on the keys of the {@link MixedLoad}. */
-record PlainRequests(MixedKeys keys, RandomGenerator random) implements MixedLoad.Requests {
+record BasicRequests(MixedKeys keys, RandomGenerator random) implements MixedLoad.Requests {
   private static final int SCAN_ROWS = 100;
 
   @Override

@@ -14,7 +14,7 @@ import org.mapdb.SortedTableMap;
  * The layout below feature level 4: each row is a pair of the map. A damaged page could hide a row
  * unnoticed, so the whole file must have been verified.
  */
-final class PlainRecords implements Records {
+final class PairRecords implements Records {
   /** A long walk reads several pairs at a time, because each mapped read calls into the JVM. */
   private static final int AHEAD_PAIRS_MAX = 16;
 
@@ -23,7 +23,7 @@ final class PlainRecords implements Records {
   private final KeyFilter filter;
   private final TableSearch search;
 
-  PlainRecords(MappedFile file, TableEntry entry) throws StoreDamage {
+  PairRecords(MappedFile file, TableEntry entry) throws StoreDamage {
     this.file = file;
     this.map =
         file.guarded(

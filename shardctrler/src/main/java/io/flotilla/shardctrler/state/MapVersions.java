@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The retained versions of the shard map: the oldest in full, then one delta per version. */
-final class MapHistory {
+final class MapVersions {
   /** The most deltas kept. Groups and clients need only much newer versions. */
   static final int VERSIONS_MAX = 10_000;
 
@@ -25,7 +25,7 @@ final class MapHistory {
   private ShardMap latest;
   private int weight;
 
-  MapHistory(ShardMap oldest) {
+  MapVersions(ShardMap oldest) {
     this.oldest = oldest;
     this.latest = oldest;
   }

@@ -11,11 +11,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-final class MapHistoryTest {
+final class MapVersionsTest {
   @Test
   void keepsTheNewestVersionsAndTheEmptyMap() {
-    MapHistory history = new MapHistory(ShardMap.empty(2));
-    int versions = MapHistory.VERSIONS_MAX + 5;
+    MapVersions history = new MapVersions(ShardMap.empty(2));
+    int versions = MapVersions.VERSIONS_MAX + 5;
     for (int version = 1; version <= versions; version++) {
       TreeMap<Integer, ShardEntry> shards = new TreeMap<>();
       shards.put(version % 2, new ShardEntry(1, 1, version));
@@ -32,8 +32,8 @@ final class MapHistoryTest {
   @Test
   void keepsFewerVersionsIfTheyChangeMuch() {
     int shardCount = 4_096;
-    MapHistory history = new MapHistory(ShardMap.empty(shardCount));
-    int versions = MapHistory.WEIGHT_MAX / shardCount + 5;
+    MapVersions history = new MapVersions(ShardMap.empty(shardCount));
+    int versions = MapVersions.WEIGHT_MAX / shardCount + 5;
     for (int version = 1; version <= versions; version++) {
       TreeMap<Integer, ShardEntry> shards = new TreeMap<>();
       for (int shard = 0; shard < shardCount; shard++) {
@@ -49,7 +49,7 @@ final class MapHistoryTest {
   @Test
   void everyRetainedVersionIsReconstructedExactly() {
     Random random = new Random(17);
-    MapHistory history = new MapHistory(ShardMap.empty(8));
+    MapVersions history = new MapVersions(ShardMap.empty(8));
     List<ShardMap> maps = new ArrayList<>(List.of(history.latest()));
     for (int version = 1; version <= 300; version++) {
       TreeMap<Integer, ShardEntry> shards = new TreeMap<>();

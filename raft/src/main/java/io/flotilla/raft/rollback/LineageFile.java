@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * write, and a power loss keeps at least the last synced one. Writing in place needs no directory
  * sync, which would delay the log. On the file loop.
  */
-public final class HistoryFile {
+public final class LineageFile {
   /** Its name in the data directory. */
   public static final String NAME = "history";
 
@@ -32,7 +32,7 @@ public final class HistoryFile {
   private int slot;
   private boolean isAllocated;
 
-  private HistoryFile(Disk disk, HistoryRecord found, int slot) {
+  private LineageFile(Disk disk, HistoryRecord found, int slot) {
     this.disk = disk;
     this.found = found;
     this.sequence = found.getSequence();
@@ -40,9 +40,9 @@ public final class HistoryFile {
   }
 
   /** Reads the file. A missing or damaged one is an empty history. */
-  public static HistoryFile read(Disk disk) throws DiskException {
+  public static LineageFile read(Disk disk) throws DiskException {
     if (!disk.exists(NAME)) {
-      return new HistoryFile(disk, EMPTY, 0);
+      return new LineageFile(disk, EMPTY, 0);
     }
     try (DiskFile file = disk.open(NAME)) {
       // The newer slot may be only in the page cache, and the older one is overwritten next.
@@ -50,8 +50,8 @@ public final class HistoryFile {
       HistoryRecord first = readSlot(file, 0);
       HistoryRecord second = readSlot(file, 1);
       return first.getSequence() > second.getSequence()
-          ? new HistoryFile(disk, first, 1)
-          : new HistoryFile(disk, second, 0);
+          ? new LineageFile(disk, first, 1)
+          : new LineageFile(disk, second, 0);
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The data commands of one connection, with its MULTI and WATCH. Owned by the loop. */
-public interface DataSession {
+public interface DataConnection {
   /**
    * Executes a command, or queues it inside MULTI. Commands arrive in the order of the connection,
    * without waiting for earlier replies. The request {@linkplain Command#fits fits}, and has passed

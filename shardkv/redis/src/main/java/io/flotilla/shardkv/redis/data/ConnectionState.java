@@ -7,7 +7,7 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
-import io.flotilla.shardkv.redis.DataSession;
+import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The data commands of one connection. Owned by the loop. */
-final class Session implements DataSession {
+final class ConnectionState implements DataConnection {
   private static final Reply KEY_LIMIT =
       Reply.error("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
 
@@ -33,7 +33,7 @@ final class Session implements DataSession {
   /** The memory of the transactions between their EXEC and its reply. */
   private long runningBytes;
 
-  Session(Store store, CommandOrder order, Keyspace keyspace, CallerMemory memory) {
+  ConnectionState(Store store, CommandOrder order, Keyspace keyspace, CallerMemory memory) {
     this.store = store;
     this.keyspace = keyspace;
     this.memory = memory;

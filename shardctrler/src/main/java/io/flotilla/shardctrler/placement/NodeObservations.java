@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * What one leader of the controller has observed of the nodes. A new leader starts with an empty
  * history, so an election can delay a step but never bring one forward. Owned by the loop.
  */
-final class NodeHistory {
+final class NodeObservations {
   private static final long SECOND = 1_000_000_000L;
 
   /** Nodes that start together are planned for together. */
@@ -51,7 +51,7 @@ final class NodeHistory {
     }
   }
 
-  NodeHistory(long replaceAfterNanos, long nowNanos) {
+  NodeObservations(long replaceAfterNanos, long nowNanos) {
     this.replaceAfterNanos = replaceAfterNanos;
     this.surveyedNanos = nowNanos;
   }

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  *
  * <p>A page is its length and its CRC32C, 4 bytes each, and then a {@link BackupRows} message.
  */
-public final class Archive implements AutoCloseable {
+public final class SavedShards implements AutoCloseable {
   private static final String LOCK = "recovery.lock";
   private static final String ROWS = "recovery.rows";
   private static final String PLAN = "recovery.plan";
@@ -41,7 +41,7 @@ public final class Archive implements AutoCloseable {
    */
   public record Page(List<MovedRow> rows, long next) {}
 
-  private Archive(String name, Disk disk, Disk.Lock lock) throws DiskException {
+  private SavedShards(String name, Disk disk, Disk.Lock lock) throws DiskException {
     this.name = name;
     this.disk = disk;
     this.lock = lock;
@@ -68,14 +68,14 @@ public final class Archive implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Opens and locks the archive in {@code directory}. */
-  static Archive open(SaveDirectory directory) throws IOException {
+  /** Opens and locks the saved shards in {@code directory}. */
+  static SavedShards open(SaveDirectory directory) throws IOException {
     Disk disk = directory.open();
     Disk.Lock lock = disk.lock(LOCK);
     try {
       // The run before may have been killed between renaming its plan and syncing the name.
       disk.dirSync("");
-      return new Archive(directory.name(), disk, lock);
+      return new SavedShards(directory.name(), disk, lock);
     } catch (DiskException failure) {
       lock.close();
       throw failure;

@@ -10,15 +10,15 @@ import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
 /** What a history keeps through crashes, and how large it gets. */
-final class HistoryFileTest {
-  private final History history = new History(HistoryRecord.getDefaultInstance());
+final class LineageFileTest {
+  private final Lineage history = new Lineage(HistoryRecord.getDefaultInstance());
 
   @Test
   void aKillKeepsTheLastWriteAndAPowerLossAtLeastTheLastSync() throws DiskException {
     SimNode node = new Simulation(1).node("node1");
     long start = 0;
     for (int round = 0; round < 100; round++) {
-      HistoryFile file = HistoryFile.read(node.disk());
+      LineageFile file = LineageFile.read(node.disk());
       for (int write = 0; write < 3; write++) {
         history.started(new Stamp(++start, start, start));
         file.write(history.toRecord(), write == 0);
@@ -27,7 +27,7 @@ final class HistoryFileTest {
       node.crash(losesPower);
       node.restart(() -> {});
 
-      assertThat(HistoryFile.read(node.disk()).lastStart())
+      assertThat(LineageFile.read(node.disk()).lastStart())
           .isBetween(losesPower ? start - 2 : start, start);
     }
   }
@@ -42,9 +42,9 @@ final class HistoryFileTest {
     }
     history.rolledBack("x".repeat(200));
 
-    HistoryFile.read(node.disk()).write(history.toRecord(), true);
+    LineageFile.read(node.disk()).write(history.toRecord(), true);
 
-    History read = new History(HistoryFile.read(node.disk()).found());
+    Lineage read = new Lineage(LineageFile.read(node.disk()).found());
     assertThat(read.ofPeer(1_000)).isEqualTo(largest);
     assertThat(read.ofPeer(1)).isEqualTo(Stamp.NONE);
   }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Keeps leader balancing from working against the groups, which move their leaders off a node that
  * shuts down or has a slow disk. Owned by the loop.
  */
-final class LeaderHistory {
+final class RecentLeaders {
   private static final long SECOND = 1_000_000_000L;
 
   /** Longer than a graceful shutdown takes. */
@@ -26,7 +26,7 @@ final class LeaderHistory {
   private long changedNanos;
   private long loadStepNanos;
 
-  LeaderHistory(long nowNanos) {
+  RecentLeaders(long nowNanos) {
     this.changedNanos = nowNanos - QUIET_NANOS;
     this.loadStepNanos = nowNanos;
   }

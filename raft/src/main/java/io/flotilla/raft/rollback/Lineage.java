@@ -12,10 +12,10 @@ import java.util.Optional;
 /**
  * What a data directory remembers of its own starts and of its peers' directories. Pure.
  *
- * <p>Only a contradiction is evidence of a rollback, never a gap. So any part of a history may be
+ * <p>Only a contradiction is evidence of a rollback, never a gap. So any part of a lineage may be
  * lost without a false alarm.
  */
-final class History {
+final class Lineage {
   static final int STARTS_MAX = 64;
   static final int PEERS_MAX = 300;
 
@@ -27,7 +27,7 @@ final class History {
 
   private String rollback;
 
-  History(HistoryRecord record) {
+  Lineage(HistoryRecord record) {
     record.getStartsList().forEach(start -> starts.add(decode(start)));
     record.getPeersList().forEach(peer -> peers.put(peer.getStore(), decode(peer)));
     rollback = record.getRollback();

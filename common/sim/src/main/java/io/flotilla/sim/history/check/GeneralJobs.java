@@ -14,19 +14,19 @@ import java.util.Optional;
  * Treats each operation as one job with the semantics of {@link KvModel}. It is exact for every
  * history, but its search can be wide, so it is the last resort.
  */
-final class PlainJobs implements Transitions {
+final class GeneralJobs implements Transitions {
   private final KeyHistory history;
   private final Map<KeyOp, Integer> types = new LinkedHashMap<>();
   private final List<Operation> meanings = new ArrayList<>();
   private final Map<Optional<String>, Integer> stateNumbers = new LinkedHashMap<>();
   private final List<Optional<String>> states = new ArrayList<>();
 
-  private PlainJobs(KeyHistory history) {
+  private GeneralJobs(KeyHistory history) {
     this.history = history;
   }
 
   static Decision decide(KeyHistory history, List<KeyOp> ops, CheckBudget budget) {
-    PlainJobs plain = new PlainJobs(history);
+    GeneralJobs plain = new GeneralJobs(history);
     List<Job> jobs = new ArrayList<>(ops.size());
     for (KeyOp op : ops) {
       jobs.add(Job.at(plain.type(op), Mark.call(op.call()), Mark.returned(op.returned())));

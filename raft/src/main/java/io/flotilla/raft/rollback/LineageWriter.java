@@ -6,10 +6,10 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.HistoryRecord;
 
 /**
- * Saves a changing {@link History} in the background. No request waits for it, and an idle node
+ * Saves a changing {@link Lineage} in the background. No request waits for it, and an idle node
  * writes nothing. Owned by the loop.
  */
-public final class HistoryWriter {
+public final class LineageWriter {
   /** A killed process forgets at most this much of its peers. */
   private static final long WRITE_NANOS = 100_000_000L;
 
@@ -19,24 +19,24 @@ public final class HistoryWriter {
   private final EventLoop loop;
   private final EventLoop fileLoop;
   private final Meter meter;
-  private final HistoryFile file;
-  private final History history;
+  private final LineageFile file;
+  private final Lineage lineage;
   private int unsyncedRounds;
   private boolean isChanged;
   private boolean isActive;
   private boolean isStopped;
 
-  /** Continues the history that was read from {@code file}. */
-  public HistoryWriter(EventLoop loop, EventLoop fileLoop, Meter meter, HistoryFile file) {
+  /** Continues the lineage that was read from {@code file}. */
+  public LineageWriter(EventLoop loop, EventLoop fileLoop, Meter meter, LineageFile file) {
     this.loop = loop;
     this.fileLoop = fileLoop;
     this.meter = meter;
     this.file = file;
-    this.history = new History(file.found());
+    this.lineage = new Lineage(file.found());
   }
 
-  History history() {
-    return history;
+  Lineage lineage() {
+    return lineage;
   }
 
   void changed() {
@@ -72,7 +72,7 @@ public final class HistoryWriter {
 
   private void write(boolean sync, Runnable then) {
     isChanged = false;
-    HistoryRecord record = history.toRecord();
+    HistoryRecord record = lineage.toRecord();
     fileLoop.execute(
         () -> {
           try {
