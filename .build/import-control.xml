@@ -26,6 +26,9 @@
       <allow pkg="io.grpc"/>
       <allow pkg="java.nio.file"/>
     </subpackage>
+    <subpackage name="text">
+      <allow class="java\.nio\.file\.\w+Exception" regex="true"/>
+    </subpackage>
     <subpackage name="port">
       <allow pkg="io.grpc"/>
     </subpackage>

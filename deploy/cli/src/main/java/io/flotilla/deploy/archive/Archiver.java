@@ -1,6 +1,7 @@
 package io.flotilla.deploy.archive;
 
 import com.google.common.collect.Comparators;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
@@ -13,7 +14,6 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.data.JsonLine;
 import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.storage.Place;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

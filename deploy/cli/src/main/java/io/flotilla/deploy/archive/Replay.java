@@ -1,12 +1,12 @@
 package io.flotilla.deploy.archive;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.data.JsonLine;
 import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.storage.Place;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.time.Duration;

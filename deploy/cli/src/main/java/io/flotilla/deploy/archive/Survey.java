@@ -1,9 +1,9 @@
 package io.flotilla.deploy.archive;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.storage.Place;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

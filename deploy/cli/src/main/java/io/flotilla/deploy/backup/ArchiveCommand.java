@@ -1,5 +1,6 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
@@ -15,7 +16,6 @@ import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.storage.EncodingOptions;
 import io.flotilla.deploy.storage.Place;
 import io.flotilla.deploy.storage.StoreFailure;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;

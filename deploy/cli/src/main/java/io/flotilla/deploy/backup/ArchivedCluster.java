@@ -1,6 +1,7 @@
 package io.flotilla.deploy.backup;
 
 import com.google.common.collect.Comparators;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
@@ -10,7 +11,6 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.storage.Place;
 import io.flotilla.deploy.storage.StoreFailure;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.time.Duration;

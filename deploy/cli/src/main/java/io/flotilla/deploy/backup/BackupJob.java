@@ -1,6 +1,7 @@
 package io.flotilla.deploy.backup;
 
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
@@ -8,7 +9,6 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.storage.Place;
 import io.flotilla.deploy.storage.Storage;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.flotilla.deploy.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
@@ -10,7 +11,6 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.data.Importer;
 import io.flotilla.deploy.data.JsonLine;
 import io.flotilla.deploy.storage.Damaged;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.util.List;

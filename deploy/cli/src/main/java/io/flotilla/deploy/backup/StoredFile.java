@@ -1,12 +1,12 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.storage.Failures;
 import io.flotilla.deploy.storage.Place;
 import io.flotilla.deploy.storage.Upload;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;

@@ -1,11 +1,11 @@
 package io.flotilla.deploy.bootstrap;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.SetPlacementRequest;

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.certs;
 
 import com.google.common.net.InetAddresses;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Pem;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.command.CommandFailure;
@@ -8,7 +9,6 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ProcessConfig;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.raft.ReplicaNumber;
 import java.io.IOException;
 import java.nio.file.Path;

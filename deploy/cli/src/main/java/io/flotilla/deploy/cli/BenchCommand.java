@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.LoadConfig;
@@ -18,7 +19,6 @@ import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.EndpointsCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.FileSystemException;

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.HistoryCheck;
 import io.flotilla.bench.drill.Judgement;
 import io.flotilla.deploy.command.CommandFailure;
@@ -7,7 +8,6 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.io.InputStream;
 import picocli.CommandLine.Command;

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.backup.ArchiveCommand;
 import io.flotilla.deploy.certs.CertsCommand;
@@ -37,7 +38,6 @@ import io.flotilla.deploy.lock.LockCommand;
 import io.flotilla.deploy.mirror.MirrorCommand;
 import io.flotilla.deploy.playground.PlaygroundCommand;
 import io.flotilla.deploy.shell.ShellCommand;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

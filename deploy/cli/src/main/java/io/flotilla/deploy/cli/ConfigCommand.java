@@ -1,5 +1,6 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
@@ -10,7 +11,6 @@ import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.ConfigReference;
 import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.config.ServerConfig;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.nio.file.Path;

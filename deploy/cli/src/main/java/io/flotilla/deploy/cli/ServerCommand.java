@@ -1,5 +1,6 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
@@ -11,7 +12,6 @@ import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.server.Logs;
 import io.flotilla.deploy.server.ServerProcess;
 import io.flotilla.deploy.server.ServiceNotifier;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.flotilla.deploy.command;
 
-import io.flotilla.deploy.view.Reasons;
+import io.flotilla.base.text.Reasons;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;

@@ -4,10 +4,10 @@ import static io.flotilla.deploy.config.ClientVariables.CA;
 import static io.flotilla.deploy.config.ClientVariables.CERT;
 import static io.flotilla.deploy.config.ClientVariables.KEY;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
-import io.flotilla.deploy.view.Reasons;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;

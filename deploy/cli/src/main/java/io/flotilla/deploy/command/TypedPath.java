@@ -1,6 +1,6 @@
 package io.flotilla.deploy.command;
 
-import io.flotilla.deploy.view.Reasons;
+import io.flotilla.base.text.Reasons;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;

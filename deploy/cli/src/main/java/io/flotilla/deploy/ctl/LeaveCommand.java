@@ -1,10 +1,10 @@
 package io.flotilla.deploy.ctl;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.LeaveRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

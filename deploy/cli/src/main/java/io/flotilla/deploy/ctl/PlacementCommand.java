@@ -1,5 +1,6 @@
 package io.flotilla.deploy.ctl;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
@@ -7,7 +8,6 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.PlacementText;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.PlacementResponse;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.flotilla.deploy.ctl;
 
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.ChangeResponse;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
@@ -10,7 +11,6 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedPath;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;

@@ -2,13 +2,13 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.view.Reasons;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

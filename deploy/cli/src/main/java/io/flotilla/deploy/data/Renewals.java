@@ -1,10 +1,10 @@
 package io.flotilla.deploy.data;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

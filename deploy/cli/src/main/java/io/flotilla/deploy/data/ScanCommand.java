@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
@@ -10,7 +11,6 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanResponse;

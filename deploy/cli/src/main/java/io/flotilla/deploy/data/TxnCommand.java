@@ -2,6 +2,8 @@ package io.flotilla.deploy.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.ControlEscapes;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
@@ -12,8 +14,6 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.ControlEscapes;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;

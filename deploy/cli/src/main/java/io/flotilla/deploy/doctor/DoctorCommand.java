@@ -2,6 +2,7 @@ package io.flotilla.deploy.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -11,7 +12,6 @@ import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.deploy.config.ServerConfig;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.raft.RaftConfig;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.flotilla.deploy.drill;
 
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.Drill;
 import io.flotilla.bench.drill.DrillRun;
 import io.flotilla.bench.drill.DrillScript;
@@ -20,7 +21,6 @@ import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.command.TlsCommand;
 import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.deploy.server.Logs;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.flotilla.deploy.lock;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

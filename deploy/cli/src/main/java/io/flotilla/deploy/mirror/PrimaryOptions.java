@@ -1,12 +1,12 @@
 package io.flotilla.deploy.mirror;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.EndpointsCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.SecretInput;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.mirror;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.mirror.Promotion;
@@ -7,7 +8,6 @@ import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -2,11 +2,11 @@ package io.flotilla.deploy.mirror;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.mirror.StandbyRefusal;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.view.Reasons;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -2,6 +2,7 @@ package io.flotilla.deploy.playground;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.Judgement;
 import io.flotilla.bench.drill.RecordedLoad;
 import io.flotilla.bench.drill.RetryingAdmin;
@@ -11,7 +12,6 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.MoveMessage;

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.DrillSite;
 import io.flotilla.bench.drill.RollingUpgrade;
 import io.flotilla.bench.drill.Toolbox;
@@ -7,7 +8,6 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.relay.Relay;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.JoinGroup;
 import java.io.IOException;
 import java.io.OutputStream;

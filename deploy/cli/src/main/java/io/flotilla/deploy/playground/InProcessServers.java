@@ -1,10 +1,10 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.server.ServerNode;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

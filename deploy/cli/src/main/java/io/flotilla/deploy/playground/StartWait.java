@@ -1,9 +1,9 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.view.Reasons;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.shell;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.shell;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
@@ -9,7 +10,6 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.storage;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.raft.Entry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

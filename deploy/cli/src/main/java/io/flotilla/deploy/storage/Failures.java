@@ -1,8 +1,8 @@
 package io.flotilla.deploy.storage;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 
 /** Ends a command after a failure of the storage. */

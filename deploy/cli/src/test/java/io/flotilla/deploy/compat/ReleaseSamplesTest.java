@@ -3,9 +3,9 @@ package io.flotilla.deploy.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
-import io.flotilla.deploy.view.ControlEscapes;
 import io.flotilla.v1.TransactionOutcome;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.flotilla.deploy.config;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
-import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.flotilla.deploy.server;
 
 import io.flotilla.base.runtime.FileDisk;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.config.ProcessConfig;
 import io.flotilla.deploy.config.ServerConfig;
-import io.flotilla.deploy.view.Reasons;
 import io.flotilla.shardctrler.seat.SeatFiles;
 import io.flotilla.shardkv.node.DataNode;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -1,8 +1,7 @@
-package io.flotilla.deploy.view;
+package io.flotilla.base.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.base.text.Printable;
 import java.util.Locale;
 
 /**

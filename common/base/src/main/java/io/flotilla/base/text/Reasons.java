@@ -1,4 +1,4 @@
-package io.flotilla.deploy.view;
+package io.flotilla.base.text;
 
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
