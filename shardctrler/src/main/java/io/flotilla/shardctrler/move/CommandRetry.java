@@ -1,5 +1,7 @@
 package io.flotilla.shardctrler.move;
 
+import io.flotilla.base.rpc.Backoff;
+
 /** The retry state of one command to a group: when it is due, and whether it is in flight. */
 final class CommandRetry {
   private long dueNanos;
@@ -41,7 +43,7 @@ final class CommandRetry {
   void failed(long nowNanos, Backoff backoff) {
     isUnderWay = false;
     isUnanswered = false;
-    dueNanos = nowNanos + backoff.after(failures++);
+    dueNanos = nowNanos + backoff.nanosAfter(failures++);
   }
 
   /** There was no response. */

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.move;
 
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.EventLoop;

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.move;
 
+import io.flotilla.base.rpc.Backoff;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,7 +17,7 @@ final class ShardBackoff {
 
   void failed(int shard, long nowNanos) {
     int failures = rests.getOrDefault(shard, NONE).failures() + 1;
-    rests.put(shard, new Rest(failures, nowNanos + PAUSE.after(failures)));
+    rests.put(shard, new Rest(failures, nowNanos + PAUSE.nanosAfter(failures)));
   }
 
   void succeeded(int shard) {

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.PieceRequest;
@@ -22,7 +23,6 @@ import io.flotilla.shardkv.rules.ShardStatus;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.Pace;
 import io.flotilla.shardkv.service.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
@@ -65,7 +65,7 @@ final class Exporter {
   private final IntSupplier level;
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
-  private final Pace pace = new Pace(COPY_BYTES_PER_SECOND);
+  private final TokenBucket pace = new TokenBucket();
   private final TreeMap<ShardExport.Place, ShardExport> driven = new TreeMap<>();
 
   /** A moving average over the answered pieces of all shards. */
@@ -260,7 +260,7 @@ final class Exporter {
     // Counted only when sent: a delayed piece is planned twice but is one refusal.
     export.refusals += CopyPlan.isNearEnd(state, piece) ? 1 : 0;
     PieceRequest request = MoveMessages.toProto(withOutages(piece, group, state));
-    pace.sent(loop.nanoTime(), request.getSerializedSize());
+    pace.take(loop.nanoTime(), request.getSerializedSize(), COPY_BYTES_PER_SECOND);
     meter.count("flotilla_move_pieces_total", 1);
     meter.count("flotilla_move_sent_bytes_total", request.getSerializedSize());
     send(export, heard.move(), to, request);
@@ -277,7 +277,7 @@ final class Exporter {
   private long delayNanos() {
     long now = loop.nanoTime();
     long others = driven.values().stream().anyMatch(each -> isUrgent(each, now)) ? YIELD_NANOS : 0;
-    return Math.max(others, pace.delayNanos(now));
+    return Math.max(others, pace.debtNanos(now));
   }
 
   /** Whether clients are waiting for the shard, so that it takes priority over other copies. */

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.Limits;
@@ -35,7 +36,7 @@ public final class Scans {
   private final EventLoop loop;
   private final Traffic traffic;
   private final IntSupplier level;
-  private final Pace pace = new Pace(SHARED_BYTES_PER_SECOND);
+  private final TokenBucket pace = new TokenBucket();
   private final TaskLimiter limiter;
 
   public Scans(EventLoop loop, Traffic traffic, IntSupplier level) {
@@ -80,9 +81,9 @@ public final class Scans {
   private void charge(MessageLite page) {
     if (traffic.isActive()) {
       long now = loop.nanoTime();
-      pace.sent(now, page.getSerializedSize());
-      if (pace.delayNanos(now) >= PAUSE_NANOS_MIN) {
-        limiter.pause(pace.delayNanos(now));
+      pace.take(now, page.getSerializedSize(), SHARED_BYTES_PER_SECOND);
+      if (pace.debtNanos(now) >= PAUSE_NANOS_MIN) {
+        limiter.pause(pace.debtNanos(now));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
@@ -29,12 +30,8 @@ final class WriteBrake {
   private static final long BURST_NANOS = 5_000_000;
 
   private final EventLoop loop;
+  private final TokenBucket pace = new TokenBucket();
   private int waiting;
-
-  /** How long the paced writes take at their pace, from {@link #pacedAtNanos} on. */
-  private long owedNanos;
-
-  private long pacedAtNanos;
 
   WriteBrake(EventLoop loop) {
     this.loop = loop;
@@ -56,10 +53,9 @@ final class WriteBrake {
    */
   long paceNanos(double pressure, int bytes) {
     long now = loop.nanoTime();
-    long before = owedNanos == 0 ? 0 : Math.max(0, owedNanos - (now - pacedAtNanos));
+    long before = pace.debtNanos(now);
     double nanosAByte = NANOS_A_BYTE_MIN * StrictMath.pow(2, HALVINGS * pressure);
-    owedNanos = Math.min(PACED_NANOS_MAX, before + (long) (nanosAByte * (bytes + ROW_BYTES)));
-    pacedAtNanos = now;
+    pace.charge(now, Math.min(PACED_NANOS_MAX - before, (long) (nanosAByte * (bytes + ROW_BYTES))));
     return Math.max(0, before - BURST_NANOS);
   }
 

@@ -19,7 +19,7 @@
  * │ └ Deadlines                tells due keys from those that a lock keeps alive
  * ├ Traffic                    counts calls by shard
  * └ OperationStats             measures calls; reports each SlowOperation
- * TaskLimiter, Pace            limit concurrent tasks; limit a byte rate
+ * TaskLimiter                  limits concurrent tasks
  * </pre>
  */
 package io.flotilla.shardkv.service;

@@ -1,22 +1,41 @@
 package io.flotilla.base.rpc;
 
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** How long to wait before the next attempt: doubling, jittered, bounded. Owned by the loop. */
+/** How long to wait before the next attempt: the pause doubles up to a bound. */
 public final class Backoff {
   private static final long FIRST_NANOS = 2_000_000;
   private static final long MAX_NANOS = 200_000_000;
-  private static final int DOUBLINGS_MAX = 10;
+  private static final int DOUBLINGS_MAX = 20;
 
-  private final RandomGenerator random;
+  private final long firstNanos;
+  private final long maxNanos;
+  private final Optional<RandomGenerator> jitter;
 
+  /** Short pauses with jitter, so that many callers do not return together. Owned by the loop. */
   public Backoff(RandomGenerator random) {
-    this.random = random;
+    this(FIRST_NANOS, MAX_NANOS, Optional.of(random));
+  }
+
+  /** Exact pauses, for a caller that is alone. Immutable. */
+  public Backoff(long firstNanos, long maxNanos) {
+    this(firstNanos, maxNanos, Optional.empty());
+  }
+
+  private Backoff(long firstNanos, long maxNanos, Optional<RandomGenerator> jitter) {
+    this.firstNanos = firstNanos;
+    this.maxNanos = maxNanos;
+    this.jitter = jitter;
+  }
+
+  public long maxNanos() {
+    return maxNanos;
   }
 
   /** Nanoseconds before attempt number {@code attempts + 1}. */
   public long nanosAfter(int attempts) {
-    long ceiling = Math.min(MAX_NANOS, FIRST_NANOS << Math.min(attempts, DOUBLINGS_MAX));
-    return ceiling / 2 + random.nextLong(ceiling / 2 + 1);
+    long ceiling = Math.min(maxNanos, firstNanos << Math.min(attempts, DOUBLINGS_MAX));
+    return jitter.isEmpty() ? ceiling : ceiling / 2 + jitter.get().nextLong(ceiling / 2 + 1);
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.base.rpc;
 
+import io.flotilla.base.runtime.TokenBucket;
 import java.util.TreeMap;
 
 /** A token bucket for each user, by {@link Access#number}. Not thread-safe. */
@@ -8,9 +9,7 @@ public final class UserBuckets {
 
   private final int burst;
   private final long tokenNanos;
-
-  /** The time at which each bucket is full again. */
-  private final TreeMap<Integer, Long> fullNanos = new TreeMap<>();
+  private final TreeMap<Integer, TokenBucket> buckets = new TreeMap<>();
 
   /** Buckets of {@code burst} tokens. A rate of 0 is no limit. */
   public UserBuckets(int burst, int perSecond) {
@@ -20,7 +19,7 @@ public final class UserBuckets {
 
   /** Whether a token is left. */
   public boolean allows(int user, long nowNanos) {
-    return usedNanos(user, nowNanos) + tokenNanos <= burst * tokenNanos;
+    return bucketOf(user).debtNanos(nowNanos) + tokenNanos <= burst * tokenNanos;
   }
 
   /**
@@ -28,11 +27,11 @@ public final class UserBuckets {
    */
   public void charge(int user, int tokens, long nowNanos) {
     if (user != 0) {
-      fullNanos.put(user, nowNanos + usedNanos(user, nowNanos) + tokens * tokenNanos);
+      bucketOf(user).charge(nowNanos, tokens * tokenNanos);
     }
   }
 
-  private long usedNanos(int user, long nowNanos) {
-    return Math.max(0, fullNanos.getOrDefault(user, nowNanos) - nowNanos);
+  private TokenBucket bucketOf(int user) {
+    return buckets.computeIfAbsent(user, unused -> new TokenBucket());
   }
 }

@@ -1,0 +1,28 @@
+package io.flotilla.base.runtime;
+
+/**
+ * Keeps work below a rate. The bucket counts the time until its taken tokens are back, so nothing
+ * has to refill it. Its owner decides how much of that debt it allows as a burst. Not thread-safe.
+ */
+public final class TokenBucket {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  private long debtNanos;
+  private long chargedAtNanos;
+
+  /** How long it takes until the bucket is full again. */
+  public long debtNanos(long nowNanos) {
+    return debtNanos == 0 ? 0 : Math.max(0, debtNanos - (nowNanos - chargedAtNanos));
+  }
+
+  /** Takes tokens that come back at a rate of {@code perSecond}. */
+  public void take(long nowNanos, int tokens, long perSecond) {
+    charge(nowNanos, tokens * SECOND_NANOS / perSecond);
+  }
+
+  /** Takes as many tokens as come back in {@code nanos}. */
+  public void charge(long nowNanos, long nanos) {
+    debtNanos = debtNanos(nowNanos) + nanos;
+    chargedAtNanos = nowNanos;
+  }
+}
