@@ -97,7 +97,7 @@ public record ClusterConfig(
   }
 
   /** Checkpoints are so frequent that a log of a few kilobytes triggers several. */
-  static RaftConfig raft(long checkpointBytes, long tailBytes, boolean leases) {
+  public static RaftConfig raft(long checkpointBytes, long tailBytes, boolean leases) {
     RaftConfig base = RaftConfig.DEFAULT;
     return new RaftConfig(
         base.heartbeatNanos(),

@@ -148,14 +148,14 @@ public final class ClusterNode {
   }
 
   /** The controller's state as applied here, while it runs. */
-  Optional<ControllerState> controllerState() {
+  public Optional<ControllerState> controllerState() {
     return isStarted()
         ? running.map(RunningNode::controller).flatMap(ControllerRole::state)
         : Optional.empty();
   }
 
   /** The newest incarnation of the controller that it knows. */
-  GroupId controllerGroup() {
+  public GroupId controllerGroup() {
     return running.orElseThrow().controller().group();
   }
 
@@ -175,7 +175,7 @@ public final class ClusterNode {
   }
 
   /** What it finds wrong with the time; empty unless it runs as a data node. */
-  Optional<TimeCheck> time() {
+  public Optional<TimeCheck> time() {
     return running.map(RunningNode::data).flatMap(DataRole::node).map(DataNode::time);
   }
 
@@ -185,7 +185,7 @@ public final class ClusterNode {
   }
 
   /** Leaves its clocks as a suspension of the machine for {@code millis} does. */
-  void wakeAfter(long millis) {
+  public void wakeAfter(long millis) {
     sleptMillis += millis;
   }
 
@@ -224,14 +224,14 @@ public final class ClusterNode {
   /**
    * Replaces the disk of the dead node by a copy. Only such a node may report a rollback at start.
    */
-  void restore(DiskImage image) {
+  public void restore(DiskImage image) {
     process.disk().restore(image);
     isRestored = true;
     disks++;
   }
 
   /** Changes its configuration from the next start on. */
-  void configure(UnaryOperator<NodeConfig> change) {
+  public void configure(UnaryOperator<NodeConfig> change) {
     settings = change;
   }
 
@@ -297,7 +297,7 @@ public final class ClusterNode {
   }
 
   /** Needs {@link #serveRedis}. */
-  RedisRole redis() {
+  public RedisRole redis() {
     return redis.orElseThrow();
   }
 
@@ -317,7 +317,7 @@ public final class ClusterNode {
   }
 
   /** The messages that the node has logged since its last start. */
-  List<String> lines() {
+  public List<String> lines() {
     return lines;
   }
 

@@ -175,7 +175,7 @@ public final class SimCluster {
     return site + NAME;
   }
 
-  List<String> addresses() {
+  public List<String> addresses() {
     return nodes.stream().map(node -> site + ClusterNode.clientAddress(node.id())).toList();
   }
 

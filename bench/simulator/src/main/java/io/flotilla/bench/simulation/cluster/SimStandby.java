@@ -41,7 +41,7 @@ public final class SimStandby {
   }
 
   /** The names of the standby's machines begin with {@code site}. */
-  SimStandby(SimCluster primary, ClusterConfig config, String site) {
+  public SimStandby(SimCluster primary, ClusterConfig config, String site) {
     this.primary = primary;
     this.standby = new SimCluster(primary.simulation(), config, site);
     standby.bootstrap();

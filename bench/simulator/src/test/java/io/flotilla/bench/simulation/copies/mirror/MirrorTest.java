@@ -1,0 +1,332 @@
+package io.flotilla.bench.simulation.copies.mirror;
+
+import static io.flotilla.bench.simulation.scene.TransactionScene.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.scene.RecoveryTool;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Lease;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.View;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.VersionFloor;
+import io.flotilla.copies.mirror.MirrorListener;
+import io.flotilla.copies.mirror.Promotion;
+import io.flotilla.copies.mirror.StandbyRefusal;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Purpose;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A promoted standby is its primary at one cut, wherever a mirror or a promotion was killed. */
+@Tag("slow")
+final class MirrorTest implements MirrorListener {
+  private static final long SECOND = 1_000_000_000L;
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+  private static final List<String> KEYS = List.of("a", "b", "c", "d");
+
+  private final Simulation simulation = new Simulation(11);
+  private final SimCluster primary = born("");
+  private final FlotillaClient writer = primary.operator();
+  private final SimStandby standby = new SimStandby(primary, shape(2));
+  private final FlotillaClient reader = standby.cluster().operator();
+  private int cuts;
+  private int copies;
+
+  /** The kill comes after the first, second, third ... change of the standby's state. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void aKillAtAnyStepOfAnIntervalLeavesAWholeTransaction(int step) {
+    writeAll("old");
+    SimStandby.Job<Void> mirror = follow();
+    writeAll("new");
+    awaitEntries(step);
+    mirror.kill();
+    long newest = await(writer.getVersioned(bytes("a"))).orElseThrow().version();
+    primary.nodes().get(0).process().crash(true);
+
+    Promotion.Reached reached = await(standby.promote(false).end()).orElseThrow();
+
+    assertThat(values())
+        .hasSameSizeAs(KEYS)
+        .containsOnly(reached.token().includes(bytes("a"), newest) ? "new" : "old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void aKilledPromotionIsRepeatedWithoutUndoingNewWrites(int step) {
+    writeAll("old");
+    follow().kill();
+    SimStandby.Job<?> first = standby.promote(false);
+    awaitEntries(step);
+    first.kill();
+    List<Boolean> taken =
+        KEYS.stream()
+            .map(key -> await(reader.put(key, "new").handle((done, failure) -> failure == null)))
+            .toList();
+
+    Optional<Promotion.Reached> reached = await(standby.promote(false).end());
+
+    assertThat(values()).isEqualTo(taken.stream().map(isNew -> isNew ? "new" : "old").toList());
+    assertThat(await(standby.promote(false).end())).isPresent().isEqualTo(reached);
+    assertThat(await(reader.reservations().look()).purpose()).isEmpty();
+  }
+
+  @Test
+  void aStandbyHasTheKeysOfLocksWhileThePrimaryHasThem() {
+    Coordination locks = writer.coordination().withTtl(Duration.ofHours(1));
+    HeldLock copied = await(locks.lock("copied"));
+    follow();
+    assertThat(await(reader.exists(copied.fence().getKey()))).isTrue();
+    HeldLock followed = await(locks.lock("followed"));
+    await(copied.release());
+    awaitCuts(3);
+    assertThat(await(reader.exists(copied.fence().getKey()))).isFalse();
+    assertThat(await(reader.exists(followed.fence().getKey()))).isTrue();
+  }
+
+  @Test
+  void aViewOfAStandbyNeverShowsHalfAnInterval() {
+    writeAll("old");
+    SimStandby.Job<Void> mirror = follow();
+    long before = counters();
+    writeAll("new");
+    until(() -> counters() > before);
+    mirror.kill();
+
+    assertThatThrownBy(() -> await(reader.withDeadline(Duration.ofSeconds(3)).view()))
+        .hasMessageContaining("has written only a part of its changes");
+    follow();
+    assertThat(valuesIn(await(reader.view()))).containsExactly("new");
+  }
+
+  @Test
+  void aStandbyThatWasRecoveredByForceSaysSo() {
+    SimStandby wide = new SimStandby(primary, ClusterConfig.smallest().with(5, 5), "wide-");
+    writeAll("old");
+    SimStandby.Job<Void> mirror = wide.mirror(INTERVAL, this);
+    awaitCuts(3);
+    wide.cluster().nodes().subList(3, 5).forEach(node -> node.process().crash(true));
+
+    assertThat(new RecoveryTool(wide.cluster(), "tool").run()).isEmpty();
+
+    IntStream.range(0, 64).forEach(key -> await(writer.put("key" + key, "new")));
+    assertRefused(mirror, "has lost data of its own");
+    assertRefused(wide.mirror(INTERVAL, this), "has lost data of its own");
+    assertRefused(wide.promote(false), "give --force");
+    assertThat(await(wide.promote(true).end())).isEmpty();
+    await(wide.cluster().operator().put("a", "new"));
+  }
+
+  @Test
+  void theFloorOfVersionsFollowsTheEpochsOfThePrimary() {
+    follow();
+    for (int round = 0; round < 6; round++) {
+      await(writer.admin().move(0, 1 + round % 2));
+      simulation.runFor(SECOND / 5);
+    }
+    awaitCuts(2);
+    await(standby.promote(false).end());
+    await(reader.put("a", "new"));
+
+    long epoch = primary.knownMap().orElseThrow().shard(0).epoch();
+    assertThat(await(reader.getVersioned(bytes("a"))).orElseThrow().version())
+        .isGreaterThan(VersionFloor.above(0, epoch, primary.trueMillis() - 60_000));
+  }
+
+  @Test
+  void aGapIsRepairedByACopyThatCannotBePromoted() {
+    writeAll("old");
+    follow().kill();
+    await(writer.delete("a"));
+    await(writer.put("b", "new"));
+    // A floor is a gap in every history.
+    await(
+        await(
+                writer
+                    .reservations()
+                    .reserve(await(writer.reservations().look()), Purpose.RESTORE, 1_000))
+            .release(0));
+
+    SimStandby.Job<Void> mirror = standby.mirror(INTERVAL, this);
+    until(() -> copies == 2);
+    awaitEntries(1);
+    mirror.kill();
+    assertRefused(standby.promote(false), "in the middle of a full copy");
+
+    follow();
+    await(standby.promote(false).end());
+    assertThat(values()).containsExactly("new", "old", "old");
+  }
+
+  @Test
+  void onlyForcePromotesDuringTheFirstCopy() {
+    writeAll("old");
+    SimStandby.Job<Void> mirror = standby.mirror(INTERVAL, this);
+    until(() -> copies == 1);
+    mirror.kill();
+
+    assertRefused(standby.promote(false), "in the middle of a full copy");
+    assertThat(await(standby.promote(true).end())).isEmpty();
+    await(reader.put("a", "new"));
+  }
+
+  @Test
+  void largeValuesAndDeadlinesArriveAndLeasedKeysEnd() {
+    follow();
+    ByteString large = ByteString.copyFrom(new byte[600 << 10]);
+    await(writer.put(bytes("large1"), large));
+    await(writer.put(bytes("large2"), large));
+    await(writer.put(bytes("brief"), bytes("x"), PutOptions.ttl(Duration.ofHours(1))));
+    Lease lease = await(writer.grantLease(bytes("lock"), Duration.ofSeconds(5)));
+    await(writer.put(bytes("lock"), bytes("x"), PutOptions.lease(lease)));
+    awaitCuts(2);
+    await(standby.promote(false).end());
+    simulation.runFor(6 * SECOND);
+
+    assertThat(await(reader.get(bytes("large2")))).contains(large);
+    assertThat(deadline(reader, "brief")).isPositive().isEqualTo(deadline(writer, "brief"));
+    assertThat(await(reader.count(Range.all()))).isEqualTo(3);
+  }
+
+  @Test
+  void aSecondMirrorEndsTheFirstAndAPromotionEndsAll() {
+    SimStandby.Job<Void> first = follow();
+    SimStandby.Job<Void> second = follow();
+    assertRefused(first, "has taken the standby over");
+
+    await(standby.promote(false).end());
+
+    assertRefused(second, "has taken the standby over");
+    assertRefused(standby.mirror(INTERVAL, this), "has been promoted");
+    await(reader.put("a", "new"));
+  }
+
+  @Test
+  void refusesItselfAnotherPrimaryAndAClusterWithData() {
+    assertRefused(standby.promote(true), "is not a standby");
+    assertThatThrownBy(() -> await(standby.mirror(standby.cluster(), INTERVAL, this).end()))
+        .hasMessageContaining("name the same cluster");
+    await(reader.put("a", "mine"));
+    assertRefused(standby.mirror(INTERVAL, this), "holds data");
+    await(reader.delete("a"));
+
+    SimStandby.Job<Void> mirror = follow();
+    assertRefused(
+        standby.mirror(born("other-"), INTERVAL, this), "follows the cluster sim, not other-sim");
+    awaitCuts(2);
+    assertThat(mirror.isRunning()).isTrue();
+  }
+
+  @Override
+  public void copying(boolean isAfterGap) {
+    copies++;
+  }
+
+  @Override
+  public void reached(Cut cut, long changes) {
+    cuts++;
+  }
+
+  private SimCluster born(String site) {
+    SimCluster cluster = new SimCluster(simulation, shape(4), site);
+    cluster.bootstrap();
+    cluster.awaitLatestLevel();
+    return cluster;
+  }
+
+  private static ClusterConfig shape(int shards) {
+    return ClusterConfig.smallest().with(1, 2).withShards(shards);
+  }
+
+  private SimStandby.Job<Void> follow() {
+    SimStandby.Job<Void> mirror = standby.mirror(INTERVAL, this);
+    awaitCuts(3);
+    return mirror;
+  }
+
+  private void awaitCuts(int more) {
+    int goal = cuts + more;
+    until(() -> cuts >= goal);
+  }
+
+  private void awaitEntries(int more) {
+    long goal = entries() + more;
+    until(() -> entries() >= goal);
+  }
+
+  private long entries() {
+    long entries = 0;
+    for (OpenGroup group : standby.cluster().nodes().get(0).operations().orElseThrow().groups()) {
+      entries += group.machine().applied().index();
+    }
+    return entries;
+  }
+
+  /** Grows when the standby changes a key. */
+  private long counters() {
+    long sum = 0;
+    for (OpenGroup group : standby.cluster().nodes().get(0).operations().orElseThrow().groups()) {
+      for (int shard : group.machine().servedShards()) {
+        sum += group.machine().shard(shard).tally().counter();
+      }
+    }
+    return sum;
+  }
+
+  private void writeAll(String value) {
+    await(
+        writer.transact(
+            Transaction.always()
+                .then(
+                    KEYS.stream().map(key -> Transaction.put(bytes(key), bytes(value))).toList())));
+  }
+
+  private List<String> values() {
+    return KEYS.stream().flatMap(key -> await(reader.get(key)).stream()).toList();
+  }
+
+  private Set<String> valuesIn(View view) {
+    return KEYS.stream().map(key -> await(view.get(key)).orElseThrow()).collect(Collectors.toSet());
+  }
+
+  private long deadline(FlotillaClient client, String key) {
+    return await(client.scan(Range.prefix(key).request())).getRows(0).getExpiresAtMs();
+  }
+
+  private void assertRefused(SimStandby.Job<?> process, String why) {
+    assertThatThrownBy(() -> await(process.end()))
+        .cause()
+        .isInstanceOf(StandbyRefusal.class)
+        .hasMessageContaining(why);
+  }
+
+  private void until(BooleanSupplier condition) {
+    assertThat(simulation.runUntil(condition, 60 * SECOND)).isTrue();
+  }
+
+  private <T> T await(CompletableFuture<T> call) {
+    until(call::isDone);
+    return call.join();
+  }
+}

@@ -1,0 +1,138 @@
+package io.flotilla.bench.simulation.scene;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Four nodes with Redis ports, and two groups. Commands and replies are written as text. */
+public final class RedisScene {
+  public static final long MILLI = 1_000_000L;
+
+  /** The node whose setting {@code redis.ordered-pipelines} is false. */
+  public static final int UNORDERED = 3;
+
+  public final Simulation simulation = new Simulation(11);
+  public final Scene scene = new Scene(simulation, 4);
+  public final FlotillaClient library;
+  private int links;
+
+  public RedisScene() {
+    this(node -> {});
+  }
+
+  public RedisScene(Consumer<ClusterNode> install) {
+    for (ClusterNode node : scene.cluster().nodes()) {
+      node.serveRedis(node.id() != UNORDERED);
+      install.accept(node);
+      node.process().crash(false);
+      node.restart();
+    }
+    scene.begin();
+    scene.cluster().awaitLatestLevel();
+    library = scene.client("library", Duration.ofSeconds(10));
+  }
+
+  public RedisLink connect(int node) {
+    return new RedisLink(simulation, "redis" + ++links, node, false);
+  }
+
+  public RedisLink connectToCluster(int node) {
+    return new RedisLink(simulation, "redis" + ++links, node, true);
+  }
+
+  /** Sends one pipeline, whose commands are separated by semicolons, and awaits its replies. */
+  public String ask(RedisLink link, String commands) {
+    return String.join("; ", scene.await(send(link, commands)));
+  }
+
+  public CompletableFuture<List<String>> send(RedisLink link, String commands) {
+    CompletableFuture<List<String>> texts = new CompletableFuture<>();
+    link.send(
+        Stream.of(commands.split("; ")).map(each -> Request.of(each.split(" ", -1))).toList(),
+        replies -> texts.complete(replies.stream().map(RedisScene::text).toList()));
+    return texts;
+  }
+
+  /** Executes a command without a connection, whose caller would always have all rights. */
+  public String execute(String text, Access access, CallerMemory memory) {
+    SimNode machine = simulation.node("commands");
+    EventLoop loop = machine.loop("commands");
+    RandomGenerator random = machine.random("commands");
+    ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
+    Request request = Request.of(text.split(" "));
+    Command command =
+        DataCommands.table().stream()
+            .filter(each -> each.name().equals(request.keyword(0)))
+            .findFirst()
+            .orElseThrow();
+    CompletableFuture<Reply> reply = new CompletableFuture<>();
+    try (FlotillaClient client =
+        FlotillaClient.over(seams, ClientConfig.of(List.of(ClusterNode.clientAddress(1))))) {
+      new DataCommands(
+              loop,
+              client,
+              Duration.ofSeconds(10),
+              scene::shards,
+              scene.cluster()::trueMillis,
+              random,
+              true)
+          .open(Optional.empty(), memory)
+          .execute(command, request, access, reply::complete);
+      return text(scene.await(reply));
+    }
+  }
+
+  /** The log entries that both groups have applied. */
+  public long entries() {
+    return IntStream.of(1, 2)
+        .mapToLong(
+            gid ->
+                scene.cluster().nodes().stream()
+                    .flatMap(node -> node.operations().flatMap(all -> all.group(gid)).stream())
+                    .mapToLong(group -> group.machine().applied().index())
+                    .max()
+                    .orElseThrow())
+        .sum();
+  }
+
+  public static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+
+  private static String text(Reply reply) {
+    if (reply instanceof Reply.Aggregate array) {
+      return array.items().stream()
+          .map(RedisScene::text)
+          .collect(Collectors.joining(" ", "[", "]"));
+    } else if (reply instanceof Reply.Bulk bulk) {
+      return bulk.bytes().toStringUtf8();
+    } else if (reply instanceof Reply.Int number) {
+      return Long.toString(number.value());
+    } else if (reply instanceof Reply.Status status) {
+      return status.text();
+    }
+    return reply instanceof Reply.Failure failure ? failure.line() : "nil";
+  }
+}

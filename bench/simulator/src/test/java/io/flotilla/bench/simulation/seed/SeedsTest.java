@@ -1,0 +1,100 @@
+package io.flotilla.bench.simulation.seed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.flotilla.bench.simulation.fault.FaultKind;
+import io.flotilla.bench.simulation.mix.Feature;
+import io.flotilla.bench.simulation.mix.Mix;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit. The
+ * 200 must reach every rare state and every situation of every feature. {@code
+ * -Dflotilla.firstSeed} and {@code -Dflotilla.seeds} choose other or fewer seeds, of the mix {@code
+ * -Dflotilla.mix}.
+ */
+@Tag("seeds")
+final class SeedsTest {
+  private static final long SEEDS = 200;
+  private static final long SEEDS_OF_COMMIT = 20;
+
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+  private final ExecutorService threads =
+      Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+  private final SeedRunner runner = new SeedRunner(out, threads);
+
+  @Test
+  void seedsHoldAndReachEveryPlace() {
+    if (areSeedsChosen()) {
+      Mix mix = Mix.valueOf(System.getProperty("flotilla.mix", "DRAWN"));
+      run(mix, Long.getLong("flotilla.firstSeed", 1), Long.getLong("flotilla.seeds", SEEDS));
+      judge();
+      return;
+    }
+    run(Mix.DRAWN, 1, SEEDS);
+
+    judge();
+    assertThat(runner.coverage())
+        .containsKeys(Stream.of(Feature.values()).map(Feature::seedsLabel).toArray(String[]::new))
+        .allSatisfy((place, count) -> assertThat(count).as(place).isPositive());
+    for (FaultKind kind : FaultKind.values()) {
+      if (kind.isStruck()) {
+        assertThat(runner.faults())
+            .hasEntrySatisfying(kind.label(), n -> assertThat(n).isPositive());
+      }
+    }
+  }
+
+  @Test
+  @Tag("sample")
+  void seedsOfThisCommitHold() throws Exception {
+    assumeFalse(areSeedsChosen());
+
+    run(Mix.DRAWN, firstOfCommit(), SEEDS_OF_COMMIT);
+
+    judge();
+  }
+
+  private static boolean areSeedsChosen() {
+    return Long.getLong("flotilla.firstSeed") != null || Long.getLong("flotilla.seeds") != null;
+  }
+
+  private void run(Mix mix, long first, long seeds) {
+    out.println("seeds " + first + "-" + (first + seeds - 1) + mix.option);
+    runner.run(mix, first, first + seeds - 1, () -> false);
+  }
+
+  private void judge() {
+    threads.shutdown();
+    runner.printCoverage();
+    runner.printTotals();
+    System.out.print(printed.toString(StandardCharsets.UTF_8));
+    assertThat(runner.failed()).as(printed.toString(StandardCharsets.UTF_8)).isZero();
+  }
+
+  /** Each commit tries new seeds. Sources without Git history use fixed ones. */
+  private static long firstOfCommit() throws IOException, InterruptedException {
+    Process git;
+    try {
+      git =
+          new ProcessBuilder("git", "rev-parse", "HEAD")
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+    } catch (IOException noGit) {
+      return SEEDS + 1;
+    }
+    String hash = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    boolean isKnown = git.waitFor() == 0 && hash.length() >= 8;
+    return isKnown ? 1_000 + Long.parseLong(hash.substring(0, 8), 16) : SEEDS + 1;
+  }
+}
