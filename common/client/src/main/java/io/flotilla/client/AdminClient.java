@@ -1,16 +1,19 @@
 package io.flotilla.client;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Retry;
+import io.flotilla.base.rpc.Retry.Next;
+import io.flotilla.base.rpc.Retry.Time;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.call.Calls;
-import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.handoff.PendingWork;
+import io.flotilla.client.request.PublicApi.Controller;
+import io.flotilla.client.request.PublicApi.Users;
+import io.flotilla.client.request.RetriedCall;
 import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.CancelRequest;
 import io.flotilla.v1.ChangeResponse;
@@ -28,7 +31,6 @@ import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.QueryRequest;
-import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
@@ -41,9 +43,6 @@ import io.flotilla.v1.TransferLeaderResponse;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -55,23 +54,20 @@ import java.util.concurrent.CompletableFuture;
  * the caller may repeat it after UNKNOWN_OUTCOME.
  */
 public final class AdminClient {
-  private static final String SERVICE = "flotilla.v1.Controller/";
-  private static final String USERS = "flotilla.v1.Users/";
   private static final long READ_NANOS = 2_000_000_000L;
 
   private final ClientSeams seams;
   private final Endpoints endpoints;
-  private final Backoff backoff;
+  private final Retry retry;
+  private final PendingWork pending;
   private final long deadlineNanos;
-  private final Inbox<Attempt<?>> inbox;
-  private final Map<Attempt<?>, Boolean> pending = new LinkedHashMap<>();
 
-  AdminClient(ClientSeams seams, Endpoints endpoints, long deadlineNanos) {
+  AdminClient(ClientSeams seams, Endpoints endpoints, PendingWork pending, long deadlineNanos) {
     this.seams = seams;
     this.endpoints = endpoints;
-    this.backoff = new Backoff(seams.random());
+    this.retry = new Retry(seams.loop(), seams.rpc(), seams.random());
+    this.pending = pending;
     this.deadlineNanos = deadlineNanos;
-    this.inbox = new Inbox<>(seams.loop(), Attempt::start, Attempt::refuse);
   }
 
   /** Adds the map's nodes to the endpoints. */
@@ -79,24 +75,14 @@ public final class AdminClient {
     endpoints.learn(map);
   }
 
-  /** From now on every operation fails. Any thread, before {@link #close} is queued. */
-  void refuse() {
-    inbox.close();
-  }
-
-  /** Fails all pending operations. */
-  void close() {
-    List.copyOf(pending.keySet()).forEach(Attempt::close);
-  }
-
   /** Adds groups to the cluster. Shards move to them unless the request sets {@code hold}. */
   public CompletableFuture<ChangeResponse> join(JoinRequest request) {
-    return change("Join", request, ChangeResponse::parseFrom);
+    return call(Controller.JOIN, request);
   }
 
   /** Takes groups out of the cluster once their shards have moved away. */
   public CompletableFuture<ChangeResponse> leave(LeaveRequest request) {
-    return change("Leave", request, ChangeResponse::parseFrom);
+    return call(Controller.LEAVE, request);
   }
 
   /**
@@ -104,18 +90,13 @@ public final class AdminClient {
    * {@code reason} is recorded in the controller's log.
    */
   public CompletableFuture<ChangeResponse> abandon(int gid, String reason) {
-    return change(
-        "Abandon",
-        AbandonRequest.newBuilder().setGid(gid).setReason(reason).build(),
-        ChangeResponse::parseFrom);
+    return call(
+        Controller.ABANDON, AbandonRequest.newBuilder().setGid(gid).setReason(reason).build());
   }
 
   /** Assigns one shard to a group. */
   public CompletableFuture<ChangeResponse> move(int shard, int gid) {
-    return change(
-        "Move",
-        MoveRequest.newBuilder().setShard(shard).setGid(gid).build(),
-        ChangeResponse::parseFrom);
+    return call(Controller.MOVE, MoveRequest.newBuilder().setShard(shard).setGid(gid).build());
   }
 
   /** Spreads the shards evenly. A dry run only returns the planned moves. */
@@ -129,27 +110,23 @@ public final class AdminClient {
   }
 
   private CompletableFuture<RebalanceResponse> rebalance(RebalanceRequest request) {
-    return request.getDryRun()
-        ? read("Rebalance", request, RebalanceResponse::parseFrom)
-        : change("Rebalance", request, RebalanceResponse::parseFrom);
+    return call(
+        request.getDryRun() ? Controller.REBALANCE.asRepeatable() : Controller.REBALANCE, request);
   }
 
   /** Aborts a move that is not yet committed. */
   public CompletableFuture<ChangeResponse> cancel(long move) {
-    return change(
-        "Cancel", CancelRequest.newBuilder().setMove(move).build(), ChangeResponse::parseFrom);
+    return call(Controller.CANCEL, CancelRequest.newBuilder().setMove(move).build());
   }
 
   /** Excludes a shard from rebalancing. */
   public CompletableFuture<ChangeResponse> pin(int shard) {
-    return change(
-        "Pin", PinRequest.newBuilder().setShard(shard).build(), ChangeResponse::parseFrom);
+    return call(Controller.PIN, PinRequest.newBuilder().setShard(shard).build());
   }
 
   /** Lets a pinned shard move again. */
   public CompletableFuture<ChangeResponse> unpin(int shard) {
-    return change(
-        "Unpin", PinRequest.newBuilder().setShard(shard).build(), ChangeResponse::parseFrom);
+    return call(Controller.UNPIN, PinRequest.newBuilder().setShard(shard).build());
   }
 
   /**
@@ -157,10 +134,9 @@ public final class AdminClient {
    * to}. {@link #moves} shows the progress. A replacement can be cancelled like a move.
    */
   public CompletableFuture<ChangeResponse> replace(int gid, int from, int to) {
-    return change(
-        "Replace",
-        ReplaceRequest.newBuilder().setGid(gid).setFrom(from).setTo(to).build(),
-        ChangeResponse::parseFrom);
+    return call(
+        Controller.REPLACE,
+        ReplaceRequest.newBuilder().setGid(gid).setFrom(from).setTo(to).build());
   }
 
   /** Moves all replicas of {@code node} to other nodes and keeps new ones off it. */
@@ -176,10 +152,7 @@ public final class AdminClient {
   }
 
   private CompletableFuture<ChangeResponse> drain(int node, boolean undo) {
-    return change(
-        "Drain",
-        DrainRequest.newBuilder().setNode(node).setUndo(undo).build(),
-        ChangeResponse::parseFrom);
+    return call(Controller.DRAIN, DrainRequest.newBuilder().setNode(node).setUndo(undo).build());
   }
 
   /**
@@ -187,10 +160,9 @@ public final class AdminClient {
    * response names the current leader, which may be another node if an election intervened.
    */
   public CompletableFuture<TransferLeaderResponse> transferLeader(int gid, int node) {
-    return change(
-        "TransferLeader",
-        TransferLeaderRequest.newBuilder().setGid(gid).setNode(node).build(),
-        TransferLeaderResponse::parseFrom);
+    return call(
+        Controller.TRANSFER_LEADER,
+        TransferLeaderRequest.newBuilder().setGid(gid).setNode(node).build());
   }
 
   /**
@@ -198,71 +170,65 @@ public final class AdminClient {
    * version 0 is the empty map.
    */
   public CompletableFuture<ShardMap> query(long version) {
-    return read(
-        "Query",
+    return call(
+        Controller.QUERY,
         QueryRequest.newBuilder().setVersion(version).build(),
-        answer -> ShardMaps.decode(QueryResponse.parseFrom(answer).getMap()));
+        response -> ShardMaps.decode(response.getMap()));
   }
 
   /** Returns the moves in progress and, if {@code finished} is set, the latest finished ones. */
   public CompletableFuture<MovesResponse> moves(boolean finished) {
-    return read(
-        "Moves", MovesRequest.newBuilder().setFinished(finished).build(), MovesResponse::parseFrom);
+    return call(Controller.MOVES, MovesRequest.newBuilder().setFinished(finished).build());
   }
 
   /** The nodes that have registered. */
   public CompletableFuture<NodesResponse> nodes() {
-    return read("Nodes", NodesRequest.getDefaultInstance(), NodesResponse::parseFrom);
+    return call(Controller.NODES, NodesRequest.getDefaultInstance());
   }
 
   /** Leaders, positions and shard counts of all groups. */
   public CompletableFuture<StatusResponse> status() {
-    return read("Status", StatusRequest.getDefaultInstance(), StatusResponse::parseFrom);
+    return call(Controller.STATUS, StatusRequest.getDefaultInstance());
   }
 
   /** How replicas and leaders are spread, with warnings and the planned steps. */
   public CompletableFuture<PlacementResponse> placement() {
-    return read("Placement", PlacementRequest.getDefaultInstance(), PlacementResponse::parseFrom);
+    return call(Controller.PLACEMENT, PlacementRequest.getDefaultInstance());
   }
 
   /** Turns automatic placement on or off. */
   public CompletableFuture<ChangeResponse> setPlacement(SetPlacementRequest request) {
-    return change("SetPlacement", request, ChangeResponse::parseFrom);
+    return call(Controller.SET_PLACEMENT, request);
   }
 
   /** Removes a node that is stopped and holds no replica. An unknown node is refused. */
   public CompletableFuture<ChangeResponse> forgetNode(int node) {
-    return change(
-        "ForgetNode",
-        ForgetNodeRequest.newBuilder().setNode(node).build(),
-        ChangeResponse::parseFrom);
+    return call(Controller.FORGET_NODE, ForgetNodeRequest.newBuilder().setNode(node).build());
   }
 
   /** Gives all later moves an epoch above {@code epoch}. */
   @Internal
   public CompletableFuture<ChangeResponse> raiseEpochs(long epoch) {
     RaiseEpochsRequest request = RaiseEpochsRequest.newBuilder().setAbove(epoch).build();
-    return start("flotilla.v1.Controller/RaiseEpochs", request, ChangeResponse::parseFrom, true);
+    return call(Controller.RAISE_EPOCHS, request);
   }
 
   /** The users with their grants. The result has no hashes. */
   public CompletableFuture<UserList> users() {
-    return start(USERS + "List", ListUsersRequest.getDefaultInstance(), UserList::parseFrom, true);
+    return call(Users.LIST, ListUsersRequest.getDefaultInstance());
   }
 
   /** The users with the hashes of their passwords and tokens. Needs TLS and the backup right. */
   public CompletableFuture<UserList> exportUsers() {
-    return start(
-        USERS + "Export", ListUsersRequest.getDefaultInstance(), UserList::parseFrom, true);
+    return call(Users.EXPORT, ListUsersRequest.getDefaultInstance());
   }
 
   /** The caller's own user without hashes; empty if the caller has full access without one. */
   public CompletableFuture<Optional<UserRecord>> self() {
-    return start(
-        USERS + "Self",
+    return call(
+        Users.SELF,
         ListUsersRequest.getDefaultInstance(),
-        bytes -> UserList.parseFrom(bytes).getUsersList().stream().findFirst(),
-        true);
+        users -> users.getUsersList().stream().findFirst());
   }
 
   /**
@@ -270,156 +236,60 @@ public final class AdminClient {
    * removal is refused.
    */
   public CompletableFuture<ChangeResponse> changeUser(UserChange change) {
-    return start(USERS + "Change", change, ChangeResponse::parseFrom, false);
+    return call(Users.CHANGE, change);
   }
 
-  private <T> CompletableFuture<T> read(String method, MessageLite request, Answer<T> parser) {
-    return start(SERVICE + method, request, parser, true);
+  private <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> call(
+      Method<Q, R> method, Q request) {
+    return call(method, request, response -> response);
   }
 
-  private <T> CompletableFuture<T> change(String method, MessageLite request, Answer<T> parser) {
-    return start(SERVICE + method, request, parser, false);
+  private <Q extends MessageLite, R extends MessageLite, T> CompletableFuture<T> call(
+      Method<Q, R> method, Q request, Decoder<R, T> decoder) {
+    Time time = Time.until(seams.loop().nanoTime() + deadlineNanos, READ_NANOS);
+    CompletableFuture<T> result = seams.loop().newFuture();
+    AdminCall<R, T> call = new AdminCall<>(result, decoder, method.isRepeatable());
+    return pending.submit(
+        result,
+        () -> call.running = retry.start(endpoints, method, () -> request, time, call),
+        closed -> call.close());
   }
 
-  private <T> CompletableFuture<T> start(
-      String method, MessageLite request, Answer<T> parser, boolean isReadOnly) {
-    Attempt<T> attempt =
-        new Attempt<>(
-            method,
-            request.toByteString(),
-            parser,
-            isReadOnly,
-            seams.loop().nanoTime() + deadlineNanos);
-    inbox.add(attempt);
-    return attempt.future;
+  private interface Decoder<R, T> {
+    T decode(R response) throws InvalidProtocolBufferException;
   }
 
-  /** Parses a response. */
-  private interface Answer<T> {
-    T parse(ByteString answer) throws InvalidProtocolBufferException;
-  }
+  private final class AdminCall<R, T> extends RetriedCall<R, T> {
+    private final Decoder<R, T> decoder;
+    private final boolean isRepeatable;
+    private Retry.Running running = () -> false;
 
-  /** One operation, tried on one node after another. Owned by the loop. */
-  private final class Attempt<T> implements RpcReply {
-    private final String method;
-    private final ByteString request;
-    private final Answer<T> parser;
-    private final boolean isReadOnly;
-    private final long deadline;
-    private final CompletableFuture<T> future = seams.loop().newFuture();
-
-    /** The last explicit refusal by a node. It explains more than a timeout does. */
-    private Optional<RpcFailure> refusal = Optional.empty();
-
-    private String address = "";
-    private int failures;
-    private boolean isAsking;
-
-    Attempt(
-        String method, ByteString request, Answer<T> parser, boolean isReadOnly, long deadline) {
-      this.method = method;
-      this.request = request;
-      this.parser = parser;
-      this.isReadOnly = isReadOnly;
-      this.deadline = deadline;
+    AdminCall(CompletableFuture<T> result, Decoder<R, T> decoder, boolean isRepeatable) {
+      super(result);
+      this.decoder = decoder;
+      this.isRepeatable = isRepeatable;
     }
 
-    void start() {
-      pending.put(this, true);
-      send();
+    @Override
+    public Next answered(R response) {
+      try {
+        return complete(decoder.decode(response));
+      } catch (InvalidProtocolBufferException malformed) {
+        return Next.OTHER_NODE;
+      }
     }
 
-    /** Fails the operation before anything is sent. */
-    void refuse() {
-      future.completeExceptionally(Calls.closed());
+    @Override
+    public void timedOut(Optional<RpcFailure> refusal, RpcFailure last) {
+      refusal.ifPresentOrElse(
+          this::failed, () -> fail(Code.UNAVAILABLE, "deadline exceeded: " + endpoints.cause()));
     }
 
     void close() {
-      boolean mayHaveHappened = isAsking && !isReadOnly;
-      pending.remove(this);
-      future.completeExceptionally(
+      result.completeExceptionally(
           FlotillaException.closed(
-              mayHaveHappened ? Code.UNKNOWN_OUTCOME : Code.UNAVAILABLE,
+              running.isAsking() && !isRepeatable ? Code.UNKNOWN_OUTCOME : Code.UNAVAILABLE,
               "the client was closed before there was an answer"));
-    }
-
-    private void send() {
-      long remaining = deadline - seams.loop().nanoTime();
-      if (future.isDone()) {
-        pending.remove(this);
-      } else if (remaining <= 0) {
-        boolean isBusy = refusal.isPresent() && refusal.get().code() == RpcFailure.Code.BUSY;
-        fail(
-            isBusy ? Code.BUSY : Code.UNAVAILABLE,
-            refusal.map(RpcFailure::message).orElse("deadline exceeded: " + endpoints.cause()));
-      } else {
-        isAsking = true;
-        long timeoutNanos =
-            isReadOnly ? Math.min(remaining, endpoints.timeoutNanos(READ_NANOS)) : remaining;
-        address = endpoints.current();
-        seams.rpc().ask(address, method, request, timeoutNanos, this);
-      }
-    }
-
-    private void fail(Code code, String message) {
-      pending.remove(this);
-      future.completeExceptionally(new FlotillaException(code, message));
-    }
-
-    @Override
-    public void answer(ByteString response) {
-      seams.loop().execute(() -> answered(response));
-    }
-
-    @Override
-    public void fail(RpcFailure failure) {
-      seams.loop().execute(() -> failed(failure));
-    }
-
-    private void answered(ByteString response) {
-      try {
-        T answer = parser.parse(response);
-        endpoints.answered();
-        pending.remove(this);
-        future.complete(answer);
-      } catch (InvalidProtocolBufferException malformed) {
-        failed(new RpcFailure(RpcFailure.Code.NO_ANSWER, "the answer is malformed"));
-      }
-    }
-
-    private void failed(RpcFailure failure) {
-      isAsking = false;
-      boolean isUnheard =
-          failure.code() == RpcFailure.Code.UNSENT || failure.code() == RpcFailure.Code.NO_ANSWER;
-      // One silent node lengthens the timeout once, however many requests it has left unanswered.
-      if (isUnheard && address.equals(endpoints.current())) {
-        endpoints.failed(failure);
-      }
-      switch (failure.code()) {
-        case INVALID_ARGUMENT -> fail(Code.INVALID_ARGUMENT, failure.message());
-        case UNAUTHENTICATED -> fail(Code.UNAUTHENTICATED, failure.message());
-        case PERMISSION_DENIED -> fail(Code.PERMISSION_DENIED, failure.message());
-        case NO_ANSWER, UNKNOWN_OUTCOME -> {
-          if (isReadOnly) {
-            retry();
-          } else {
-            // The node may stay down, so the next change must start with another one.
-            endpoints.leave(address);
-            fail(Code.UNKNOWN_OUTCOME, failure.message());
-          }
-        }
-        case BUSY, UNAVAILABLE, UNIMPLEMENTED -> {
-          refusal = Optional.of(failure);
-          retry();
-        }
-        default -> retry();
-      }
-    }
-
-    private void retry() {
-      endpoints.leave(address);
-      long remaining = Math.max(0, deadline - seams.loop().nanoTime());
-      seams.loop().schedule(Math.min(remaining, backoff.nanosAfter(failures++)), this::send);
     }
   }
 }

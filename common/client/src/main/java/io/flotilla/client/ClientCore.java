@@ -1,11 +1,13 @@
 package io.flotilla.client;
 
 import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun;
@@ -34,6 +36,14 @@ final class ClientCore {
   private final MapWatch watch;
   private final Sessions sessions;
   private final Inbox<PendingCall> inbox;
+  private final ConflictBackoff conflicts;
+
+  /** The scans, transactions and cuts, which fail if the client loses its cluster or its login. */
+  private final PendingWork runs;
+
+  /** The calls to the controller and to replicas, which need no map. */
+  private final PendingWork maintenance;
+
   private final Optional<Runnable> stopLoop;
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
@@ -48,6 +58,9 @@ final class ClientCore {
     this.stopLoop = stopLoop;
     long deadlineNanos = config.deadline().toNanos();
     this.admission = new Admission(seams.loop(), config.maxPending());
+    this.runs = new PendingWork(seams.loop());
+    this.maintenance = new PendingWork(seams.loop());
+    this.conflicts = new ConflictBackoff(seams);
     Endpoints endpoints = new Endpoints(config.endpoints(), seams.random());
     ShardRouter router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
@@ -55,23 +68,28 @@ final class ClientCore {
     this.sessions = new Sessions(seams, issuers);
     this.calls = new Calls(seams, router, sessions, watch, config.endpoints());
     this.admin =
-        new AdminClient(seams, new Endpoints(config.endpoints(), seams.random()), deadlineNanos);
-    this.replicas = new ReplicaClient(seams, deadlineNanos);
+        new AdminClient(
+            seams, new Endpoints(config.endpoints(), seams.random()), maintenance, deadlineNanos);
+    this.replicas = new ReplicaClient(seams, maintenance, deadlineNanos);
     this.coordination = new Tasks(seams.loop(), () -> router.map().isPresent());
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
     endpoints.onDenied(denial -> deny(FlotillaException.denied(denial)));
     issuers.onDenied(denial -> deny(FlotillaException.denied(denial)));
     this.watchers = new Watchers(seams, config.endpoints(), watch);
-    this.cuts = new Cuts(seams, config.endpoints(), watch);
+    this.cuts = new Cuts(seams, config.endpoints(), watch, runs);
     this.views = new Views(seams, config.endpoints(), cuts);
     this.flushes =
         new Flushes(
             seams.loop(),
             () -> Stream.concat(inbox.waiting().stream(), calls.pending().stream()).toList());
-    this.scans = new ScanCalls(seams, admission, router, watch, calls);
+    this.scans = new ScanCalls(seams, admission, router, watch, calls, runs);
     this.transactions =
         new TransactionCalls(
-            new TransactionRun.Context(seams, router, watch, sessions, calls), admission, flushes);
+            new TransactionRun.Context(seams, router, watch, sessions, calls),
+            admission,
+            flushes,
+            conflicts,
+            runs);
     this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox);
     watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
@@ -96,7 +114,7 @@ final class ClientCore {
   private void forgetCluster() {
     calls.forgetCluster();
     watchers.forgetCluster();
-    failRuns(
+    runs.interrupt(
         new FlotillaException(
             FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
   }
@@ -104,13 +122,7 @@ final class ClientCore {
   private void deny(FlotillaException denial) {
     calls.denyWaiting(denial);
     watchers.failAll(denial);
-    failRuns(denial);
-  }
-
-  private void failRuns(FlotillaException failure) {
-    cuts.failAll(failure);
-    scans.failAll(failure);
-    transactions.failAll(failure);
+    runs.interrupt(denial);
   }
 
   /** Fails the calls at once, and disconnects when the nodes have heard of leases and views. */
@@ -130,10 +142,9 @@ final class ClientCore {
   private void failCalls() {
     calls.refuse();
     watchers.close("the client is closed");
-    failRuns(Calls.closed());
-    transactions.close();
-    admin.close();
-    replicas.close();
+    runs.close();
+    conflicts.close();
+    maintenance.close();
   }
 
   private void disconnect() {
@@ -160,10 +171,8 @@ final class ClientCore {
     coordination.close();
     flushes.close();
     inbox.close();
-    scans.refuse();
-    cuts.refuse();
-    transactions.refuse();
-    admin.refuse();
-    replicas.refuse();
+    runs.refuse();
+    conflicts.refuse();
+    maintenance.refuse();
   }
 }

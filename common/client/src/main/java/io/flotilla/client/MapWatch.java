@@ -1,12 +1,14 @@
 package io.flotilla.client;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.Endpoints;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
@@ -23,8 +25,6 @@ import java.util.function.Consumer;
  * map costs one retry.
  */
 public final class MapWatch {
-  private static final String QUERY = "flotilla.v1.Controller/Query";
-  private static final String WATCH = "flotilla.v1.Controller/WatchAfter";
 
   /**
    * Nodes hold a poll for at most 5 s. With a much longer timeout, a lost response would leave the
@@ -121,7 +121,7 @@ public final class MapWatch {
   public void refresh() {
     if (!isQuerying && !isClosed) {
       isQuerying = true;
-      ask(QUERY, latest(), QUERY_NANOS, this::queried);
+      ask(Controller.QUERY, latest(), QUERY_NANOS, this::queried);
       wake();
     }
   }
@@ -136,9 +136,9 @@ public final class MapWatch {
     return endpoints.cause();
   }
 
-  private void queried(String address, Optional<ByteString> answer) {
+  private void queried(String address, Optional<QueryResponse> answer) {
     seams.loop().schedule(PAUSE_NANOS, () -> isQuerying = false);
-    answer.ifPresentOrElse(bytes -> take(address, bytes), () -> endpoints.leave(address));
+    answer.ifPresentOrElse(response -> take(address, response), () -> endpoints.leave(address));
   }
 
   private void poll() {
@@ -147,13 +147,13 @@ public final class MapWatch {
       return;
     }
     if (newest.isPresent()) {
-      ask(WATCH, after(version()), POLL_NANOS, this::polled);
+      ask(Controller.WATCH_AFTER, after(version()), POLL_NANOS, this::polled);
     } else if (failures == 0 || isBound) {
-      ask(QUERY, latest(), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
+      ask(Controller.QUERY, latest(), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
     } else {
       // Only the controller's leader knows the latest map. Without a leader any node's map will do:
       // groups still serve data, and their refusals correct stale entries.
-      ask(WATCH, after(0), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
+      ask(Controller.WATCH_AFTER, after(0), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
     }
   }
 
@@ -167,25 +167,23 @@ public final class MapWatch {
   }
 
   /** Clients take the copy of the node that they ask, or all of them would reach the controller. */
-  private ByteString latest() {
+  private QueryRequest latest() {
     return QueryRequest.newBuilder()
         .setVersion(-1)
         .setKnownCluster(knownCluster())
         .setKnownVersion(version())
         .setCached(!isBound)
-        .build()
-        .toByteString();
+        .build();
   }
 
-  private ByteString after(long version) {
+  private WatchRequest after(long version) {
     return WatchRequest.newBuilder()
         .setAfterVersion(version)
         .setKnownCluster(knownCluster())
-        .build()
-        .toByteString();
+        .build();
   }
 
-  private void polled(String address, Optional<ByteString> answer) {
+  private void polled(String address, Optional<QueryResponse> answer) {
     if (answer.isPresent()) {
       failures = 0;
       boolean hadMap = version() > 0;
@@ -211,12 +209,11 @@ public final class MapWatch {
   }
 
   /** Returns whether the response has a map or changes; a poll that timed out has neither. */
-  private boolean take(String address, ByteString answer) {
+  private boolean take(String address, QueryResponse response) {
     if (isClosed) {
       return false;
     }
     try {
-      QueryResponse response = QueryResponse.parseFrom(answer);
       Optional<ShardMap> map =
           response.hasMap() ? Optional.of(ShardMaps.decode(response.getMap())) : Optional.empty();
       if (!isOfOurCluster(response.getCluster())) {
@@ -263,28 +260,25 @@ public final class MapWatch {
     return true;
   }
 
-  private void ask(
-      String method,
-      ByteString request,
+  private <Q extends MessageLite> void ask(
+      Method<Q, QueryResponse> method,
+      Q request,
       long timeoutNanos,
-      BiConsumer<String, Optional<ByteString>> then) {
+      BiConsumer<String, Optional<QueryResponse>> then) {
     String address = endpoints.current();
-    seams
-        .rpc()
+    Caller.on(seams.loop(), seams.rpc())
         .ask(
             address,
             method,
             request,
             timeoutNanos,
-            Replies.onLoop(
-                seams.loop(),
-                response -> {
-                  endpoints.answered();
-                  then.accept(address, Optional.of(response));
-                },
-                failure -> {
-                  endpoints.failed(failure);
-                  then.accept(address, Optional.empty());
-                }));
+            response -> {
+              endpoints.answered();
+              then.accept(address, Optional.of(response));
+            },
+            failure -> {
+              endpoints.failed(failure);
+              then.accept(address, Optional.empty());
+            });
   }
 }

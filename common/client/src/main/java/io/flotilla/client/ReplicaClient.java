@@ -1,13 +1,14 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.Replies;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.client.call.Calls;
-import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.replica.LeaderCalls;
 import io.flotilla.client.replica.Verification;
 import io.flotilla.internal.v1.BackupCloseRequest;
@@ -16,21 +17,20 @@ import io.flotilla.internal.v1.BackupOpenResponse;
 import io.flotilla.internal.v1.BackupPageRequest;
 import io.flotilla.internal.v1.BackupPageResponse;
 import io.flotilla.internal.v1.BackupShard;
+import io.flotilla.internal.v1.ReplicasRequest;
 import io.flotilla.internal.v1.ReplicasResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Maintenance calls that go directly to the replicas of a group and need no controller.
  * Thread-safe; futures are completed on the client's loop.
  */
 public final class ReplicaClient {
-  private static final String BACKUP = "flotilla.internal.v1.Backup/";
-  private static final String REPLICAS = "flotilla.internal.v1.Node/Replicas";
   private static final long STEP_NANOS = 2_000_000_000L;
 
   /** Checkpointing a large group is slow. A dead node is detected without this timeout. */
@@ -42,27 +42,19 @@ public final class ReplicaClient {
     void at(long rows, int shard);
   }
 
-  /** An operation that may take several requests. */
-  private record Task(CompletableFuture<?> whole, Runnable start) {}
-
   private final ClientSeams seams;
-  private final LeaderCalls steps;
-  private final LeaderCalls opens;
+  private final Caller caller;
+  private final PendingWork pending;
   private final long deadlineNanos;
-  private final Inbox<Task> inbox;
-  private final List<Task> underWay = new ArrayList<>();
 
   /**
    * @param deadlineNanos how long a group may have no leader, and a node may take to answer
    */
-  ReplicaClient(ClientSeams seams, long deadlineNanos) {
+  ReplicaClient(ClientSeams seams, PendingWork pending, long deadlineNanos) {
     this.seams = seams;
-    this.steps = new LeaderCalls(seams, STEP_NANOS, deadlineNanos);
-    this.opens = new LeaderCalls(seams, OPEN_NANOS, deadlineNanos);
+    this.caller = Caller.on(seams.loop(), seams.rpc()).whenConnected();
+    this.pending = pending;
     this.deadlineNanos = deadlineNanos;
-    this.inbox =
-        new Inbox<>(
-            seams.loop(), this::start, task -> task.whole.completeExceptionally(Calls.closed()));
   }
 
   /**
@@ -70,9 +62,8 @@ public final class ReplicaClient {
    * digests in node order. There is no overall deadline.
    */
   public CompletableFuture<List<ReplicaDigest>> verify(GroupMembers group, Progress progress) {
-    Verification reading = new Verification(seams, steps, group, progress);
-    inbox.add(new Task(reading.future(), reading::start));
-    return reading.future();
+    Verification reading = new Verification(seams, leaderOf(group), group, progress);
+    return pending.submit(reading.future(), reading::start);
   }
 
   /**
@@ -80,21 +71,21 @@ public final class ReplicaClient {
    * acknowledged before this call.
    */
   public CompletableFuture<GroupBackup> openBackup(GroupMembers group) {
-    ByteString request =
-        BackupOpenRequest.newBuilder()
-            .setGid(group.gid())
-            .setIncarnation(group.incarnation())
-            .build()
-            .toByteString();
-    return begin(
-        whole ->
-            opens.ask(
-                whole,
-                group,
-                BACKUP + "Open",
-                request,
-                answer -> opened(group, BackupOpenResponse.parseFrom(answer)),
-                whole::complete));
+    CompletableFuture<GroupBackup> backup = seams.loop().newFuture();
+    return pending.submit(
+        backup,
+        () ->
+            leaderOf(group)
+                .ask(
+                    backup,
+                    InternalApi.Backup.OPEN,
+                    openRequest(group).build(),
+                    OPEN_NANOS,
+                    response ->
+                        opened(group, response).isPresent()
+                            ? Optional.empty()
+                            : Optional.of(response.getNotLeader().getLeader()),
+                    response -> backup.complete(opened(group, response).orElseThrow())));
   }
 
   /**
@@ -102,28 +93,24 @@ public final class ReplicaClient {
    * log, even entries that may never have been acknowledged.
    */
   public CompletableFuture<GroupBackup> salvage(GroupMembers group, NodeAddress survivor) {
-    BackupOpenRequest request =
-        BackupOpenRequest.newBuilder()
-            .setGid(group.gid())
-            .setIncarnation(group.incarnation())
-            .setAlone(true)
-            .build();
-    return begin(
-        whole ->
-            ask(
-                whole,
-                survivor,
-                BACKUP + "Open",
-                request.toByteString(),
-                OPEN_NANOS,
-                answer -> salvaged(group, BackupOpenResponse.parseFrom(answer))));
+    BackupOpenRequest request = openRequest(group).setAlone(true).build();
+    return ask(
+        survivor,
+        InternalApi.Backup.OPEN,
+        request,
+        OPEN_NANOS,
+        response -> opened(group, response));
   }
 
   /** Returns the states of a node's replicas. Fails if the node does not respond within 2 s. */
   public CompletableFuture<List<ReplicaState>> replicas(NodeAddress node) {
-    return begin(
-        whole ->
-            ask(whole, node, REPLICAS, ByteString.EMPTY, STEP_NANOS, ReplicaClient::readReplicas));
+    ReplicasRequest request = ReplicasRequest.getDefaultInstance();
+    return ask(
+        node,
+        InternalApi.Node.REPLICAS,
+        request,
+        STEP_NANOS,
+        response -> Optional.of(readReplicas(response)));
   }
 
   /** Rows of a shard after {@code after}, which is empty for the first page. */
@@ -151,88 +138,50 @@ public final class ReplicaClient {
             .setAfter(after)
             .setSinceVersion(sinceVersion)
             .build();
-    return begin(
-        whole ->
-            ask(
-                whole,
-                backup.keeper(),
-                BACKUP + "Page",
-                request.toByteString(),
-                deadlineNanos,
-                ReplicaClient::readPage));
+    return ask(
+        backup.keeper(), InternalApi.Backup.PAGE, request, deadlineNanos, ReplicaClient::readPage);
   }
 
   /** Releases a backup. Its node also releases it after a minute without reads. */
   public CompletableFuture<Boolean> closeBackup(GroupBackup backup) {
     BackupCloseRequest request = BackupCloseRequest.newBuilder().setBackup(backup.id()).build();
-    return begin(
-        whole ->
-            ask(
-                whole,
-                backup.keeper(),
-                BACKUP + "Close",
-                request.toByteString(),
-                deadlineNanos,
-                answer -> true));
+    return ask(
+        backup.keeper(),
+        InternalApi.Backup.CLOSE,
+        request,
+        deadlineNanos,
+        any -> Optional.of(true));
   }
 
-  /** Fails all future requests. Any thread, before {@link #close} is queued. */
-  void refuse() {
-    inbox.close();
+  private LeaderCalls leaderOf(GroupMembers group) {
+    return new LeaderCalls(seams, group, deadlineNanos);
   }
 
-  /** Fails all pending operations. */
-  void close() {
-    underWay.forEach(task -> task.whole.completeExceptionally(Calls.closed()));
+  private static BackupOpenRequest.Builder openRequest(GroupMembers group) {
+    return BackupOpenRequest.newBuilder().setGid(group.gid()).setIncarnation(group.incarnation());
   }
 
-  private <T> CompletableFuture<T> begin(Consumer<CompletableFuture<T>> questions) {
-    CompletableFuture<T> whole = seams.loop().newFuture();
-    inbox.add(new Task(whole, () -> questions.accept(whole)));
-    return whole;
-  }
-
-  private void start(Task task) {
-    underWay.removeIf(other -> other.whole.isDone());
-    underWay.add(task);
-    task.start.run();
-  }
-
-  private interface Reader<T> {
-    T read(ByteString answer) throws InvalidProtocolBufferException;
-  }
-
-  private <T> void ask(
-      CompletableFuture<T> whole,
+  /** Asks one node once. {@code reader} returns nothing for a response that makes no sense. */
+  private <Q extends MessageLite, R extends MessageLite, T> CompletableFuture<T> ask(
       NodeAddress node,
-      String method,
-      ByteString request,
+      Method<Q, R> method,
+      Q request,
       long nanos,
-      Reader<T> reader) {
-    seams
-        .rpc()
-        .askWhenConnected(
-            node.client(),
-            method,
-            request,
-            nanos,
-            Replies.onLoop(
-                seams.loop(),
-                response -> answered(whole, node, response, reader),
-                failure ->
-                    whole.completeExceptionally(
-                        failure.isDenial()
-                            ? FlotillaException.denied(failure)
-                            : gone(node, failure.message()))));
-  }
-
-  private static <T> void answered(
-      CompletableFuture<T> whole, NodeAddress node, ByteString response, Reader<T> reader) {
-    try {
-      whole.complete(reader.read(response));
-    } catch (InvalidProtocolBufferException malformed) {
-      whole.completeExceptionally(gone(node, "its answer is malformed"));
-    }
+      Function<R, Optional<T>> reader) {
+    CompletableFuture<T> result = seams.loop().newFuture();
+    Consumer<RpcFailure> fail =
+        failure ->
+            result.completeExceptionally(
+                failure.isDenial()
+                    ? FlotillaException.denied(failure)
+                    : gone(node, failure.message()));
+    Consumer<R> read =
+        response ->
+            reader
+                .apply(response)
+                .ifPresentOrElse(result::complete, () -> fail.accept(Caller.MALFORMED));
+    return pending.submit(
+        result, () -> caller.ask(node.client(), method, request, nanos, read, fail));
   }
 
   private static FlotillaException gone(NodeAddress node, String why) {
@@ -240,41 +189,28 @@ public final class ReplicaClient {
         FlotillaException.Code.UNAVAILABLE, "node " + node.node() + ": " + why);
   }
 
-  private static GroupCalls.Heard<GroupBackup> opened(
-      GroupMembers group, BackupOpenResponse response) {
-    if (response.hasNotLeader()) {
-      return GroupCalls.Heard.notLeader(response.getNotLeader().getLeader());
-    }
+  /** Empty if no member has opened the backup. */
+  private static Optional<GroupBackup> opened(GroupMembers group, BackupOpenResponse response) {
     TreeMap<Integer, Long> rows = new TreeMap<>();
     for (BackupShard shard : response.getShardsList()) {
       rows.put(shard.getShard(), shard.getRows());
     }
     return group.nodes().stream()
-        .filter(node -> node.node() == response.getNode())
+        .filter(node -> !response.hasNotLeader() && node.node() == response.getNode())
         .findFirst()
         .map(
             keeper ->
-                GroupCalls.Heard.answer(
-                    new GroupBackup(
-                        response.getBackup(),
-                        keeper,
-                        response.getTerm(),
-                        response.getIndex(),
-                        rows,
-                        response.getUnresolvedWrites())))
-        .orElse(GroupCalls.Heard.notLeader(0));
+                new GroupBackup(
+                    response.getBackup(),
+                    keeper,
+                    response.getTerm(),
+                    response.getIndex(),
+                    rows,
+                    response.getUnresolvedWrites()));
   }
 
-  private static GroupBackup salvaged(GroupMembers group, BackupOpenResponse response)
-      throws InvalidProtocolBufferException {
-    return opened(group, response)
-        .answer()
-        .orElseThrow(() -> new InvalidProtocolBufferException("the replica is not there"));
-  }
-
-  private static List<ReplicaState> readReplicas(ByteString answer)
-      throws InvalidProtocolBufferException {
-    return ReplicasResponse.parseFrom(answer).getReplicasList().stream()
+  private static List<ReplicaState> readReplicas(ReplicasResponse response) {
+    return response.getReplicasList().stream()
         .map(
             replica ->
                 new ReplicaState(
@@ -292,22 +228,22 @@ public final class ReplicaClient {
         .toList();
   }
 
-  private static ChangePage readPage(ByteString answer) throws InvalidProtocolBufferException {
-    BackupPageResponse response = BackupPageResponse.parseFrom(answer);
+  private static Optional<ChangePage> readPage(BackupPageResponse response) {
     if (response.getMore() && response.getRowsCount() == 0) {
-      throw new InvalidProtocolBufferException("an empty page announces more rows");
+      return Optional.empty();
     }
-    return new ChangePage(
-        response.getRowsList().stream()
-            .map(
-                row ->
-                    new ChangePage.Row(
-                        row.getKey(),
-                        row.hasFingerprint() ? Optional.empty() : Optional.of(row.getValue()),
-                        row.getFingerprint(),
-                        row.getExpiresAtMs()))
-            .toList(),
-        response.getMore(),
-        response.getVersion());
+    return Optional.of(
+        new ChangePage(
+            response.getRowsList().stream()
+                .map(
+                    row ->
+                        new ChangePage.Row(
+                            row.getKey(),
+                            row.hasFingerprint() ? Optional.empty() : Optional.of(row.getValue()),
+                            row.getFingerprint(),
+                            row.getExpiresAtMs()))
+                .toList(),
+            response.getMore(),
+            response.getVersion()));
   }
 }

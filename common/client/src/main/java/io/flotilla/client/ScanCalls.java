@@ -3,7 +3,7 @@ package io.flotilla.client;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.handoff.Futures;
-import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.scan.Count;
@@ -13,39 +13,33 @@ import io.flotilla.client.scan.Scan;
 import io.flotilla.client.scan.ScanRows;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-/** Starts the scans and counts of a client, and knows those that are running. */
+/** Starts the scans and counts of a client. */
 final class ScanCalls {
   private final ClientSeams seams;
   private final Admission admission;
   private final ShardRouter router;
   private final MapWatch watch;
   private final RangeCall.Context ranges;
-  private final Inbox<RangeCall> inbox;
-  private final Set<RangeCall> running = new LinkedHashSet<>();
+  private final PendingWork pending;
 
   ScanCalls(
-      ClientSeams seams, Admission admission, ShardRouter router, MapWatch watch, Calls calls) {
+      ClientSeams seams,
+      Admission admission,
+      ShardRouter router,
+      MapWatch watch,
+      Calls calls,
+      PendingWork pending) {
     this.seams = seams;
     this.admission = admission;
     this.router = router;
     this.watch = watch;
     this.ranges = new RangeCall.Context(seams, new LiveOwners(router, watch, calls), this::over);
-    this.inbox =
-        new Inbox<>(
-            seams.loop(),
-            this::start,
-            call -> {
-              admission.leave(0);
-              call.refuse();
-            });
+    this.pending = pending;
   }
 
   /** On the loop, once a call has been answered. */
@@ -91,7 +85,7 @@ final class ScanCalls {
       admission.enter(options, 0);
       RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
       call.traceIn(options.trace());
-      inbox.add(call);
+      pending.submit(call);
       Futures.onCancel(result, () -> seams.loop().execute(call::cancel));
     } catch (FlotillaException refused) {
       result.completeExceptionally(refused);
@@ -99,25 +93,8 @@ final class ScanCalls {
     return options.deliver(result);
   }
 
-  /** Refuses the calls that have not started, and all later ones. Any thread. */
-  void refuse() {
-    inbox.close();
-  }
-
-  /** On the loop. */
-  void failAll(FlotillaException failure) {
-    List.copyOf(running).forEach(scan -> scan.fail(failure));
-  }
-
-  private void start(RangeCall scan) {
-    if (!scan.isOver()) {
-      running.add(scan);
-      scan.start();
-    }
-  }
-
   private void over(RangeCall scan) {
-    running.remove(scan);
+    pending.finished(scan);
     admission.leave(0);
   }
 }

@@ -4,36 +4,37 @@ import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.handoff.Futures;
-import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.v1.TransactRequest;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Starts the transactions of a client, and knows those that are running. */
+/** Starts the transactions of a client. */
 final class TransactionCalls {
   private final ClientSeams seams;
   private final TransactionRun.Context context;
   private final Admission admission;
   private final Flushes flushes;
   private final ConflictBackoff conflicts;
-  private final Inbox<TransactionRun> inbox;
-  private final Set<TransactionRun> running = new LinkedHashSet<>();
+  private final PendingWork pending;
 
-  TransactionCalls(TransactionRun.Context context, Admission admission, Flushes flushes) {
+  TransactionCalls(
+      TransactionRun.Context context,
+      Admission admission,
+      Flushes flushes,
+      ConflictBackoff conflicts,
+      PendingWork pending) {
     this.seams = context.seams();
     this.context = context;
     this.admission = admission;
     this.flushes = flushes;
-    this.conflicts = new ConflictBackoff(seams);
-    this.inbox = new Inbox<>(seams.loop(), this::begin, TransactionRun::refuse);
+    this.conflicts = conflicts;
+    this.pending = pending;
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
@@ -65,12 +66,12 @@ final class TransactionCalls {
             seams.loop().nanoTime() + options.deadlineNanos(),
             result,
             over -> {
-              running.remove(over);
+              pending.finished(over);
               admission.leave(bytes);
             });
     run.traceIn(options.trace());
     adjust.accept(run);
-    inbox.add(run);
+    pending.submit(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
     return flushes.track(options, result);
   }
@@ -106,22 +107,6 @@ final class TransactionCalls {
     };
   }
 
-  /** Refuses the calls that have not started, and all later ones. Any thread. */
-  void refuse() {
-    inbox.close();
-    conflicts.refuse();
-  }
-
-  /** On the loop. */
-  void failAll(FlotillaException failure) {
-    List.copyOf(running).forEach(run -> run.interrupt(failure));
-  }
-
-  /** Ends the pauses between runs. On the loop. */
-  void close() {
-    conflicts.close();
-  }
-
   private OptimisticTransaction.Setting setting(CallOptions options) {
     Executor executor = options.executor().orElse(Runnable::run);
     return new OptimisticTransaction.Setting(
@@ -135,12 +120,5 @@ final class TransactionCalls {
     CompletableFuture<T> result = seams.loop().newFuture();
     return new OptimisticTransaction<>(store, TransactionScope.around(function), setting, result)
         .start();
-  }
-
-  private void begin(TransactionRun run) {
-    if (!run.isOver()) {
-      running.add(run);
-      run.start();
-    }
   }
 }

@@ -11,6 +11,7 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.v1.StatusResponse;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +37,7 @@ final class AdminClientTest {
         new AdminClient(
             new ClientSeams(real.loop(), new HalfDead(), real.random()),
             new Endpoints(List.of("alive:1", "dead:1"), real.random()),
+            new PendingWork(real.loop()),
             FakeCluster.SECOND);
     CompletableFuture<?> transfer = cluster.await(admin.transferLeader(3, 1));
     CompletionException thrown = catchThrowableOfType(CompletionException.class, transfer::join);
@@ -55,6 +57,7 @@ final class AdminClientTest {
         new AdminClient(
             new ClientSeams(real.loop(), network, real.random()),
             new Endpoints(addresses, real.random()),
+            new PendingWork(real.loop()),
             10 * FakeCluster.SECOND);
 
     List<CompletableFuture<StatusResponse>> answers =

@@ -9,6 +9,8 @@ import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.PendingWork;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,23 +84,36 @@ final class CloseTest {
   void aChangeThatWasSentWhileAnotherThreadClosesIsUnknown() {
     FakeCluster cluster = new FakeCluster(1, 1);
     ClientSeams real = cluster.seams();
-    AtomicReference<AdminClient> admin = new AtomicReference<>();
+    AtomicReference<PendingWork> pending = new AtomicReference<>();
     Loop closing =
         new Loop(
             real.loop(),
             task -> {
               // The loop has run the task, and another thread has closed, before execute returns.
               task.run();
-              admin.get().refuse();
-              admin.get().close();
+              pending.get().close();
             });
-    admin.set(
+    pending.set(new PendingWork(closing));
+    AdminClient admin =
         new AdminClient(
             new ClientSeams(closing, real.rpc(), real.random()),
             new Endpoints(List.of(FakeCluster.address(1)), real.random()),
-            SECOND));
-    assertThat(codeOf(admin.get().pin(1))).isEqualTo(Code.UNKNOWN_OUTCOME);
-    assertThat(codeOf(admin.get().pin(1))).isEqualTo(Code.UNAVAILABLE);
+            pending.get(),
+            SECOND);
+    assertThat(codeOf(admin.pin(1))).isEqualTo(Code.UNKNOWN_OUTCOME);
+    assertThat(codeOf(admin.pin(1))).isEqualTo(Code.UNAVAILABLE);
+  }
+
+  @Test
+  void callsOfAClosedClientTakeNoRoom() {
+    ClientConfig config = new ClientConfig(List.of("n1:1"), Duration.ofSeconds(1), 1);
+    FlotillaClient client = FlotillaClient.over(new FakeCluster(1, 1).seams(), config);
+    client.close();
+    for (int call = 0; call < 2; call++) {
+      assertThat(codeOf(client.transact(Transaction.always().read(KEY))))
+          .isEqualTo(Code.UNAVAILABLE);
+      assertThat(codeOf(client.scan(KEY, 10, Optional.empty()))).isEqualTo(Code.UNAVAILABLE);
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Leaders;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Replies;
@@ -15,7 +16,6 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.cut.Cuts;
 import io.flotilla.internal.v1.CutObstacle.Cause;
 import io.flotilla.internal.v1.CutRoundRequest;
 import io.flotilla.internal.v1.CutRoundResponse;
@@ -67,7 +67,7 @@ public final class CutService {
   /** Binds the methods. */
   public void bind(RpcServer server) {
     LoopServer methods = new LoopServer(loop, server);
-    methods.bind(Cuts.TAKE, (call, reply) -> take(call, reply, true));
+    methods.bind(InternalApi.Cuts.TAKE.name(), (call, reply) -> take(call, reply, true));
     methods.bind(COORDINATE, (call, reply) -> take(call, reply, false));
     methods.bind(ROUND, this::round);
   }

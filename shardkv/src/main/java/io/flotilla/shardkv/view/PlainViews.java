@@ -13,10 +13,10 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.MapWatch;
-import io.flotilla.client.call.Calls;
 import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.view.PinnedView;
 import io.flotilla.client.view.Views;
@@ -53,7 +53,7 @@ public final class PlainViews {
   private final EventLoop loop;
   private final String cluster;
   private final Operations operations;
-  private final Cuts cuts;
+  private final PendingWork cuts;
   private final Views views;
 
   /** Starts the work for a call. It may throw a {@link FlotillaException}. */
@@ -67,8 +67,8 @@ public final class PlainViews {
     this.loop = seams.loop();
     this.cluster = node.identity().cluster();
     this.operations = operations;
-    this.cuts = new Cuts(seams, self, maps);
-    this.views = new Views(seams, self, cuts);
+    this.cuts = new PendingWork(seams.loop());
+    this.views = new Views(seams, self, new Cuts(seams, self, maps, cuts));
   }
 
   /** Binds the methods. Each has its own queue, so that long counts delay no other call. */
@@ -83,8 +83,7 @@ public final class PlainViews {
 
   /** Fails the calls that are under way. */
   public void stop() {
-    cuts.refuse();
-    cuts.failAll(Calls.closed());
+    cuts.close();
     views.abandon();
   }
 

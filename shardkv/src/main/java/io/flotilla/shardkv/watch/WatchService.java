@@ -10,7 +10,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.MapWatch;
-import io.flotilla.client.watch.PollLinks;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.watch.WatchMemory;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.history.DiskHistory;
@@ -90,7 +90,7 @@ public final class WatchService {
     server.bindStream(
         "flotilla.v1.Watches/Watch", stream -> new PlainWatch(loop, stream, watchers, stats));
     server.bindStream(
-        PollLinks.METHOD,
+        PublicApi.Watches.POLL.name(),
         stream -> {
           PollConnection connection = new PollConnection(loop, stream, this);
           loop.execute(

@@ -132,11 +132,6 @@ public final class Calls {
     }
   }
 
-  /** The failure of a call made after the client was closed. */
-  public static FlotillaException closed() {
-    return FlotillaException.closed("the client is closed; nothing was changed");
-  }
-
   /** Fails the pending calls and all later ones, but stays connected. */
   public void refuse() {
     isClosed = true;

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.CallTrace;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.session.Session;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
@@ -94,7 +95,7 @@ public final class PendingCall extends DueHeap.Entry {
 
   /** Fails a call that was never submitted, because the client is closed. Any thread. */
   public void refuse() {
-    completion.failed(Calls.closed());
+    completion.failed(PendingWork.closed());
   }
 
   /** The caller's future; empty for a read, and for a part of a larger call. */

@@ -4,6 +4,7 @@
  * <pre>
  * PendingLimit   bounds the calls and bytes that are under way
  * Inbox          carries an item to the loop, or refuses it after a close
+ * PendingWork    starts operations through an inbox, and fails the running ones at a close
  * Futures        carries a result back, and a cancellation forth
  * ResourceFuture carries a result that must be closed, or releases it if nobody takes it
  * </pre>

@@ -1,115 +1,103 @@
 package io.flotilla.client.replica;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.GroupCalls;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Retry;
+import io.flotilla.base.rpc.Retry.Next;
+import io.flotilla.base.rpc.Retry.Time;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.request.RetriedCall;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/**
- * Retries a request until a group's leader responds or the timeout expires. Only for idempotent
- * requests. Owned by the loop.
- */
+/** Asks the leader of one group, and remembers who that is. Owned by the loop. */
 public final class LeaderCalls {
-  private final ClientSeams seams;
-  private final GroupCalls calls;
-  private final Backoff backoff;
+  private final EventLoop loop;
+  private final Retry retry;
+  private final GroupMembers group;
+  private final Endpoints members;
   private final long timeoutNanos;
 
   /**
-   * Sets the two timeouts of all requests.
-   *
-   * @param answerNanos how long one member may take to answer
-   * @param timeoutNanos how long a group may have no leader
+   * @param timeoutNanos how long the group may have no leader
    */
-  public LeaderCalls(ClientSeams seams, long answerNanos, long timeoutNanos) {
-    this.seams = seams;
-    this.calls = new GroupCalls(seams.loop(), seams.rpc(), answerNanos);
-    this.backoff = new Backoff(seams.random());
+  public LeaderCalls(ClientSeams seams, GroupMembers group, long timeoutNanos) {
+    this.loop = seams.loop();
+    this.retry = new Retry(loop, seams.rpc(), seams.random());
+    this.group = group;
+    this.members =
+        new Endpoints(group.nodes().stream().map(NodeAddress::client).distinct().toList());
     this.timeoutNanos = timeoutNanos;
   }
 
   /**
-   * Passes the response to {@code then}, unless {@code whole} is done. A timeout fails {@code
-   * whole}.
+   * Passes the leader's response to {@code then}, unless {@code whole} is done. A timeout fails
+   * {@code whole}.
+   *
+   * @param answerNanos how long one member may take to answer
+   * @param redirect the node that a response names instead: 0 for none, and empty from the leader
    */
-  public <T> void ask(
+  public <Q extends MessageLite, R extends MessageLite> void ask(
       CompletableFuture<?> whole,
-      GroupMembers group,
-      String method,
-      ByteString request,
-      GroupCalls.Reader<T> reader,
-      Consumer<T> then) {
-    new Request<>(whole, group, method, request, reader, then).ask();
+      Method<Q, R> method,
+      Q request,
+      long answerNanos,
+      Function<R, Optional<Integer>> redirect,
+      Consumer<R> then) {
+    Time time = new Time(loop.nanoTime() + timeoutNanos, answerNanos, /* mayOverrun= */ true);
+    retry.start(members, method, () -> request, time, new Search<>(whole, redirect, then));
   }
 
-  private final class Request<T> implements GroupCalls.Reader<T> {
-    private final CompletableFuture<?> whole;
-    private final GroupMembers group;
-    private final String method;
-    private final ByteString request;
-    private final GroupCalls.Reader<T> reader;
-    private final Consumer<T> then;
-    private final long endNanos = seams.loop().nanoTime() + timeoutNanos;
+  private final class Search<R, T> extends RetriedCall<R, T> {
+    private final Function<R, Optional<Integer>> redirect;
+    private final Consumer<R> then;
 
-    /** The failures in the current round through the members, as a message suffix. */
-    private final StringBuilder causes = new StringBuilder();
+    /** The last failure at each address. */
+    private final TreeMap<String, String> causes = new TreeMap<>();
 
-    private int failures;
-
-    Request(
-        CompletableFuture<?> whole,
-        GroupMembers group,
-        String method,
-        ByteString request,
-        GroupCalls.Reader<T> reader,
-        Consumer<T> then) {
-      this.whole = whole;
-      this.group = group;
-      this.method = method;
-      this.request = request;
-      this.reader = reader;
+    Search(CompletableFuture<T> whole, Function<R, Optional<Integer>> redirect, Consumer<R> then) {
+      super(whole);
+      this.redirect = redirect;
       this.then = then;
     }
 
-    void ask() {
-      causes.setLength(0);
-      calls.ask(group, method, request, this, this::heard);
+    @Override
+    public Next answered(R response) {
+      Optional<Integer> leader = redirect.apply(response);
+      if (leader.isEmpty()) {
+        then.accept(response);
+        return Next.STOP;
+      }
+      causes.remove(members.current());
+      group.nodes().stream()
+          .filter(node -> node.node() == leader.get())
+          .forEach(node -> members.prefer(node.client()));
+      return Next.OTHER_NODE;
     }
 
     @Override
-    public GroupCalls.Heard<T> read(ByteString answer) throws InvalidProtocolBufferException {
-      return reader.read(answer);
+    public Next after(String address, RpcFailure failure, Next usual) {
+      causes.put(address, failure.message());
+      return failure.isDenial() ? Next.STOP : Next.OTHER_NODE;
     }
 
     @Override
-    public void failed(int node, RpcFailure failure) {
-      if (failure.isDenial()) {
-        whole.completeExceptionally(FlotillaException.denied(failure));
+    public void timedOut(Optional<RpcFailure> refusal, RpcFailure last) {
+      StringBuilder why = new StringBuilder("no leader of group " + group.gid() + " answers");
+      for (NodeAddress node : group.nodes()) {
+        Optional.ofNullable(causes.remove(node.client()))
+            .ifPresent(cause -> why.append("; node " + node.node() + ": " + cause));
       }
-      causes.append("; node ").append(node).append(": ").append(failure.message());
-    }
-
-    private void heard(Optional<T> answer) {
-      if (whole.isDone()) {
-        return;
-      }
-      if (answer.isPresent()) {
-        then.accept(answer.get());
-      } else if (seams.loop().nanoTime() > endNanos) {
-        whole.completeExceptionally(
-            new FlotillaException(
-                FlotillaException.Code.UNAVAILABLE,
-                "no leader of group " + group.gid() + " answers" + causes));
-      } else {
-        seams.loop().schedule(backoff.nanosAfter(failures++), this::ask);
-      }
+      fail(FlotillaException.Code.UNAVAILABLE, why.toString());
     }
   }
 }

@@ -1,9 +1,8 @@
 package io.flotilla.client.replica;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientSeams;
@@ -25,14 +24,13 @@ import java.util.concurrent.CompletableFuture;
  * collects the digests. Starts over if a replica missed a step. Owned by the loop.
  */
 public final class Verification {
-  private static final String SERVICE = "flotilla.internal.v1.Audit/";
-
   /** Runs before a replica that keeps missing steps is reported as unknown. */
   private static final int RUNS_MAX = 3;
 
   /** How long a follower may lag behind the last step. */
   private static final long LAG_NANOS = 3_000_000_000L;
 
+  private static final long STEP_NANOS = 2_000_000_000L;
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final long PAUSE_NANOS = 50_000_000L;
 
@@ -76,22 +74,25 @@ public final class Verification {
   }
 
   private void step(ByteString from) {
-    ByteString request =
+    DigestRequest request =
         DigestRequest.newBuilder()
             .setGid(group.gid())
             .setIncarnation(group.incarnation())
             .setStep(DigestStep.newBuilder().setRun(run).setFrom(from))
-            .build()
-            .toByteString();
-    leaders.ask(future, group, SERVICE + "Digest", request, Verification::read, this::stepped);
+            .build();
+    leaders.ask(
+        future,
+        InternalApi.Audit.DIGEST,
+        request,
+        STEP_NANOS,
+        Verification::redirect,
+        this::stepped);
   }
 
-  private static GroupCalls.Heard<DigestResponse> read(ByteString bytes)
-      throws InvalidProtocolBufferException {
-    DigestResponse response = DigestResponse.parseFrom(bytes);
+  private static Optional<Integer> redirect(DigestResponse response) {
     return response.hasNotLeader()
-        ? GroupCalls.Heard.notLeader(response.getNotLeader().getLeader())
-        : GroupCalls.Heard.answer(response);
+        ? Optional.of(response.getNotLeader().getLeader())
+        : Optional.empty();
   }
 
   private void stepped(DigestResponse answer) {
@@ -106,24 +107,20 @@ public final class Verification {
   }
 
   private void collect(NodeAddress node) {
-    ByteString request =
+    DigestsRequest request =
         DigestsRequest.newBuilder()
             .setGid(group.gid())
             .setIncarnation(group.incarnation())
             .setRun(run)
-            .build()
-            .toByteString();
-    seams
-        .rpc()
+            .build();
+    Caller.on(seams.loop(), seams.rpc())
         .ask(
             node.client(),
-            SERVICE + "Digests",
+            InternalApi.Audit.DIGESTS,
             request,
             ASK_NANOS,
-            Replies.onLoop(
-                seams.loop(),
-                response -> collected(node, parse(response)),
-                failure -> collected(node, Optional.empty())));
+            response -> collected(node, Optional.of(response)),
+            failure -> collected(node, Optional.empty()));
   }
 
   private void collected(NodeAddress node, Optional<DigestsResponse> answer) {
@@ -149,14 +146,6 @@ public final class Verification {
       start();
     } else {
       future.complete(List.copyOf(digests.values()));
-    }
-  }
-
-  private static Optional<DigestsResponse> parse(ByteString response) {
-    try {
-      return Optional.of(DigestsResponse.parseFrom(response));
-    } catch (InvalidProtocolBufferException malformed) {
-      return Optional.empty();
     }
   }
 

@@ -8,6 +8,8 @@
  * Utf8            encodes text, and refuses what UTF-8 cannot hold
  * RangeDelete     sends the steps of a range delete
  * Bulk            makes one call for each of many keys, at the pace of the cluster
+ * PublicApi       declares the methods of the gRPC API
+ * RetriedCall     ends a future with the outcome of a repeated request
  * </pre>
  */
 package io.flotilla.client.request;

@@ -1,9 +1,5 @@
 /**
- * Chooses where a request goes. {@code MapWatch} in the parent package supplies the shard maps.
- *
- * <pre>
- * ShardRouter   the group and the node for a shard, by the map and by hints in refusals
- * Endpoints     the next node for a request that any node can serve
- * </pre>
+ * Chooses the group and the node for a shard, by the map and by the hints in refusals. {@code
+ * MapWatch} in the parent package supplies the shard maps.
  */
 package io.flotilla.client.routing;

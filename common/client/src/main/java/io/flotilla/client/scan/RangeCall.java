@@ -5,9 +5,9 @@ import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /**
  * A read of all shards: its requests to their owners, its deadline and its end. Owned by the loop.
  */
-public abstract class RangeCall {
+public abstract class RangeCall implements PendingWork.Work {
   /**
    * The parts of the client that it uses. {@code onOver} is called once, before the result
    * completes.
@@ -57,6 +57,7 @@ public abstract class RangeCall {
   abstract void begin();
 
   /** Begins as soon as there is a map. */
+  @Override
   public final void start() {
     if (shardCount() == 0) {
       later(this::start, client.owners()::cause);
@@ -79,11 +80,19 @@ public abstract class RangeCall {
     fail(new FlotillaException(FlotillaException.Code.UNAVAILABLE, "cancelled"));
   }
 
-  /** Fails the call before it starts. Any thread. */
+  @Override
   public final void refuse() {
-    result.completeExceptionally(Calls.closed());
+    if (result.completeExceptionally(PendingWork.closed())) {
+      client.onOver().accept(this);
+    }
   }
 
+  @Override
+  public final void interrupt(FlotillaException failure) {
+    fail(failure);
+  }
+
+  @Override
   public final boolean isOver() {
     return isOver;
   }

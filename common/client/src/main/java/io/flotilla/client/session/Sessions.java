@@ -1,12 +1,11 @@
 package io.flotilla.client.session;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.Endpoints;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.OpenSessionResponse;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.Optional;
  * re-create it.)
  */
 public final class Sessions {
-  private static final String OPEN = "flotilla.v1.Kv/OpenSession";
   private static final long OPEN_NANOS = 1_000_000_000L;
   private static final long SPAN_NANOS_MAX = 24 * 3_600_000_000_000L;
 
@@ -118,40 +116,32 @@ public final class Sessions {
     isOpening = true;
     long asked = seams.loop().nanoTime();
     long askedIn = generation;
-    seams
-        .rpc()
+    Caller.on(seams.loop(), seams.rpc())
         .ask(
             endpoints.current(),
-            OPEN,
-            OpenSessionRequest.getDefaultInstance().toByteString(),
+            PublicApi.Kv.OPEN_SESSION,
+            OpenSessionRequest.getDefaultInstance(),
             endpoints.timeoutNanos(OPEN_NANOS),
-            Replies.onLoop(
-                seams.loop(),
-                response -> opened(askedIn, asked, response),
-                failure -> {
-                  endpoints.failed(failure);
-                  notOpened();
-                }));
+            response -> opened(askedIn, asked, response),
+            failure -> {
+              endpoints.failed(failure);
+              notOpened();
+            });
   }
 
-  private void opened(long askedIn, long asked, ByteString response) {
-    try {
-      OpenSessionResponse session = OpenSessionResponse.parseFrom(response);
-      long span = Math.min(session.getRemainingNanos(), SPAN_NANOS_MAX);
-      if (span <= 0 || askedIn != generation) {
-        notOpened();
-        return;
-      }
-      isOpening = false;
-      failures = 0;
-      endpoints.answered();
-      long now = seams.loop().nanoTime();
-      sessions.removeIf(old -> old.needsRenewal(now));
-      sessions.add(new Session(session.getSession(), asked + span / 2, asked + span / 4 * 3));
-      onOpened.run();
-    } catch (InvalidProtocolBufferException malformed) {
+  private void opened(long askedIn, long asked, OpenSessionResponse session) {
+    long span = Math.min(session.getRemainingNanos(), SPAN_NANOS_MAX);
+    if (span <= 0 || askedIn != generation) {
       notOpened();
+      return;
     }
+    isOpening = false;
+    failures = 0;
+    endpoints.answered();
+    long now = seams.loop().nanoTime();
+    sessions.removeIf(old -> old.needsRenewal(now));
+    sessions.add(new Session(session.getSession(), asked + span / 2, asked + span / 4 * 3));
+    onOpened.run();
   }
 
   private void notOpened() {

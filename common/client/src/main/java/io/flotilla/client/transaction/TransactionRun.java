@@ -11,6 +11,7 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.v1.DecideRequest;
@@ -38,7 +39,7 @@ import java.util.function.Supplier;
  * <p>The first try takes the fewest rounds and may abort on a conflict. Later tries lock shard by
  * shard in ascending order, where every step may wait. Owned by the loop once started.
  */
-public final class TransactionRun {
+public final class TransactionRun implements PendingWork.Work {
   private static final long POLL_NANOS = 2_000_000;
 
   /** The parts of the client that a transaction uses. */
@@ -104,11 +105,13 @@ public final class TransactionRun {
     isTriedOnce = true;
   }
 
+  @Override
   public boolean isOver() {
     return isOver;
   }
 
   /** Begins the next try. */
+  @Override
   public void start() {
     if (request.getSerializedSize() == 0) {
       succeed(true, List.of());
@@ -349,6 +352,7 @@ public final class TransactionRun {
   /**
    * Fails the transaction, unless a call that may have decided it is still waiting for its answer.
    */
+  @Override
   public void interrupt(FlotillaException failure) {
     // SAFETY sent-decides-may-commit: this failure says that nothing was changed
     if (sent.stream().anyMatch(call -> !call.isDone() && call.mayHaveHappened())) {
@@ -357,9 +361,11 @@ public final class TransactionRun {
     fail(failure);
   }
 
-  /** Fails a transaction that was never started. Any thread. */
+  @Override
   public void refuse() {
-    result.completeExceptionally(Calls.closed());
+    if (result.completeExceptionally(PendingWork.closed())) {
+      onOver.accept(this);
+    }
   }
 
   /** Stops all calls, and frees the locks of an undecided try. False if that was done before. */

@@ -1,21 +1,19 @@
 package io.flotilla.client.view;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Retry;
+import io.flotilla.base.rpc.Retry.Next;
+import io.flotilla.base.rpc.Retry.Time;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientSeams;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.call.Calls;
-import io.flotilla.client.handoff.Inbox;
-import io.flotilla.client.request.Requests;
+import io.flotilla.client.handoff.PendingWork;
+import io.flotilla.client.request.RetriedCall;
 import io.flotilla.internal.v1.PinRequest;
 import io.flotilla.internal.v1.PinResponse;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,148 +22,68 @@ import java.util.concurrent.CompletableFuture;
  * they may use its state, and no application may get them.
  */
 final class PinCalls {
-  private static final String SERVICE = "flotilla.internal.v1.Pins/";
-
-  /** A silent way to a node is left after this time, which then doubles. */
+  /** A silent way to a node is left after this time. */
   private static final long ATTEMPT_NANOS = 2_000_000_000L;
 
-  private final ClientSeams seams;
   private final EventLoop loop;
-  private final Backoff backoff;
-  private final Inbox<PinCall> inbox;
-  private final Set<PinCall> pending = new LinkedHashSet<>();
+  private final Retry retry;
+  private final PendingWork pending;
 
   /** A node that keeps a part of a view, and the addresses that lead to it: its own comes first. */
-  static final class Keeper {
-    private final int node;
-    private final List<String> addresses;
-    private int current;
-
-    Keeper(int node, List<String> addresses) {
-      this.node = node;
-      this.addresses = addresses;
-    }
-  }
+  record Keeper(int node, Endpoints ways) {}
 
   PinCalls(ClientSeams seams) {
-    this.seams = seams;
     this.loop = seams.loop();
-    this.backoff = new Backoff(seams.random());
-    this.inbox =
-        new Inbox<>(
-            loop, PinCall::start, call -> call.result.completeExceptionally(Calls.closed()));
+    this.retry = new Retry(loop, seams.rpc(), seams.random());
+    this.pending = new PendingWork(loop);
   }
 
   CompletableFuture<PinResponse> ask(
-      Keeper keeper, String method, PinRequest.Builder request, long timeoutNanos) {
-    PinCall call =
-        new PinCall(
-            keeper,
-            SERVICE + method,
-            request.setNode(keeper.node).build().toByteString(),
-            loop.nanoTime() + timeoutNanos);
-    inbox.add(call);
-    return call.result;
+      Keeper keeper,
+      Method<PinRequest, PinResponse> method,
+      PinRequest.Builder request,
+      long timeoutNanos) {
+    PinRequest message = request.setNode(keeper.node).build();
+    Time time = Time.until(loop.nanoTime() + timeoutNanos, ATTEMPT_NANOS);
+    CompletableFuture<PinResponse> result = new CompletableFuture<>();
+    PinCall call = new PinCall(keeper.node, result);
+    return pending.submit(
+        result, () -> retry.start(keeper.ways, method, () -> message, time, call));
   }
 
   /** Fails all calls. */
   void close() {
-    inbox.close();
-    List.copyOf(pending).forEach(call -> call.fail(Calls.closed()));
+    pending.close();
   }
 
-  private final class PinCall {
-    private final CompletableFuture<PinResponse> result = new CompletableFuture<>();
-    private final Keeper keeper;
-    private final String method;
-    private final ByteString request;
-    private final long deadlineNanos;
-    private RpcFailure last = new RpcFailure(RpcFailure.Code.NO_ANSWER, "it was not asked in time");
-    private long attemptNanos = ATTEMPT_NANOS;
-    private int attempts;
+  private static final class PinCall extends RetriedCall<PinResponse, PinResponse> {
+    private final int node;
 
-    PinCall(Keeper keeper, String method, ByteString request, long deadlineNanos) {
-      this.keeper = keeper;
-      this.method = method;
-      this.request = request;
-      this.deadlineNanos = deadlineNanos;
+    PinCall(int node, CompletableFuture<PinResponse> result) {
+      super(result);
+      this.node = node;
     }
 
-    void start() {
-      pending.add(this);
-      send();
+    @Override
+    public Next answered(PinResponse response) {
+      return complete(response);
     }
 
-    private void send() {
-      long left = deadlineNanos - loop.nanoTime();
-      if (result.isDone()) {
-        pending.remove(this);
-      } else if (left <= 0) {
-        fail(timedOut());
-      } else {
-        int way = keeper.current;
-        seams
-            .rpc()
-            .ask(
-                keeper.addresses.get(way),
-                method,
-                request,
-                Math.min(attemptNanos, left),
-                Replies.parsing(
-                    PinResponse.parser(),
-                    response -> loop.execute(() -> answered(response)),
-                    failure -> loop.execute(() -> failed(way, failure))));
-      }
-    }
-
-    private void answered(PinResponse response) {
-      pending.remove(this);
-      result.complete(response);
-    }
-
-    private void failed(int way, RpcFailure failure) {
-      switch (failure.code()) {
-        case UNAUTHENTICATED, PERMISSION_DENIED -> fail(FlotillaException.denied(failure));
-        case TOO_OLD -> fail(new FlotillaException(Code.TOO_OLD, failure.message()));
-        case INVALID_ARGUMENT -> fail(Requests.invalid(failure.message()));
-        case BUSY -> later(failure);
-        default -> {
-          // Several calls may fail on one way, and must not skip the next ones.
-          if (keeper.current == way) {
-            keeper.current = (way + 1) % keeper.addresses.size();
-          }
-          later(failure);
-        }
-      }
-    }
-
-    private void later(RpcFailure failure) {
-      long left = Math.max(0, deadlineNanos - loop.nanoTime());
-      // The last attempt may have had next to no time, and then says nothing about the node.
-      if (failure.isDefinite() || left > 0 || attempts == 0) {
-        last = failure;
-      }
-      if (!failure.isDefinite()) {
-        attemptNanos = Math.min(left, 2 * attemptNanos);
-      }
-      loop.schedule(Math.min(left, backoff.nanosAfter(attempts++)), this::send);
+    /** All ways lead to the same node, so another one does not help if that node is busy. */
+    @Override
+    public Next after(String address, RpcFailure failure, Next usual) {
+      return failure.code() == RpcFailure.Code.BUSY ? Next.SAME_NODE : usual;
     }
 
     /** A node that is slow may answer the next read. One that is gone has lost its pins. */
-    private FlotillaException timedOut() {
-      String node = "node " + keeper.node;
-      return switch (last.code()) {
-        case BUSY -> new FlotillaException(Code.BUSY, node + ": " + last.message());
-        case NO_ANSWER -> new FlotillaException(Code.UNAVAILABLE, node + ": " + last.message());
+    @Override
+    public void timedOut(Optional<RpcFailure> refusal, RpcFailure last) {
+      switch (last.code()) {
+        case BUSY -> fail(Code.BUSY, "node " + node + ": " + last.message());
+        case NO_ANSWER -> fail(Code.UNAVAILABLE, "node " + node + ": " + last.message());
         default ->
-            new FlotillaException(
-                Code.TOO_OLD, "the view has ended, because " + node + " cannot be reached");
-      };
-    }
-
-    private void fail(FlotillaException failure) {
-      pending.remove(this);
-      result.completeExceptionally(failure);
+            fail(Code.TOO_OLD, "the view has ended, because node " + node + " cannot be reached");
+      }
     }
   }
 }

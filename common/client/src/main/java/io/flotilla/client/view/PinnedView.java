@@ -2,7 +2,9 @@ package io.flotilla.client.view;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
@@ -112,7 +114,7 @@ public final class PinnedView {
   public CompletableFuture<Map<Integer, Long>> keep(long timeoutNanos) {
     CompletableFuture<Map<Integer, Long>> kept = new CompletableFuture<>();
     Map<Integer, Long> rows = new TreeMap<>();
-    List<CompletableFuture<PinResponse>> answers = askAll("Keep", timeoutNanos);
+    List<CompletableFuture<PinResponse>> answers = askAll(InternalApi.Pins.KEEP, timeoutNanos);
     for (CompletableFuture<PinResponse> answer : answers) {
       Futures.onFailure(answer, kept::completeExceptionally);
     }
@@ -132,7 +134,8 @@ public final class PinnedView {
   public CompletableFuture<Void> drop() {
     if (!isDropped.getAndSet(true)) {
       var unused =
-          allOf(askAll("Drop", DROP_NANOS)).whenComplete((all, failure) -> dropped.complete(null));
+          allOf(askAll(InternalApi.Pins.DROP, DROP_NANOS))
+              .whenComplete((all, failure) -> dropped.complete(null));
     }
     return forCaller(dropped.copy(), done -> null);
   }
@@ -151,7 +154,8 @@ public final class PinnedView {
     return outer;
   }
 
-  private List<CompletableFuture<PinResponse>> askAll(String method, long timeoutNanos) {
+  private List<CompletableFuture<PinResponse>> askAll(
+      Method<PinRequest, PinResponse> method, long timeoutNanos) {
     return keepers.values().stream()
         .map(keeper -> views.calls.ask(keeper, method, request(), timeoutNanos))
         .toList();
@@ -171,7 +175,7 @@ public final class PinnedView {
     CompletableFuture<PinResponse> answer =
         views.calls.ask(
             Objects.requireNonNull(keepers.get(token.getParts(parts[shard]).getNode())),
-            "Read",
+            InternalApi.Pins.READ,
             request().setOperation(operation.toByteString()),
             timeoutNanos);
     Futures.onFailure(answer, outcome::completeExceptionally);
@@ -185,7 +189,7 @@ public final class PinnedView {
       outcome.complete(Outcome.parseFrom(response.getOutcome()));
     } catch (InvalidProtocolBufferException malformed) {
       outcome.completeExceptionally(
-          new FlotillaException(Code.UNAVAILABLE, Replies.MALFORMED.message()));
+          new FlotillaException(Code.UNAVAILABLE, Caller.MALFORMED.message()));
     }
   }
 

@@ -2,19 +2,20 @@ package io.flotilla.client.view;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.GroupBackup;
-import io.flotilla.client.call.Calls;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.cut.PinnedCut;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.scan.RangeCall;
 import io.flotilla.internal.v1.ViewToken;
@@ -64,7 +65,7 @@ public final class Views {
         new Inbox<>(
             seams.loop(),
             task -> task.start.run(),
-            task -> task.result.completeExceptionally(Calls.closed()));
+            task -> task.result.completeExceptionally(PendingWork.closed()));
   }
 
   /**
@@ -105,7 +106,9 @@ public final class Views {
             .getPartsList()
             .forEach(
                 part ->
-                    keepers.put(part.getNode(), new PinCalls.Keeper(part.getNode(), configured)));
+                    keepers.put(
+                        part.getNode(),
+                        new PinCalls.Keeper(part.getNode(), new Endpoints(configured))));
         return new PinnedView(this, cluster, token, keepers);
       }
     } catch (InvalidProtocolBufferException malformed) {
@@ -189,7 +192,7 @@ public final class Views {
       token.addPartsBuilder().setNode(group.node()).addAllShards(group.shards());
       List<String> addresses =
           Stream.concat(Stream.of(group.address()), configured.stream()).distinct().toList();
-      keepers.put(group.node(), new PinCalls.Keeper(group.node(), addresses));
+      keepers.put(group.node(), new PinCalls.Keeper(group.node(), new Endpoints(addresses)));
     }
     return new PinnedView(this, cut.cut().cluster(), token.build(), keepers);
   }

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollRequests;
 import io.flotilla.v1.PollResponse;
@@ -52,7 +53,7 @@ final class PollLink implements RpcStream.Listener {
     this.loop = seams.loop();
     this.address = address;
     this.links = links;
-    this.stream = seams.rpc().open(address, PollLinks.METHOD, this);
+    this.stream = seams.rpc().open(address, PublicApi.Watches.POLL.name(), this);
     loop.schedule(TICK_NANOS, this::tick);
   }
 

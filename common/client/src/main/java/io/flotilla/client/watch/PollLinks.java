@@ -12,9 +12,6 @@ import java.util.function.Consumer;
 
 /** One stream of polls to each node, opened on demand. Owned by the loop. Not for applications. */
 public final class PollLinks {
-  /** The gRPC method of the streams. */
-  public static final String METHOD = "flotilla.v1.Watches/Poll";
-
   private final ClientSeams seams;
   private final List<String> endpoints;
   private final TreeMap<String, PollLink> links = new TreeMap<>();

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -17,7 +18,6 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.cut.Cut;
-import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
@@ -198,7 +198,7 @@ final class FeedTest extends WatchScene {
     @Override
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-      long delay = method.equals(Cuts.TAKE) ? SECOND / 25 : 0;
+      long delay = method.equals(InternalApi.Cuts.TAKE.name()) ? SECOND / 25 : 0;
       rpc.ask(
           address,
           method,
