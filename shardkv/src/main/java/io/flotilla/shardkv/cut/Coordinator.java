@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.cut;
 
 import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.NodeAddress;
@@ -43,6 +44,7 @@ final class Coordinator {
   private final Operations operations;
   private final Attempt.Nodes nodes;
   private final Backoff backoff;
+  private final Alarm alarm;
   private final Set<Request> waiting = new LinkedHashSet<>();
 
   /** The requests of the running attempt. */
@@ -50,7 +52,6 @@ final class Coordinator {
 
   private Optional<Attempt> running = Optional.empty();
   private Optional<Obstacle> lastFailure = Optional.empty();
-  private boolean isScheduled;
   private long notBeforeNanos;
   private long limitNanos;
   private int failures;
@@ -62,6 +63,7 @@ final class Coordinator {
     this.operations = operations;
     this.nodes = nodes;
     this.backoff = new Backoff(seams.random());
+    this.alarm = new Alarm(loop, this::startWhenDue);
     this.notBeforeNanos = loop.nanoTime();
   }
 
@@ -93,21 +95,15 @@ final class Coordinator {
   }
 
   private void startWhenDue() {
-    if (running.isPresent() || isScheduled || waiting.isEmpty()) {
+    if (running.isPresent() || waiting.isEmpty()) {
       return;
     }
     long delay = notBeforeNanos - loop.nanoTime();
     if (delay <= 0) {
       start();
-      return;
+    } else {
+      alarm.ringWithin(delay);
     }
-    isScheduled = true;
-    loop.schedule(
-        delay,
-        () -> {
-          isScheduled = false;
-          startWhenDue();
-        });
   }
 
   private void start() {

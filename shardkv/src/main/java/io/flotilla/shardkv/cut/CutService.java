@@ -1,17 +1,15 @@
 package io.flotilla.shardkv.cut;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Cuts;
 import io.flotilla.base.rpc.Leaders;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -37,14 +35,11 @@ import java.util.stream.IntStream;
  * share attempts. A second coordinator can only make attempts fail. Owned by the loop.
  */
 public final class CutService {
-  /** The method that carries a round to a node. */
-  public static final String ROUND = "flotilla.internal.v1.Cuts/Round";
-
-  private static final String COORDINATE = "flotilla.internal.v1.Cuts/Coordinate";
   private static final long PATIENCE_NANOS_MAX = 30_000_000_000L;
 
   private final NodeAccess node;
   private final EventLoop loop;
+  private final Caller caller;
   private final String cluster;
   private final Operations operations;
   private final LeaderRounds rounds;
@@ -58,6 +53,7 @@ public final class CutService {
       NodeAccess node, Operations operations, GroupTime time, CutPins pins, IntConsumer onDrain) {
     this.node = node;
     this.loop = node.seams().loop();
+    this.caller = Caller.on(loop, node.seams().rpc());
     this.cluster = node.identity().cluster();
     this.operations = operations;
     this.rounds = new LeaderRounds(loop, operations, pins, node.seams().meter(), onDrain);
@@ -65,11 +61,10 @@ public final class CutService {
   }
 
   /** Binds the methods. */
-  public void bind(RpcServer server) {
-    LoopServer methods = new LoopServer(loop, server);
-    methods.bind(InternalApi.Cuts.TAKE.name(), (call, reply) -> take(call, reply, true));
-    methods.bind(COORDINATE, (call, reply) -> take(call, reply, false));
-    methods.bind(ROUND, this::round);
+  public void bind(LoopServer server) {
+    server.bind(Cuts.TAKE, (request, reply) -> take(request.toBuilder(), reply, true));
+    server.bind(Cuts.COORDINATE, (request, reply) -> take(request.toBuilder(), reply, false));
+    server.bind(Cuts.ROUND, this::round);
   }
 
   /** A replica was opened here. */
@@ -83,24 +78,22 @@ public final class CutService {
     rounds.changed(gid);
   }
 
-  private void round(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    CutRoundRequest request = CutRoundRequest.parseFrom(call.request());
+  private void round(CutRoundRequest request, Reply<CutRoundResponse> reply) {
     if (request.getCluster().equals(cluster)) {
-      rounds.serve(request, response -> reply.answer(response.toByteString()));
+      rounds.serve(request, reply::answer);
     } else {
       refuseStranger(reply);
     }
   }
 
-  private void take(Call call, RpcReply reply, boolean isFromClient)
-      throws InvalidProtocolBufferException {
-    TakeCutRequest.Builder request = TakeCutRequest.parseFrom(call.request()).toBuilder();
+  private void take(
+      TakeCutRequest.Builder request, Reply<TakeCutResponse> reply, boolean isFromClient) {
     if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
       refuseStranger(reply);
       return;
     }
     Consumer<TakeCutResponse.Builder> then =
-        response -> reply.answer(response.setCluster(cluster).build().toByteString());
+        response -> reply.answer(response.setCluster(cluster).build());
     Optional<TakeCutResponse.Builder> refusal = refusal();
     if (refusal.isPresent()) {
       then.accept(refusal.get());
@@ -109,6 +102,7 @@ public final class CutService {
     if (isFromClient) {
       request.setCluster(cluster).setGid(Attempt.groupOf(operations.map().orElseThrow(), 0));
     }
+    Call call = reply.call();
     // A node that asks for a plain gRPC caller names that user itself.
     if (request.hasPins() && call.access().number() != 0) {
       request.getPinsBuilder().setUser(call.access().name());
@@ -172,9 +166,8 @@ public final class CutService {
     NodeAddress guess = leaders.guess(group);
     ask(
         guess,
-        COORDINATE,
+        Cuts.COORDINATE,
         request,
-        TakeCutResponse.parser(),
         remainingNanos,
         response -> {
           if (response.filter(given -> given.getOutcome() != Outcome.NO_COORDINATOR).isPresent()) {
@@ -192,28 +185,18 @@ public final class CutService {
       CutRoundRequest.Builder round,
       long timeoutNanos,
       Consumer<Optional<CutRoundResponse>> then) {
-    CutRoundRequest request = round.setCluster(cluster).build();
-    ask(to, ROUND, request, CutRoundResponse.parser(), timeoutNanos, then);
+    ask(to, Cuts.ROUND, round.setCluster(cluster).build(), timeoutNanos, then);
   }
 
-  private <T> void ask(
-      NodeAddress to,
-      String method,
-      Message request,
-      Parser<T> parser,
-      long timeoutNanos,
-      Consumer<Optional<T>> then) {
-    node.seams()
-        .rpc()
-        .ask(
-            to.client(),
-            method,
-            request.toByteString(),
-            timeoutNanos,
-            Replies.parsing(
-                parser,
-                response -> loop.execute(() -> then.accept(Optional.of(response))),
-                failure -> loop.execute(() -> then.accept(Optional.empty()))));
+  private <Q extends MessageLite, R extends MessageLite> void ask(
+      NodeAddress to, Method<Q, R> method, Q request, long nanos, Consumer<Optional<R>> then) {
+    caller.ask(
+        to.client(),
+        method,
+        request,
+        nanos,
+        response -> then.accept(Optional.of(response)),
+        failure -> then.accept(Optional.empty()));
   }
 
   /** Names this node, because the leader may be healthy and answer all others. */
@@ -223,7 +206,7 @@ public final class CutService {
         Obstacle.of(gid, Cause.NO_LEADER).text() + " node " + node.identity().node());
   }
 
-  private static void refuseStranger(RpcReply reply) {
-    reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "the node belongs to another cluster"));
+  private static void refuseStranger(Reply<?> reply) {
+    reply.fail(RpcFailure.Code.UNAVAILABLE, "the node belongs to another cluster");
   }
 }

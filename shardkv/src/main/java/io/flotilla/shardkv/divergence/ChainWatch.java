@@ -1,12 +1,9 @@
 package io.flotilla.shardkv.divergence;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Audit;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ChainPointMessage;
 import io.flotilla.internal.v1.ChainsRequest;
@@ -33,7 +30,6 @@ import java.util.TreeSet;
  * correct state is unknown, and nothing is discarded. Owned by the loop.
  */
 public final class ChainWatch {
-  private static final String METHOD = "flotilla.internal.v1.Audit/Chains";
   private static final long EVERY_NANOS = 5_000_000_000L;
 
   /** Shorter than a round, so that rounds do not overlap. */
@@ -42,6 +38,8 @@ public final class ChainWatch {
   private static final long NEVER = -1;
 
   private final NodeAccess node;
+  private final Scope scope;
+  private final Caller caller;
   private final Operations operations;
 
   /** Groups with an open alarm, and the nodes that differ. */
@@ -50,26 +48,21 @@ public final class ChainWatch {
   /** The index at which all voters last agreed. A group still at that index is skipped. */
   private final TreeMap<GroupId, Long> agreed = new TreeMap<>();
 
-  private boolean isStopped;
-
-  public ChainWatch(NodeAccess node, Operations operations) {
+  public ChainWatch(NodeAccess node, Scope scope, Operations operations) {
     this.node = node;
+    this.scope = scope;
+    this.caller = Caller.on(scope, node.seams().rpc());
     this.operations = operations;
   }
 
   /** Lets peers ask this node. */
-  public void bind(RpcServer server) {
-    new LoopServer(node.seams().loop(), server).bind(METHOD, this::answer);
+  public void bind(LoopServer server) {
+    server.answer(Audit.CHAINS, this::chains);
   }
 
   /** Starts the comparisons. */
   public void start() {
-    node.seams().loop().schedule(EVERY_NANOS, this::round);
-  }
-
-  /** Stops the comparisons. */
-  public void stop() {
-    isStopped = true;
+    scope.every(EVERY_NANOS, this::round);
   }
 
   /** Nodes whose replica of {@code group} was found to differ, until all are seen to agree. */
@@ -78,10 +71,6 @@ public final class ChainWatch {
   }
 
   private void round() {
-    if (isStopped) {
-      return;
-    }
-    start();
     forgetRemovedGroups();
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
     for (OpenGroup group : operations.groups()) {
@@ -110,15 +99,15 @@ public final class ChainWatch {
     node.seams().meter().gauge("flotilla_shard_groups_diverged", alarms.size());
   }
 
-  private void answer(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    List<Integer> gids = ChainsRequest.parseFrom(call.request()).getGidsList();
+  private ChainsResponse chains(ChainsRequest request) {
+    List<Integer> gids = request.getGidsList();
     Iterable<OpenGroup> wanted =
         gids.isEmpty()
             ? operations.groups()
             : gids.stream().flatMap(gid -> operations.group(gid).stream()).toList();
     ChainsResponse.Builder response = ChainsResponse.newBuilder();
     wanted.forEach(group -> response.addReplicas(chainOf(group)));
-    reply.answer(response.build().toByteString());
+    return response.build();
   }
 
   private static ReplicaChain chainOf(OpenGroup group) {
@@ -184,29 +173,21 @@ public final class ChainWatch {
     }
 
     void ask(NodeAddress peer, ChainsRequest.Builder question) {
-      node.seams()
-          .rpc()
-          .ask(
-              peer.client(),
-              METHOD,
-              question.build().toByteString(),
-              ANSWER_NANOS,
-              Replies.onLoop(
-                  node.seams().loop(),
-                  response -> answered(peer.node(), response),
-                  failure -> end()));
+      caller.ask(
+          peer.client(),
+          Audit.CHAINS,
+          question.build(),
+          ANSWER_NANOS,
+          response -> answered(peer.node(), response),
+          failure -> end());
     }
 
-    private void answered(int peer, ByteString response) {
-      try {
-        for (ReplicaChain replica : ChainsResponse.parseFrom(response).getReplicasList()) {
-          operations
-              .group(replica.getGid())
-              .filter(group -> group.raft().id().incarnation() == replica.getIncarnation())
-              .ifPresent(group -> add(group, peer, replica));
-        }
-      } catch (InvalidProtocolBufferException malformed) {
-        // Treated as a timeout; the next round tries again.
+    private void answered(int peer, ChainsResponse response) {
+      for (ReplicaChain replica : response.getReplicasList()) {
+        operations
+            .group(replica.getGid())
+            .filter(group -> group.raft().id().incarnation() == replica.getIncarnation())
+            .ifPresent(group -> add(group, peer, replica));
       }
       end();
     }
@@ -225,7 +206,7 @@ public final class ChainWatch {
 
     private void end() {
       open--;
-      if (open == 0 && !isStopped) {
+      if (open == 0 && !scope.isClosed()) {
         tables.forEach((id, table) -> operations.group(id).ifPresent(group -> judge(group, table)));
       }
     }

@@ -1,13 +1,9 @@
 package io.flotilla.shardkv.divergence;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi.Audit;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.DigestRequest;
 import io.flotilla.internal.v1.DigestResponse;
 import io.flotilla.internal.v1.DigestsRequest;
@@ -26,25 +22,19 @@ import java.util.Optional;
 
 /** Runs digest steps at an operator's request, and reports the local replica's digest. */
 public final class DigestService {
-  private static final String SERVICE = "flotilla.internal.v1.Audit/";
-
-  private final EventLoop loop;
   private final Operations operations;
 
-  public DigestService(EventLoop loop, Operations operations) {
-    this.loop = loop;
+  public DigestService(Operations operations) {
     this.operations = operations;
   }
 
   /** Binds the methods that operator tools call. */
-  public void bind(RpcServer server) {
-    LoopServer calls = new LoopServer(loop, server);
-    calls.bind(SERVICE + "Digest", this::step);
-    calls.bind(SERVICE + "Digests", this::tell);
+  public void bind(LoopServer server) {
+    server.bind(Audit.DIGEST, this::step);
+    server.answer(Audit.DIGESTS, this::tell);
   }
 
-  private void step(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    DigestRequest request = DigestRequest.parseFrom(call.request());
+  private void step(DigestRequest request, Reply<DigestResponse> reply) {
     KvCommand.Digest step =
         new KvCommand.Digest(request.getStep().getRun(), request.getStep().getFrom());
     Optional<OpenGroup> group = find(request.getGid(), request.getIncarnation());
@@ -55,21 +45,18 @@ public final class DigestService {
     }
   }
 
-  private void tell(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    DigestsRequest request = DigestsRequest.parseFrom(call.request());
-    DigestsResponse response =
-        find(request.getGid(), request.getIncarnation())
-            .flatMap(group -> group.machine().digest(request.getRun()))
-            .map(DigestService::digests)
-            .orElse(DigestsResponse.getDefaultInstance());
-    reply.answer(response.toByteString());
+  private DigestsResponse tell(DigestsRequest request) {
+    return find(request.getGid(), request.getIncarnation())
+        .flatMap(group -> group.machine().digest(request.getRun()))
+        .map(DigestService::digests)
+        .orElse(DigestsResponse.getDefaultInstance());
   }
 
   private Optional<OpenGroup> find(int gid, long incarnation) {
     return operations.group(new GroupId(gid, incarnation));
   }
 
-  private static void answer(ProposeResult<KvResult> result, RpcReply reply) {
+  private static void answer(ProposeResult<KvResult> result, Reply<DigestResponse> reply) {
     if (result instanceof ProposeResult.Applied<KvResult> applied
         && applied.result() instanceof KvResult.Digested digested) {
       reply.answer(
@@ -79,21 +66,18 @@ public final class DigestService {
               .setShard(digested.shard())
               .setRows(digested.rows())
               .setIndex(digested.index())
-              .build()
-              .toByteString());
+              .build());
     } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {
       reply.answer(notLeader(refused.leader()));
     } else {
-      reply.fail(
-          new RpcFailure(RpcFailure.Code.UNAVAILABLE, "the command was not confirmed; retry"));
+      reply.fail(RpcFailure.Code.UNAVAILABLE, "the command was not confirmed; retry");
     }
   }
 
-  private static ByteString notLeader(int leader) {
+  private static DigestResponse notLeader(int leader) {
     return DigestResponse.newBuilder()
         .setNotLeader(NotLeader.newBuilder().setLeader(leader))
-        .build()
-        .toByteString();
+        .build();
   }
 
   private static DigestsResponse digests(DigestRun run) {

@@ -1,10 +1,11 @@
 package io.flotilla.shardkv.expiry;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Clock;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.ClockRequest;
 import io.flotilla.internal.v1.ClockResponse;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
@@ -23,7 +24,6 @@ import java.util.TreeMap;
  * loop.
  */
 public final class VoterClocks implements GroupTime {
-  private static final String METHOD = "flotilla.internal.v1.Clock/Read";
   private static final long MILLI_NANOS = 1_000_000;
   private static final long REFRESH_NANOS = 1_000 * MILLI_NANOS;
   private static final long CALL_NANOS = 2_000 * MILLI_NANOS;
@@ -34,6 +34,7 @@ public final class VoterClocks implements GroupTime {
 
   private final NodeAccess node;
   private final EventLoop loop;
+  private final Caller caller;
   private final SteadyClock clock;
   private final ClockWatch watch;
   private final TreeMap<Integer, Peer> peers = new TreeMap<>();
@@ -41,22 +42,15 @@ public final class VoterClocks implements GroupTime {
   public VoterClocks(NodeAccess node, SteadyClock clock) {
     this.node = node;
     this.loop = node.seams().loop();
+    this.caller = Caller.on(loop, node.seams().rpc());
     this.clock = clock;
     this.watch = new ClockWatch(loop, clock);
   }
 
   /** Offers this node's clock to the others. */
-  public void bind(RpcServer server) {
-    server.bind(
-        METHOD,
-        (call, reply) ->
-            loop.execute(
-                () ->
-                    reply.answer(
-                        ClockResponse.newBuilder()
-                            .setNowMs(clock.millis())
-                            .build()
-                            .toByteString())));
+  public void bind(LoopServer server) {
+    server.answer(
+        Clock.READ, request -> ClockResponse.newBuilder().setNowMs(clock.millis()).build());
   }
 
   @Override
@@ -158,17 +152,13 @@ public final class VoterClocks implements GroupTime {
     }
 
     private void ask(NodeAddress address) {
-      node.seams()
-          .rpc()
-          .ask(
-              address.client(),
-              METHOD,
-              ByteString.EMPTY,
-              CALL_NANOS,
-              Replies.parsing(
-                  ClockResponse.parser(),
-                  response -> loop.execute(() -> answered(response.getNowMs())),
-                  failure -> loop.execute(this::failed)));
+      caller.ask(
+          address.client(),
+          Clock.READ,
+          ClockRequest.getDefaultInstance(),
+          CALL_NANOS,
+          response -> answered(response.getNowMs()),
+          failure -> failed());
     }
 
     private void answered(long millis) {

@@ -1,8 +1,9 @@
 package io.flotilla.shardkv.node;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Node;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
@@ -17,7 +18,6 @@ import java.util.function.Consumer;
  * the next node is asked soon, while the earlier request stays open. Owned by the loop.
  */
 final class BlockRequests {
-  private static final String LEASE = "flotilla.internal.v1.Node/LeaseBlock";
   private static final long TIMEOUT_NANOS = 16_000_000_000L;
   private static final long SILENCE_NANOS_MIN = 1_000_000_000L;
   private static final long RETRY_NANOS = 250_000_000;
@@ -25,8 +25,9 @@ final class BlockRequests {
   /** A leased block, whose lifetime counts from {@code askedNanos} on this node's clock. */
   record Block(long number, long askedNanos, long lifeNanos) {}
 
-  private final NodeAccess node;
   private final EventLoop loop;
+  private final Caller caller;
+  private final LeaseBlockRequest request;
   private final List<String> controllers;
   private final Consumer<Block> onBlock;
 
@@ -41,18 +42,21 @@ final class BlockRequests {
   /** Twice what the last answer took, because more requests make a slow controller slower. */
   private long silenceNanos = SILENCE_NANOS_MIN;
 
-  private boolean isStopped;
-
-  BlockRequests(NodeAccess node, List<String> controllers, Consumer<Block> onBlock) {
-    this.node = node;
-    this.loop = node.seams().loop();
+  BlockRequests(NodeAccess node, Scope scope, List<String> controllers, Consumer<Block> onBlock) {
+    this.loop = scope;
+    this.caller = Caller.on(scope, node.seams().rpc());
+    this.request =
+        LeaseBlockRequest.newBuilder()
+            .setNode(node.identity().node())
+            .setStore(node.identity().store())
+            .build();
     this.controllers = List.copyOf(controllers);
     this.onBlock = onBlock;
   }
 
   /** Begins to ask, unless a block is already wanted. An open request gets its time first. */
   void want() {
-    if (next.isPresent() || isStopped) {
+    if (next.isPresent()) {
       return;
     }
     if (lastEnded < lastSent) {
@@ -62,36 +66,19 @@ final class BlockRequests {
     }
   }
 
-  void stop() {
-    isStopped = true;
-    cancelNext();
-  }
-
   private void ask() {
     long number = ++lastSent;
     long askedNanos = loop.nanoTime();
     int asked = turn;
     turn = (turn + 1) % controllers.size();
     askIn(silenceNanos);
-    node.seams()
-        .rpc()
-        .ask(
-            controllers.get(asked),
-            LEASE,
-            request(),
-            TIMEOUT_NANOS,
-            Replies.parsing(
-                LeaseBlockResponse.parser(),
-                response -> loop.execute(() -> answered(number, asked, askedNanos, response)),
-                failure -> loop.execute(() -> failed(number))));
-  }
-
-  private ByteString request() {
-    return LeaseBlockRequest.newBuilder()
-        .setNode(node.identity().node())
-        .setStore(node.identity().store())
-        .build()
-        .toByteString();
+    caller.ask(
+        controllers.get(asked),
+        Node.LEASE_BLOCK,
+        request,
+        TIMEOUT_NANOS,
+        response -> answered(number, asked, askedNanos, response),
+        failure -> failed(number));
   }
 
   private void answered(long number, int asked, long askedNanos, LeaseBlockResponse response) {

@@ -47,12 +47,12 @@ public final class DataNode {
   private final NodeAccess node;
   private final Seams seams;
   private final Scope scope;
+  private final LoopServer server;
   private final MapMemory memory;
   private final Operations operations;
   private final MoveService moves;
   private final LocalGroups groups;
   private final MapWatch watch;
-  private final FlotillaClient scans;
   private final SessionIssuer sessions;
   private final ChainWatch chains;
   private final WatchService watches;
@@ -73,6 +73,7 @@ public final class DataNode {
     this.node = node;
     this.seams = node.seams();
     this.scope = new Scope(seams.loop());
+    this.server = new LoopServer(seams.loop(), seams.server());
     List<String> controllers = controllersOf(node);
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
     ClientConfig clientConfig = ClientConfig.of(controllers);
@@ -86,8 +87,9 @@ public final class DataNode {
             node.level()::value,
             clocks,
             shortages(node.host().space(), stores));
-    this.time = new TimeCheck(seams.loop(), seams.meter(), steady, operations);
+    this.time = new TimeCheck(seams.meter(), steady, operations);
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
+    scope.onClose(watch::close);
     this.moves =
         new MoveService(
             seams.loop(),
@@ -101,11 +103,12 @@ public final class DataNode {
     this.pins = new ViewPins(node, steady);
     this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
-    this.groups = new LocalGroups(node, sizes, stores, new Replicas());
-    this.memory = new MapMemory(seams, groups::reconcile);
-    this.scans = FlotillaClient.over(clientSeams, clientConfig);
-    this.sessions = new SessionIssuer(node, controllers);
-    this.chains = new ChainWatch(node, operations);
+    this.groups = new LocalGroups(node, scope, sizes, stores, new Replicas());
+    this.memory = new MapMemory(seams, scope, groups::reconcile);
+    FlotillaClient scans = FlotillaClient.over(clientSeams, clientConfig);
+    scope.onClose(scans::close);
+    this.sessions = new SessionIssuer(node, scope, controllers);
+    this.chains = new ChainWatch(node, scope, operations);
     Optional<DiskHistory> disk =
         onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, node.host().space()));
     this.watches =
@@ -118,16 +121,17 @@ public final class DataNode {
     this.localClients =
         () ->
             FlotillaClient.over(new ClientSeams(seams.loop(), local, seams.random()), clientConfig);
-    new ReplicaService(seams.loop(), node.host(), operations, chains).bind(seams.server());
-    new TransferService(seams.loop(), operations).bind(seams.server());
-    new MembersService(seams.loop(), operations).bind(seams.server());
-    clocks.bind(seams.server());
+    new ReplicaService(node.host(), operations, chains).bind(server);
+    new TransferService(operations).bind(server);
+    new MembersService(operations).bind(server);
+    clocks.bind(server);
     moves.bind(seams.server());
-    sessions.bind(seams.server());
-    chains.bind(seams.server());
-    settler.bind(new LoopServer(scope, seams.server()));
-    cuts.bind(seams.server());
-    new DigestService(seams.loop(), operations).bind(seams.server());
+    sessions.bind(server);
+    chains.bind(server);
+    settler.bind(server);
+    watches.bind(server, scans);
+    cuts.bind(server);
+    new DigestService(operations).bind(server);
     views.bind(seams.server());
     new PinService(node, operations, pins).bind(seams.server());
     new BackupService(node, operations, pins).bind(seams.server());
@@ -142,14 +146,18 @@ public final class DataNode {
       Optional<HistoryLimits> onDisk,
       WallClock clock) {
     DataNode started = new DataNode(node, sizes, store, historyBytes, onDisk, clock);
-    started.watch.onMap(started::mapChanged);
-    started.memory.recall(started::recalled);
-    started.sessions.start();
-    started.chains.start();
-    started.time.run();
-    started.watches.start(node.seams().server(), started.scans);
-    started.operations.traffic().start(node.seams().meter());
+    started.run();
     return started;
+  }
+
+  private void run() {
+    watch.onMap(this::mapChanged);
+    memory.recall(this::recalled);
+    sessions.start();
+    chains.start();
+    time.start(scope);
+    watches.start(scope);
+    operations.traffic().start(scope, seams.meter());
   }
 
   /** The data groups that have a directory on {@code disk}. */
@@ -159,18 +167,9 @@ public final class DataNode {
 
   /** Stops the background work. */
   public void stop() {
-    sessions.stop();
-    chains.stop();
-    time.stop();
-    watches.stop();
-    scope.close();
     views.stop();
     pins.stop();
-    operations.traffic().stop();
-    memory.stop();
-    groups.stop();
-    watch.close();
-    scans.close();
+    scope.close();
   }
 
   /** The replicas here and what they serve; for invariants and status. */
@@ -202,7 +201,7 @@ public final class DataNode {
     groups.start();
     watch.start();
     node.host().onMissing(this::replicaMissing);
-    new GroupsReportService(node, operations).bind();
+    new GroupsReportService(node, operations).bind(server);
   }
 
   /**

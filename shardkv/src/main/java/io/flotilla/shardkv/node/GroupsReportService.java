@@ -1,10 +1,9 @@
 package io.flotilla.shardkv.node;
 
 import com.google.common.collect.ImmutableList;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi.Rebuild;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.GroupsReport;
 import io.flotilla.internal.v1.GroupsReportRequest;
@@ -23,8 +22,6 @@ import java.util.List;
 
 /** Reports this node's map and replicas for the rebuild of a lost controller. Owned by the loop. */
 final class GroupsReportService {
-  private static final String METHOD = "flotilla.internal.v1.Rebuild/Groups";
-
   /**
    * A replacement takes two decision numbers, and the next one starts only after the group has
    * committed one of them. So no request of the lost controller is this far ahead.
@@ -39,19 +36,18 @@ final class GroupsReportService {
     this.operations = operations;
   }
 
-  void bind() {
-    new LoopServer(node.seams().loop(), node.seams().server()).bind(METHOD, this::serve);
+  void bind(LoopServer server) {
+    server.bind(Rebuild.GROUPS, this::serve);
   }
 
-  private void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    boolean settle = GroupsReportRequest.parseFrom(call.request()).getSettle();
+  private void serve(GroupsReportRequest request, Reply<GroupsReport> reply) {
     List<OpenGroup> groups = ImmutableList.copyOf(operations.groups());
     Pending pending = new Pending(groups.size(), reply);
     pending.answerIfComplete();
     for (OpenGroup group : groups) {
       if (!group.isLedHere()) {
         pending.add(group, false);
-      } else if (settle) {
+      } else if (request.getSettle()) {
         settle(group, pending);
       } else {
         confirm(group, pending);
@@ -102,10 +98,10 @@ final class GroupsReportService {
   /** A report that waits for its groups. */
   private final class Pending {
     private final GroupsReport.Builder report = GroupsReport.newBuilder();
-    private final RpcReply reply;
+    private final Reply<GroupsReport> reply;
     private int missing;
 
-    Pending(int groups, RpcReply reply) {
+    Pending(int groups, Reply<GroupsReport> reply) {
       this.missing = groups;
       this.reply = reply;
     }
@@ -121,7 +117,7 @@ final class GroupsReportService {
     void answerIfComplete() {
       if (missing == 0) {
         operations.map().ifPresent(map -> report.setMap(ShardMaps.encode(map).toByteString()));
-        reply.answer(report.build().toByteString());
+        reply.answer(report.build());
       }
     }
   }

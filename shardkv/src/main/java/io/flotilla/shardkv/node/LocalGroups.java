@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.node;
 
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
@@ -44,6 +45,7 @@ final class LocalGroups {
   }
 
   private final NodeAccess node;
+  private final Scope scope;
   private final MoveSizes sizes;
   private final StoreSeams stores;
   private final GroupFile files;
@@ -64,10 +66,10 @@ final class LocalGroups {
 
   private Optional<ShardMap> newest = Optional.empty();
   private boolean isRead;
-  private boolean isStopped;
 
-  LocalGroups(NodeAccess node, MoveSizes sizes, StoreSeams stores, Listener listener) {
+  LocalGroups(NodeAccess node, Scope scope, MoveSizes sizes, StoreSeams stores, Listener listener) {
     this.node = node;
+    this.scope = scope;
     this.sizes = sizes;
     this.stores = stores;
     this.files = new GroupFile(node.seams().disk());
@@ -76,28 +78,22 @@ final class LocalGroups {
 
   /** Reopens the groups on disk. No map is acted on before they are known. */
   void start() {
-    if (!isStopped) {
-      node.seams().fileLoop().execute(this::read);
-    }
+    node.seams().fileLoop().execute(this::read);
   }
 
   private void read() {
     try {
       GroupFile.Found found = files.readAll();
-      node.seams().loop().execute(() -> known(found));
+      scope.execute(() -> known(found));
     } catch (DiskException failure) {
       count("flotilla_shard_groups_unreadable_total");
-      node.seams().loop().schedule(RETRY_NANOS, this::start);
+      scope.schedule(RETRY_NANOS, this::start);
     }
   }
 
   /** Whether a replica that belongs here is not open yet. */
   boolean isOpening() {
     return !isRead || !opening.isEmpty();
-  }
-
-  void stop() {
-    isStopped = true;
   }
 
   /**
@@ -172,7 +168,7 @@ final class LocalGroups {
 
   private void open(GroupMembers group) {
     GroupId id = idOf(group);
-    if (isStopped || open.containsKey(id) || removing.contains(id) || !opening.add(id)) {
+    if (scope.isClosed() || open.containsKey(id) || removing.contains(id) || !opening.add(id)) {
       return;
     }
     replicas.put(id, numberOf(group));
@@ -185,18 +181,18 @@ final class LocalGroups {
     try {
       files.write(group);
       KvStore store = SortedFileStore.open(stores, GroupFile.storeOf(id));
-      node.seams().loop().execute(() -> opened(group, id, store));
+      scope.execute(() -> opened(group, id, store));
     } catch (DiskException failure) {
-      node.seams().loop().execute(() -> notOpened(group, id, failure));
+      scope.execute(() -> notOpened(group, id, failure));
     } catch (StoreDamage damage) {
-      node.seams().loop().execute(() -> repair(group, id, damage));
+      scope.execute(() -> repair(group, id, damage));
     }
   }
 
   /** Closes a damaged replica before it can serve corrupt data. */
   private void damaged(GroupMembers group, GroupId id, KvMachine machine, StoreDamage damage) {
     OpenGroup broken = open.get(id);
-    if (broken != null && broken.machine() == machine && !isStopped && !node.host().isLatched()) {
+    if (broken != null && broken.machine() == machine && !isHalted()) {
       open.remove(id);
       listener.closed(id.gid());
       node.host().suspend(id);
@@ -207,7 +203,7 @@ final class LocalGroups {
 
   /** Mends a damaged page from its parity, and otherwise gives the checkpoint up. */
   private void repair(GroupMembers group, GroupId id, StoreDamage damage) {
-    if (isStopped || node.host().isLatched()) {
+    if (isHalted()) {
       return;
     }
     count("flotilla_shard_checkpoints_damaged_total");
@@ -216,10 +212,8 @@ final class LocalGroups {
         .execute(
             () -> {
               boolean isMended = Parities.mend(stores.disk(), GroupFile.storeOf(id), damage.file());
-              node.seams()
-                  .loop()
-                  .execute(
-                      isMended ? () -> mended(group, id, damage) : () -> lost(group, id, damage));
+              scope.execute(
+                  isMended ? () -> mended(group, id, damage) : () -> lost(group, id, damage));
             });
   }
 
@@ -234,7 +228,7 @@ final class LocalGroups {
    * position is recorded first, and it does not vote until its log reaches that position again.
    */
   private void lost(GroupMembers group, GroupId id, StoreDamage damage) {
-    if (isStopped || node.host().isLatched()) {
+    if (isHalted()) {
       return;
     }
     node.listener().damaged("group " + id + " is fetched from its peers: " + damage.getMessage());
@@ -247,13 +241,13 @@ final class LocalGroups {
       SortedFileStore.discard(node.seams().disk(), GroupFile.storeOf(id), promised);
       openStore(group, id);
     } catch (DiskException failure) {
-      node.seams().loop().execute(() -> notGivenUp(group, id, failure));
+      scope.execute(() -> notGivenUp(group, id, failure));
     }
   }
 
   /** The checkpoint may open again, because damage is found only by a read. It needs its log. */
   private void notGivenUp(GroupMembers group, GroupId id, DiskException failure) {
-    if (!isStopped && !node.host().isLatched()) {
+    if (!isHalted()) {
       node.host().resume(id, () -> notOpened(group, id, failure));
     }
   }
@@ -264,7 +258,7 @@ final class LocalGroups {
     if (troubled.add(id)) {
       node.listener().noticed("group " + id + " cannot be opened: " + failure.getMessage());
     }
-    node.seams().loop().schedule(RETRY_NANOS, () -> openAgain(group, id));
+    scope.schedule(RETRY_NANOS, () -> openAgain(group, id));
   }
 
   private void openAgain(GroupMembers group, GroupId id) {
@@ -279,7 +273,7 @@ final class LocalGroups {
   private void opened(GroupMembers group, GroupId id, KvStore store) {
     opening.remove(id);
     troubled.remove(id);
-    if (isStopped || node.host().isLatched()) {
+    if (isHalted()) {
       store.close();
       return;
     }
@@ -290,8 +284,7 @@ final class LocalGroups {
       return;
     }
     KvMachine machine = new KvMachine(id, store, sizes);
-    machine.onDamage(
-        damage -> node.seams().loop().execute(() -> damaged(group, id, machine, damage)));
+    machine.onDamage(damage -> scope.execute(() -> damaged(group, id, machine, damage)));
     RaftGroup<KvResult> raft =
         node.host().open(specOf(group), machine, status -> listener.roleChanged(group.gid()));
     OpenGroup opened = new OpenGroup(raft, machine);
@@ -343,24 +336,16 @@ final class LocalGroups {
   private void deleteFiles(GroupId id) {
     try {
       files.delete(id, stores);
-      node.seams().loop().execute(() -> removed(id));
+      scope.execute(() -> removed(id));
     } catch (DiskException failure) {
       count("flotilla_shard_groups_not_removed_total");
-      node.seams()
-          .loop()
-          .schedule(
-              RETRY_NANOS,
-              () -> {
-                if (!isStopped) {
-                  node.seams().fileLoop().execute(() -> deleteFiles(id));
-                }
-              });
+      scope.schedule(RETRY_NANOS, () -> stores.fileLoop().execute(() -> deleteFiles(id)));
     }
   }
 
   /** The group may be reopened only after the old replica's log is durably removed. */
   private void removed(GroupId id) {
-    if (!isStopped && !node.host().isLatched()) {
+    if (!isHalted()) {
       node.host()
           .forget(
               id,
@@ -369,6 +354,10 @@ final class LocalGroups {
                 newest.ifPresent(this::match);
               });
     }
+  }
+
+  private boolean isHalted() {
+    return scope.isClosed() || node.host().isLatched();
   }
 
   private void count(String name) {

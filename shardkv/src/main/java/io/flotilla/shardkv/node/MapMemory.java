@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.node;
 
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.host.Seams;
@@ -20,28 +21,27 @@ final class MapMemory {
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   private final Seams seams;
+  private final Scope scope;
   private final MapFile file;
   private final Consumer<ShardMap> onDurable;
   private Optional<SortedMap<Integer, GroupMembers>> durable = Optional.empty();
   private long newest = -1;
   private int writes;
-  private boolean isStopped;
 
   /**
    * @param onDurable receives maps in ascending versions, on the loop; a map that is superseded
    *     before it could be written is skipped
    */
-  MapMemory(Seams seams, Consumer<ShardMap> onDurable) {
+  MapMemory(Seams seams, Scope scope, Consumer<ShardMap> onDurable) {
     this.seams = seams;
+    this.scope = scope;
     this.file = new MapFile(seams.disk());
     this.onDurable = onDurable;
   }
 
   /** Reads the stored map, retrying on disk errors. */
   void recall(Consumer<Optional<ShardMap>> then) {
-    if (!isStopped) {
-      seams.fileLoop().execute(() -> read(then));
-    }
+    seams.fileLoop().execute(() -> read(then));
   }
 
   /** Writes {@code map} down if its groups are new, however many attempts that takes. */
@@ -55,17 +55,13 @@ final class MapMemory {
     }
   }
 
-  void stop() {
-    isStopped = true;
-  }
-
   private void read(Consumer<Optional<ShardMap>> then) {
     try {
       Optional<ShardMap> map = file.read();
-      seams.loop().execute(() -> recalled(map, then));
+      scope.execute(() -> recalled(map, then));
     } catch (DiskException failure) {
       seams.meter().count("flotilla_shard_maps_not_read_total", 1);
-      seams.loop().schedule(RETRY_NANOS, () -> recall(then));
+      scope.schedule(RETRY_NANOS, () -> recall(then));
     }
   }
 
@@ -77,17 +73,17 @@ final class MapMemory {
   private void write(ShardMap map) {
     try {
       file.write(map);
-      seams.loop().execute(() -> written(map));
+      scope.execute(() -> written(map));
     } catch (DiskException failure) {
       seams.meter().count("flotilla_shard_maps_not_written_total", 1);
-      seams.loop().execute(() -> notWritten(map));
+      scope.execute(() -> notWritten(map));
     }
   }
 
   private void written(ShardMap map) {
     writes--;
     durable = Optional.of(map.groups());
-    if (!isStopped) {
+    if (!scope.isClosed()) {
       onDurable.accept(map);
     }
   }
@@ -96,11 +92,11 @@ final class MapMemory {
     writes--;
     // After a failed write the disk may hold either map.
     durable = Optional.empty();
-    seams.loop().schedule(RETRY_NANOS, () -> writeAgain(map));
+    scope.schedule(RETRY_NANOS, () -> writeAgain(map));
   }
 
   private void writeAgain(ShardMap map) {
-    if (!isStopped && map.version() == newest) {
+    if (map.version() == newest) {
       remember(map);
     }
   }

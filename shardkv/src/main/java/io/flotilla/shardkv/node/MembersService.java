@@ -1,11 +1,8 @@
 package io.flotilla.shardkv.node;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi.Group;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.internal.v1.GroupMembersRequest;
 import io.flotilla.internal.v1.GroupMembersResponse;
 import io.flotilla.internal.v1.GroupMembersResponse.Members;
@@ -24,35 +21,30 @@ import java.util.TreeMap;
  * minutes to catch up, so every request gets an immediate response. Owned by the loop.
  */
 final class MembersService {
-  private static final String METHOD = "flotilla.internal.v1.Group/ChangeMembers";
-
-  private final EventLoop loop;
   private final Operations operations;
 
   /** Decisions abandoned because the new replica was too slow, and not yet reported. */
   private final TreeMap<GroupId, Integer> late = new TreeMap<>();
 
-  MembersService(EventLoop loop, Operations operations) {
-    this.loop = loop;
+  MembersService(Operations operations) {
     this.operations = operations;
   }
 
-  void bind(RpcServer server) {
-    new LoopServer(loop, server).bind(METHOD, this::serve);
+  void bind(LoopServer server) {
+    server.bind(Group.CHANGE_MEMBERS, this::serve);
   }
 
-  private void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    GroupMembersRequest request = GroupMembersRequest.parseFrom(call.request());
+  private void serve(GroupMembersRequest request, Reply<GroupMembersResponse> reply) {
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
     Optional<OpenGroup> group = operations.group(id);
     Optional<GroupStatus> status = group.map(open -> open.raft().status());
     if (group.isEmpty() || !status.get().isLeader()) {
-      reply.answer(elsewhere(status.map(GroupStatus::leader).orElse(0)).toByteString());
+      reply.answer(elsewhere(status.map(GroupStatus::leader).orElse(0)));
     } else if (status.get().membership().isVoter(request.getUnless())) {
-      reply.answer(GroupMembersResponse.newBuilder().setVotes(true).build().toByteString());
+      reply.answer(GroupMembersResponse.newBuilder().setVotes(true).build());
     } else if (late.remove(id, request.getDecision())) {
       // The controller may change its plan now; its next request starts the change.
-      reply.answer(underWay(true).toByteString());
+      reply.answer(underWay(true));
     } else {
       Question question = new Question(id, request.getDecision(), reply);
       Membership wanted = Membership.of(request.getVotersList()).decidedBy(request.getDecision());
@@ -75,10 +67,10 @@ final class MembersService {
   private final class Question {
     private final GroupId id;
     private final int decision;
-    private final RpcReply reply;
+    private final Reply<GroupMembersResponse> reply;
     private boolean isAnswered;
 
-    Question(GroupId id, int decision, RpcReply reply) {
+    Question(GroupId id, int decision, Reply<GroupMembersResponse> reply) {
       this.id = id;
       this.decision = decision;
       this.reply = reply;
@@ -98,7 +90,7 @@ final class MembersService {
     void answer(GroupMembersResponse response) {
       if (!isAnswered) {
         isAnswered = true;
-        reply.answer(response.toByteString());
+        reply.answer(response);
       }
     }
   }

@@ -1,8 +1,7 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.rpc.InternalApi.Node;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ShardLoad;
@@ -18,24 +17,21 @@ import java.util.List;
 
 /** Reports the status of this node's replicas. */
 final class ReplicaService {
-  private final EventLoop loop;
   private final RaftHost host;
   private final Operations operations;
   private final ChainWatch chains;
 
-  ReplicaService(EventLoop loop, RaftHost host, Operations operations, ChainWatch chains) {
+  ReplicaService(RaftHost host, Operations operations, ChainWatch chains) {
     this.host = host;
-    this.loop = loop;
     this.operations = operations;
     this.chains = chains;
   }
 
-  void bind(RpcServer server) {
-    server.bind(
-        "flotilla.internal.v1.Node/Replicas", (call, reply) -> loop.execute(() -> answer(reply)));
+  void bind(LoopServer server) {
+    server.answer(Node.REPLICAS, request -> replicas());
   }
 
-  private void answer(RpcReply reply) {
+  private ReplicasResponse replicas() {
     ReplicasResponse.Builder response = ReplicasResponse.newBuilder();
     List<GroupId> damaged = host.suspects();
     for (OpenGroup group : operations.groups()) {
@@ -43,7 +39,7 @@ final class ReplicaService {
     }
     addLoads(response);
     host.space().shortage().ifPresent(response::setNoSpace);
-    reply.answer(response.build().toByteString());
+    return response.build();
   }
 
   private void addLoads(ReplicasResponse.Builder response) {

@@ -1,9 +1,11 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.UserBuckets;
+import io.flotilla.base.runtime.Scope;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.node.BlockRequests.Block;
 import io.flotilla.shardkv.rules.OpId;
@@ -30,102 +32,78 @@ final class SessionIssuer {
    */
   static final int PER_SECOND = 128;
 
-  private static final String OPEN = "flotilla.v1.Kv/OpenSession";
   private static final int WAITING_MAX = 10_000;
 
-  private record Request(int user, RpcReply reply) {}
-
-  private final NodeAccess node;
+  private final Scope scope;
   private final BlockRequests blocks;
-  private final List<Request> waiting = new ArrayList<>();
+  private final List<Reply<OpenSessionResponse>> waiting = new ArrayList<>();
   private final UserBuckets rates = new UserBuckets(BURST, PER_SECOND);
   private Optional<Block> block = Optional.empty();
   private SessionOffsets offsets = new SessionOffsets();
-  private boolean isStopped;
 
-  SessionIssuer(NodeAccess node, List<String> controllers) {
-    this.node = node;
-    this.blocks = new BlockRequests(node, controllers, this::leased);
+  SessionIssuer(NodeAccess node, Scope scope, List<String> controllers) {
+    this.scope = scope;
+    this.blocks = new BlockRequests(node, scope, controllers, this::leased);
+    scope.onClose(this::serveWaiting);
   }
 
-  void bind(RpcServer server) {
-    server.bind(
-        OPEN,
-        (call, reply) ->
-            node.seams().loop().execute(() -> open(new Request(call.access().number(), reply))));
+  void bind(LoopServer server) {
+    server.bind(Kv.OPEN_SESSION, (request, reply) -> open(reply));
   }
 
   void start() {
     blocks.want();
   }
 
-  void stop() {
-    isStopped = true;
-    blocks.stop();
-    waiting.forEach(request -> request.reply().fail(unavailable()));
-    waiting.clear();
-  }
-
-  private void open(Request request) {
-    long now = node.seams().loop().nanoTime();
-    if (!rates.allows(request.user(), now)) {
-      request
-          .reply()
-          .fail(
-              new RpcFailure(RpcFailure.Code.BUSY, "the user opens too many sessions; reuse them"));
-    } else if (block.isPresent() && isUsable(block.get(), now) && offsets.hasNext(request.user())) {
-      issue(block.get(), now, request);
-    } else if (waiting.size() >= WAITING_MAX || isStopped) {
-      request.reply().fail(unavailable());
+  private void open(Reply<OpenSessionResponse> reply) {
+    long now = scope.nanoTime();
+    int user = reply.call().access().number();
+    if (!rates.allows(user, now)) {
+      reply.fail(Code.BUSY, "the user opens too many sessions; reuse them");
+    } else if (block.isPresent() && isUsable(block.get(), now) && offsets.hasNext(user)) {
+      reply.answer(issue(block.get(), now, user));
+    } else if (waiting.size() >= WAITING_MAX || scope.isClosed()) {
+      reply.fail(Code.UNAVAILABLE, "no session ids: the controller was not reached");
     } else {
-      waiting.add(request);
+      waiting.add(reply);
       blocks.want();
     }
   }
 
   /** Renews at a quarter of the lifetime, because the controller may be down later. */
   private void renewLater(Block leased) {
-    node.seams()
-        .loop()
-        .schedule(
-            leased.lifeNanos() / 4,
-            () -> {
-              if (block.filter(leased::equals).isPresent()) {
-                blocks.want();
-              }
-            });
+    scope.schedule(
+        leased.lifeNanos() / 4,
+        () -> {
+          if (block.filter(leased::equals).isPresent()) {
+            blocks.want();
+          }
+        });
   }
 
   private boolean isUsable(Block leased, long now) {
     return now - leased.askedNanos() < leased.lifeNanos() / 2;
   }
 
-  private void issue(Block from, long now, Request request) {
+  private OpenSessionResponse issue(Block from, long now, int user) {
     // Only issued ids count, so retries during a controller outage do not empty the bucket.
-    rates.charge(request.user(), 1, now);
-    long session = (from.number() << OpId.OFFSET_BITS) | offsets.next(request.user());
-    long remaining = from.askedNanos() + from.lifeNanos() - now;
-    request
-        .reply()
-        .answer(
-            OpenSessionResponse.newBuilder()
-                .setSession(session)
-                .setRemainingNanos(remaining)
-                .build()
-                .toByteString());
+    rates.charge(user, 1, now);
+    return OpenSessionResponse.newBuilder()
+        .setSession((from.number() << OpId.OFFSET_BITS) | offsets.next(user))
+        .setRemainingNanos(from.askedNanos() + from.lifeNanos() - now)
+        .build();
   }
 
   private void leased(Block fresh) {
     offsets = new SessionOffsets();
     block = Optional.of(fresh);
     renewLater(fresh);
-    List<Request> now = List.copyOf(waiting);
-    waiting.clear();
-    now.forEach(this::open);
+    serveWaiting();
   }
 
-  private static RpcFailure unavailable() {
-    return new RpcFailure(
-        RpcFailure.Code.UNAVAILABLE, "no session ids: the controller was not reached");
+  private void serveWaiting() {
+    List<Reply<OpenSessionResponse>> now = List.copyOf(waiting);
+    waiting.clear();
+    now.forEach(this::open);
   }
 }

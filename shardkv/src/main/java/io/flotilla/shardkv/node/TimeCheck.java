@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.node;
 
 import io.flotilla.base.Meter;
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.shardkv.expiry.SteadyClock;
 import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.rules.ShardTime;
@@ -13,15 +13,12 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 public final class TimeCheck {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
-  private final EventLoop loop;
   private final Meter meter;
   private final SteadyClock clock;
   private final Operations operations;
   private long aheadMillis;
-  private boolean isStopped;
 
-  TimeCheck(EventLoop loop, Meter meter, SteadyClock clock, Operations operations) {
-    this.loop = loop;
+  TimeCheck(Meter meter, SteadyClock clock, Operations operations) {
     this.meter = meter;
     this.clock = clock;
     this.operations = operations;
@@ -37,10 +34,12 @@ public final class TimeCheck {
     return clock.doubtedMillis();
   }
 
-  void run() {
-    if (isStopped) {
-      return;
-    }
+  void start(Scope scope) {
+    check();
+    scope.every(INTERVAL_NANOS, this::check);
+  }
+
+  private void check() {
     long millis = clock.millis();
     aheadMillis = 0;
     for (OpenGroup group : operations.groups()) {
@@ -53,7 +52,6 @@ public final class TimeCheck {
     meter.gauge("flotilla_expiry_time_ahead_seconds", aheadMillis / 1e3);
     meter.gauge("flotilla_expiry_clock_step_seconds", stepMillis() / 1e3);
     meter.gauge("flotilla_standby_timestamp_seconds", standbySeconds());
-    loop.schedule(INTERVAL_NANOS, this::run);
   }
 
   /** The moment that a standby has reached is in the reservation of its shard 0. */
@@ -69,9 +67,5 @@ public final class TimeCheck {
       }
     }
     return Double.NaN;
-  }
-
-  void stop() {
-    isStopped = true;
   }
 }

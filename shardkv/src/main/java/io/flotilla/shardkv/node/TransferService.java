@@ -1,11 +1,8 @@
 package io.flotilla.shardkv.node;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi.Group;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.internal.v1.GroupTransferRequest;
 import io.flotilla.internal.v1.GroupTransferResponse;
 import io.flotilla.raft.GroupId;
@@ -16,22 +13,17 @@ import java.util.Optional;
 
 /** Transfers the leadership of a local group on request. Owned by the loop. */
 final class TransferService {
-  private static final String METHOD = "flotilla.internal.v1.Group/TransferLeader";
-
-  private final EventLoop loop;
   private final Operations operations;
 
-  TransferService(EventLoop loop, Operations operations) {
-    this.loop = loop;
+  TransferService(Operations operations) {
     this.operations = operations;
   }
 
-  void bind(RpcServer server) {
-    new LoopServer(loop, server).bind(METHOD, this::serve);
+  void bind(LoopServer server) {
+    server.bind(Group.TRANSFER_LEADER, this::serve);
   }
 
-  private void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    GroupTransferRequest request = GroupTransferRequest.parseFrom(call.request());
+  private void serve(GroupTransferRequest request, Reply<GroupTransferResponse> reply) {
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
     Optional<OpenGroup> group = operations.group(id);
     if (group.isPresent()) {
@@ -41,7 +33,7 @@ final class TransferService {
     }
   }
 
-  private static void answer(TransferResult result, RpcReply reply) {
+  private static void answer(TransferResult result, Reply<GroupTransferResponse> reply) {
     GroupTransferResponse.Builder response = GroupTransferResponse.newBuilder();
     if (result instanceof TransferResult.Done done) {
       response.setLeader(done.leader());
@@ -56,6 +48,6 @@ final class TransferService {
     } else {
       response.setUnknown(true);
     }
-    reply.answer(response.build().toByteString());
+    reply.answer(response.build());
   }
 }

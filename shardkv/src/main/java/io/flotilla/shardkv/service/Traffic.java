@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import java.util.Arrays;
 
 /**
@@ -21,21 +22,15 @@ public final class Traffic {
   private int[][] windows = new int[WINDOWS][0];
   private int latest;
   private long askedNanos;
-  private boolean isStopped;
 
   Traffic(EventLoop loop) {
     this.loop = loop;
     this.askedNanos = loop.nanoTime() - PAUSE_NANOS;
   }
 
-  /** Starts to rotate the windows. */
-  public void start(Meter meter) {
-    loop.schedule(WINDOW_NANOS, () -> turn(meter));
-  }
-
-  /** Stops the rotation. */
-  public void stop() {
-    isStopped = true;
+  /** Rotates the windows until {@code scope} is closed. */
+  public void start(Scope scope, Meter meter) {
+    scope.every(WINDOW_NANOS, () -> turn(meter));
   }
 
   /** How many shards are counted. */
@@ -70,10 +65,6 @@ public final class Traffic {
   }
 
   private void turn(Meter meter) {
-    if (isStopped) {
-      return;
-    }
-    start(meter);
     meter.count("flotilla_shard_operations_total", Arrays.stream(windows[latest]).sum());
     latest = (latest + 1) % WINDOWS;
     Arrays.fill(windows[latest], 0);

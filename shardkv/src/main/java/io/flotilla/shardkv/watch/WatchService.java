@@ -2,15 +2,16 @@ package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.MapWatch;
-import io.flotilla.client.request.PublicApi;
+import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.WatchMemory;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.history.DiskHistory;
@@ -53,7 +54,6 @@ public final class WatchService {
   private final Polls polls;
   private final LeaderProbe probe;
   private final WatchMemory pollMemory = new WatchMemory(POLL_BYTES_MAX);
-  private boolean isStopped;
 
   /**
    * Keeps the latest {@code historyBytes} of changes in memory, and more on {@code disk}.
@@ -82,15 +82,13 @@ public final class WatchService {
     this.probe = new LeaderProbe(maps.cluster(), watchers.links());
   }
 
-  /** Binds the methods and starts the clock. {@code client} takes the cuts of plain feeds. */
-  public void start(RpcServer server, FlotillaClient client) {
+  /** Binds the methods. {@code client} takes the cuts of plain feeds. */
+  public void bind(LoopServer server, FlotillaClient client) {
     FlotillaClient cuts = client.withDeadline(Duration.ofNanos(PlainStream.DEADLINE_NANOS));
+    server.bindStream(Watches.FEED, stream -> new PlainFeed(stream, watchers, cuts::cut, stats));
+    server.bindStream(Watches.WATCH, stream -> new PlainWatch(loop, stream, watchers, stats));
     server.bindStream(
-        "flotilla.v1.Watches/Feed", stream -> new PlainFeed(stream, watchers, cuts::cut, stats));
-    server.bindStream(
-        "flotilla.v1.Watches/Watch", stream -> new PlainWatch(loop, stream, watchers, stats));
-    server.bindStream(
-        PublicApi.Watches.POLL.name(),
+        Watches.POLL,
         stream -> {
           PollConnection connection = new PollConnection(loop, stream, this);
           loop.execute(
@@ -100,15 +98,20 @@ public final class WatchService {
               });
           return connection;
         });
+  }
+
+  /** Runs the clock until {@code scope} is closed, and then ends all watches. */
+  public void start(Scope scope) {
     tick();
+    scope.every(TICK_NANOS, this::tick);
+    scope.onClose(this::stop);
   }
 
   /**
    * Gives waiting polls their latest positions, because the history in memory ends with this
    * process.
    */
-  public void stop() {
-    isStopped = true;
+  private void stop() {
     replicas.values().forEach(WatchedReplica::wakeAll);
     for (PollConnection connection : List.copyOf(connections)) {
       connection.flush();
@@ -177,14 +180,11 @@ public final class WatchService {
   }
 
   private void tick() {
-    if (!isStopped) {
-      stats.report(meter, history.bytes());
-      disk.ifPresent(DiskHistory::tick);
-      List.copyOf(connections).forEach(PollConnection::heartbeat);
-      List.copyOf(watched).forEach(WatchedReplica::tick);
-      watched.removeIf(replica -> !replica.isWatched());
-      operations.map().ifPresent(map -> probe.tick(watched, map));
-      loop.schedule(TICK_NANOS, this::tick);
-    }
+    stats.report(meter, history.bytes());
+    disk.ifPresent(DiskHistory::tick);
+    List.copyOf(connections).forEach(PollConnection::heartbeat);
+    List.copyOf(watched).forEach(WatchedReplica::tick);
+    watched.removeIf(replica -> !replica.isWatched());
+    operations.map().ifPresent(map -> probe.tick(watched, map));
   }
 }

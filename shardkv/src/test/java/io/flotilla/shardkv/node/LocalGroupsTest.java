@@ -3,6 +3,7 @@ package io.flotilla.shardkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
@@ -230,6 +231,7 @@ class LocalGroupsTest {
     LocalGroups fresh =
         new LocalGroups(
             access,
+            new Scope(access.seams().loop()),
             MoveSizes.DEFAULT,
             new StoreSeams(
                 access.seams().disk(),

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -75,7 +76,9 @@ class MapMemoryTest {
 
   private void start(NodeAccess access) {
     recalled = Optional.empty();
-    MapMemory fresh = new MapMemory(access.seams(), map -> followed.add(map.version()));
+    MapMemory fresh =
+        new MapMemory(
+            access.seams(), new Scope(access.seams().loop()), map -> followed.add(map.version()));
     fresh.recall(map -> recalled = map.map(ShardMap::version));
     memory = Optional.of(fresh);
   }

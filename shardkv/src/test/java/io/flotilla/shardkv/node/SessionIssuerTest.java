@@ -1,18 +1,22 @@
 package io.flotilla.shardkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.InternalApi.Node;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.base.runtime.Scope;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.rules.OpId;
@@ -145,9 +149,7 @@ class SessionIssuerTest {
   private void openAs(int user, int sessions) {
     Call call =
         new Call("OpenSession", ByteString.EMPTY, HOUR, "client:1", new User("user:" + user, user));
-    RpcReply reply =
-        Replies.parsing(
-            OpenSessionResponse.parser(), issued::add, failure -> refused.add(failure.code()));
+    RpcReply reply = RpcReply.of(this::record, failure -> refused.add(failure.code()));
     for (int i = 0; i < sessions; i++) {
       direct.handler.handle(call, reply);
     }
@@ -191,11 +193,12 @@ class SessionIssuerTest {
         .seams()
         .server()
         .bind(
-            "flotilla.internal.v1.Node/LeaseBlock",
+            Node.LEASE_BLOCK.name(),
             (call, r) -> access.seams().loop().schedule(commitNanos, () -> lease(r)));
-    SessionIssuer issuer = new SessionIssuer(access, List.of(access.self().client()));
-    issuer.bind(access.seams().server());
-    issuer.bind(direct);
+    Scope scope = new Scope(access.seams().loop());
+    SessionIssuer issuer = new SessionIssuer(access, scope, List.of(access.self().client()));
+    issuer.bind(new LoopServer(scope, access.seams().server()));
+    issuer.bind(new LoopServer(scope, direct));
     issuer.start();
   }
 
@@ -224,23 +227,17 @@ class SessionIssuerTest {
   private void ask() {
     client.ask(
         node.access().self().client(),
-        "flotilla.v1.Kv/OpenSession",
+        Kv.OPEN_SESSION.name(),
         ByteString.EMPTY,
         10 * BareNode.SECOND,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            try {
-              issued.add(OpenSessionResponse.parseFrom(response));
-            } catch (InvalidProtocolBufferException malformed) {
-              throw new AssertionError(malformed);
-            }
-          }
+        RpcReply.of(this::record, failure -> fail(failure.message())));
+  }
 
-          @Override
-          public void fail(RpcFailure failure) {
-            throw new AssertionError(failure);
-          }
-        });
+  private void record(ByteString response) {
+    try {
+      issued.add(OpenSessionResponse.parseFrom(response));
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new AssertionError(malformed);
+    }
   }
 }

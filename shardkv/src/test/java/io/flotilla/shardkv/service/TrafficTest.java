@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
@@ -10,12 +11,13 @@ final class TrafficTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final Simulation simulation = new Simulation(1);
-  private final Traffic traffic = new Traffic(simulation.node("node").loop("main"));
+  private final Scope scope = new Scope(simulation.node("node").loop("main"));
+  private final Traffic traffic = new Traffic(scope);
 
   @Test
   void countsTheLastMinuteOfEachShard() {
     traffic.cover(3);
-    traffic.start(Meter.NONE);
+    traffic.start(scope, Meter.NONE);
     for (int second = 0; second < 300; second++) {
       traffic.count(1);
       simulation.runFor(SECOND);

@@ -1,12 +1,12 @@
 package io.flotilla.bench.fleet;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.cut.CutService;
 
 /**
  * Makes a coordinator send the rounds of a cut, and receive their answers, one after another. Calls
@@ -29,7 +29,7 @@ final class CostlyRounds implements Rpc {
   @Override
   public void ask(
       String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-    if (method.equals(CutService.ROUND)) {
+    if (method.equals(InternalApi.Cuts.ROUND.name())) {
       RpcReply costly = Replies.of(answer -> inTurn(() -> reply.answer(answer)), reply::fail);
       inTurn(() -> rpc.ask(address, method, request, timeoutNanos, costly));
     } else {

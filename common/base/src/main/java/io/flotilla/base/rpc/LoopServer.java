@@ -38,6 +38,11 @@ public final class LoopServer {
     bind(method, (request, reply) -> reply.answer(response.apply(request)));
   }
 
+  /** Binds a streaming method. Its handler runs on the transport's thread. */
+  public void bindStream(Method<?, ?> method, StreamHandler handler) {
+    server.bindStream(method.name(), handler);
+  }
+
   /** Gives a call that is on the loop already to its handler. */
   public static <Q extends MessageLite, R extends MessageLite> void serve(
       Method<Q, R> method, Handler<Q, R> handler, Call call, RpcReply reply) {

@@ -3,13 +3,13 @@ package io.flotilla.bench.simulation.cluster;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.internal.v1.CutRoundRequest;
 import io.flotilla.internal.v1.CutRoundRequest.Round;
-import io.flotilla.shardkv.cut.CutService;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.PausableGroup.Pause;
@@ -42,7 +42,7 @@ public final class CutRounds implements RpcServer {
   public void bind(String method, RpcHandler handler) {
     server.bind(
         method,
-        method.equals(CutService.ROUND)
+        method.equals(InternalApi.Cuts.ROUND.name())
             ? (call, reply) -> intercept(call, reply, handler)
             : handler);
   }

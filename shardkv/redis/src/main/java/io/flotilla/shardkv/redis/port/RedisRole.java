@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.port;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.ShardMap;
@@ -83,7 +84,7 @@ public final class RedisRole implements NodeRole {
     Optional<Topology> topology =
         clusterAddress.map(
             address -> new Topology(seams, operations, node.identity().node(), address));
-    topology.ifPresent(Topology::bind);
+    topology.ifPresent(it -> it.bind(new LoopServer(seams.loop(), seams.server())));
     running =
         Optional.of(
             new Running(

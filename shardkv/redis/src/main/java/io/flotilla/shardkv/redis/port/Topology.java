@@ -1,12 +1,11 @@
 package io.flotilla.shardkv.redis.port;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.rpc.InternalApi.RedisCluster;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.KeySlot;
@@ -38,9 +37,6 @@ import java.util.function.Consumer;
  * Owned by the loop.
  */
 final class Topology implements Masters {
-  private static final String DESCRIBE = "flotilla.internal.v1.RedisCluster/Describe";
-  private static final ByteString FOR_SCAN =
-      RedisNodeRequest.newBuilder().setForScan(true).build().toByteString();
   private static final long SURVEY_NANOS_MAX = 500_000_000;
 
   /** A client asks again at once after a failure, and should soon learn of a new leader. */
@@ -51,8 +47,8 @@ final class Topology implements Masters {
 
   private record Claim(int node, long term) {}
 
-  private final Seams seams;
   private final EventLoop loop;
+  private final Caller caller;
   private final Operations operations;
   private final RedisNode self;
   private final List<Runnable> waiting = new ArrayList<>();
@@ -64,8 +60,8 @@ final class Topology implements Masters {
   private boolean isWithdrawn;
 
   Topology(Seams seams, Operations operations, int node, HostPort address) {
-    this.seams = seams;
     this.loop = seams.loop();
+    this.caller = Caller.on(loop, seams.rpc());
     this.operations = operations;
     // Redis writes an IPv6 address without brackets.
     String host = address.host().replaceAll("[\\[\\]]", "");
@@ -73,24 +69,18 @@ final class Topology implements Masters {
     nodes.put(node, self);
   }
 
-  void bind() {
-    new LoopServer(loop, seams.server())
-        .bind(DESCRIBE, (call, reply) -> serve(call.request(), reply));
+  void bind(LoopServer server) {
+    server.bind(RedisCluster.DESCRIBE, this::serve);
   }
 
-  private void serve(ByteString bytes, RpcReply reply) {
-    try {
-      RedisNodeRequest request = RedisNodeRequest.parseFrom(bytes);
-      if (request.getMastersCount() > 0) {
-        told.add(request.getMastersList(), loop.nanoTime());
-      }
-      if (isWithdrawn) {
-        reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "this node is stopping"));
-      } else {
-        reply.answer(describe(request.getForScan()).toByteString());
-      }
-    } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+  private void serve(RedisNodeRequest request, Reply<RedisNode> reply) {
+    if (request.getMastersCount() > 0) {
+      told.add(request.getMastersList(), loop.nanoTime());
+    }
+    if (isWithdrawn) {
+      reply.fail(RpcFailure.Code.UNAVAILABLE, "this node is stopping");
+    } else {
+      reply.answer(describe(request.getForScan()));
     }
   }
 
@@ -188,11 +178,9 @@ final class Topology implements Masters {
   private List<Integer> tell(List<Integer> masters) {
     long now = loop.nanoTime();
     if (told.isNews(masters, now)) {
-      ByteString copy = RedisNodeRequest.newBuilder().addAllMasters(masters).build().toByteString();
+      RedisNodeRequest copy = RedisNodeRequest.newBuilder().addAllMasters(masters).build();
       for (String address : otherNodes()) {
-        seams
-            .rpc()
-            .ask(address, DESCRIBE, copy, SURVEY_NANOS_MAX, Replies.of(any -> {}, any -> {}));
+        var unused = caller.ask(address, RedisCluster.DESCRIBE, copy, SURVEY_NANOS_MAX);
       }
     }
     return told.add(masters, now);
@@ -312,17 +300,13 @@ final class Topology implements Masters {
     }
 
     private void ask(String address) {
-      seams
-          .rpc()
-          .ask(
-              address,
-              DESCRIBE,
-              isForScan ? FOR_SCAN : ByteString.EMPTY,
-              SURVEY_NANOS_MAX,
-              Replies.parsing(
-                  RedisNode.parser(),
-                  node -> loop.execute(() -> ended(Optional.of(node))),
-                  failure -> loop.execute(() -> failed(failure))));
+      caller.ask(
+          address,
+          RedisCluster.DESCRIBE,
+          RedisNodeRequest.newBuilder().setForScan(isForScan).build(),
+          SURVEY_NANOS_MAX,
+          node -> ended(Optional.of(node)),
+          this::failed);
     }
 
     private void failed(RpcFailure failure) {
