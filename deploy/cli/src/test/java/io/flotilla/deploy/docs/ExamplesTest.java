@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.playground.ExampleCluster;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

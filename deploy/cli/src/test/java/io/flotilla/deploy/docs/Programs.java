@@ -3,7 +3,6 @@ package io.flotilla.deploy.docs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.playground.ExampleCluster;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

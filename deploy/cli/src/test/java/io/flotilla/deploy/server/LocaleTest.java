@@ -1,7 +1,8 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

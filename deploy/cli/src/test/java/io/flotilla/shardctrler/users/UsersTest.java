@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardctrler.users;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,13 +26,11 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.internal.v1.RelayRequest;
 import io.flotilla.raft.detour.Relay;
 import io.flotilla.shardctrler.access.KeyRights;
 import io.flotilla.shardctrler.access.MethodRights;
-import io.flotilla.shardctrler.users.RequestRates;
-import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
@@ -72,21 +70,18 @@ final class UsersTest {
   private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
   @TempDir static Path temp;
-  private static Playground playground;
-  private static Layout layout;
+  private static RealCluster cluster;
   private static TlsFiles admin;
 
   @BeforeAll
   static void start() throws IOException {
-    layout = new Layout(3, 2, 3, 4, temp.toAbsolutePath(), Ports.base(3), true);
-    admin = new PlaygroundCertificates(layout.dir()).ofAdmin();
-    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    playground.start(line -> {});
+    cluster = new RealCluster(3, 2, 3, 4, temp).withTls(true).start();
+    admin = cluster.adminFiles();
   }
 
   @AfterAll
   static void stop() {
-    playground.close();
+    cluster.close();
   }
 
   @Test
@@ -281,7 +276,7 @@ final class UsersTest {
 
   @Test
   void aSessionBelongsToOneUser() throws Exception {
-    try (GrpcRpc owner = new GrpcRpc(RpcLimits.DEFAULT, playground.tls());
+    try (GrpcRpc owner = new GrpcRpc(RpcLimits.DEFAULT, cluster.tls());
         GrpcRpc other = new GrpcRpc(RpcLimits.DEFAULT, writer("ed").tls())) {
       long session =
           OpenSessionResponse.parseFrom(
@@ -448,7 +443,7 @@ final class UsersTest {
   }
 
   private static ClientConfig config() {
-    return ClientConfig.of(layout.endpoints())
+    return ClientConfig.of(cluster.endpoints())
         .withDeadline(Duration.ofMinutes(1))
         .withTls(admin.ca());
   }
@@ -513,7 +508,7 @@ final class UsersTest {
   }
 
   private static String endpoint() {
-    return layout.endpoints().get(0);
+    return cluster.endpoints().get(0);
   }
 
   private static ByteString key(String text) {

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardctrler.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,9 +9,9 @@ import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.server.ServerNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,11 +31,11 @@ final class PlacementCommandTest {
   private final Map<Integer, ServerNode> running = new TreeMap<>();
 
   @TempDir Path temp;
-  private Layout layout;
+  private RealCluster cluster;
 
   @BeforeEach
   void choosePorts() {
-    layout = new Layout(5, 1, 1, 16, temp.toAbsolutePath(), Ports.base(5));
+    cluster = new RealCluster(5, 1, 1, 16, temp);
   }
 
   @AfterEach
@@ -132,7 +132,7 @@ final class PlacementCommandTest {
   }
 
   private void start(int node, String... settings) throws IOException, ConfigException {
-    Path file = Files.writeString(layout.configFile(node), layout.config(node));
+    Path file = cluster.writeConfig(node);
     running.put(
         node, new ServerNode(ConfigReader.read(file, Map.of(), List.of(settings)), reason -> {}));
     running.get(node).start();
@@ -145,7 +145,7 @@ final class PlacementCommandTest {
   }
 
   private CommandResult init() {
-    return run("init --shards 16 --controllers 1=" + layout.endpoints().get(0)).succeeded();
+    return run("init --shards 16 --controllers 1=" + cluster.endpoints().get(0)).succeeded();
   }
 
   private JsonNode json(String command) throws IOException {
@@ -154,7 +154,7 @@ final class PlacementCommandTest {
 
   private CommandResult run(String command, String... more) {
     return CommandResult.run(
-        Map.of("FLOTILLA_ENDPOINTS", layout.endpoints().get(0)),
+        Map.of("FLOTILLA_ENDPOINTS", cluster.endpoints().get(0)),
         new byte[0],
         Stream.concat(Stream.of(command.split(" ")), Stream.of(more)).toArray(String[]::new));
   }

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,10 +7,9 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.server.ServerNode;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -51,11 +50,11 @@ final class MonitoringTest {
           .version(HttpClient.Version.HTTP_1_1)
           .build();
   private final Map<Integer, ServerNode> nodes = new TreeMap<>();
-  private Layout layout;
+  private RealCluster cluster;
 
   @BeforeEach
   void choosePorts() {
-    layout = new Layout(3, 2, 3, 4, dir.toAbsolutePath(), Ports.base(3));
+    cluster = new RealCluster(3, 2, 3, 4, dir);
   }
 
   @AfterEach
@@ -70,11 +69,7 @@ final class MonitoringTest {
     await(1, "/api/health", "503", "node 1 is not ready: not initialized");
     start(2);
     start(3);
-    new ClusterSetup(
-            layout,
-            Tls.NONE,
-            new StartWait(new InProcessServers(layout, Shell.real()), List.of(), line -> {}))
-        .run();
+    cluster.initialize();
     await(1, "/api/health", "200", "\"status\":\"ok\"");
     changesAreLogged();
     await(1, "/metrics", "200", "flotilla_backup_timestamp_seconds 0.0");
@@ -111,7 +106,7 @@ final class MonitoringTest {
     await(2, "/readyz", "200");
     awaitGrpcHealth(1, ServingStatus.SERVING);
     await(2, "/api/events", "200", "node 2 is stopping", "group 1 is available on node 1");
-    assertThat(Files.readString(layout.nodeDir(2).resolve("logs/events.log")))
+    assertThat(Files.readString(cluster.nodeDir(2).resolve("logs/events.log")))
         .containsOnlyOnce("group 2 has left");
   }
 
@@ -165,24 +160,24 @@ final class MonitoringTest {
   }
 
   private void start(int node) throws Exception {
-    Files.writeString(layout.configFile(node), layout.config(node));
     nodes.put(
         node,
         new ServerNode(
-            ConfigReader.read(layout.configFile(node), Map.of(), List.of("log.slow-operation=1us")),
+            ConfigReader.read(
+                cluster.writeConfig(node), Map.of(), List.of("log.slow-operation=1us")),
             reason -> {}));
     nodes.get(node).start();
   }
 
   private CommandResult run(String... arguments) {
     return CommandResult.run(
-        Map.of("FLOTILLA_ENDPOINTS", layout.endpoints().get(0)), new byte[0], arguments);
+        Map.of("FLOTILLA_ENDPOINTS", cluster.endpoints().get(0)), new byte[0], arguments);
   }
 
   /** The status code, a space and the body. */
   private String get(int node, String path) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + layout.admins().get(node - 1) + path))
+        HttpRequest.newBuilder(URI.create("http://" + cluster.admins().get(node - 1) + path))
             .build();
     HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
     return response.statusCode() + " " + response.body();
@@ -214,7 +209,7 @@ final class MonitoringTest {
     Consumer<RpcReply> check =
         reply ->
             rpc.askWhenConnected(
-                layout.endpoints().get(node - 1),
+                cluster.endpoints().get(node - 1),
                 "grpc.health.v1.Health/Check",
                 ByteString.EMPTY,
                 TimeUnit.MINUTES.toNanos(1),

@@ -1,11 +1,11 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.docs;
 
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,31 +15,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A playground in this process for the manual's examples: four nodes and three groups. */
 public final class ExampleCluster implements AutoCloseable {
-  private final Playground playground;
+  private final RealCluster cluster;
   private final FlotillaClient client;
   private final Queue<Integer> killed = new ConcurrentLinkedQueue<>();
 
   /** Returns when the cluster serves. */
   public ExampleCluster(Path directory) throws IOException {
-    Layout layout = new Layout(4, 3, 3, 8, directory.toAbsolutePath(), Ports.base(4)).withRedis();
-    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    try {
-      playground.start(line -> {});
-    } catch (IOException | RuntimeException failure) {
-      playground.close();
-      throw failure;
-    }
+    cluster = new RealCluster(4, 3, 3, 8, directory).withRedis().start();
     client =
         FlotillaClient.connect(ClientConfig.of(endpoints()).withDeadline(Duration.ofMinutes(2)));
   }
 
   public List<String> endpoints() {
-    return playground.layout().endpoints();
+    return cluster.endpoints();
   }
 
   /** The port of the single face of node 1. The other nodes have the next ones. */
   public int redisPort() {
-    return HostPort.parse(playground.layout().redis().get(0)).port();
+    return HostPort.parse(cluster.redis().get(0)).port();
   }
 
   /** Crashes the node that leads a group, until {@link #reset}. */
@@ -54,13 +47,13 @@ public final class ExampleCluster implements AutoCloseable {
               .getLeader();
     }
     killed.add(leader);
-    playground.servers().kill(leader);
+    cluster.kill(leader);
   }
 
   /** Restarts the killed nodes, and deletes all keys. */
   public void reset() throws IOException {
     while (!killed.isEmpty()) {
-      playground.servers().start(killed.remove());
+      cluster.restart(killed.remove());
     }
     List<ScanPage.Row> rows;
     do {
@@ -72,6 +65,6 @@ public final class ExampleCluster implements AutoCloseable {
   @Override
   public void close() {
     client.close();
-    playground.close();
+    cluster.close();
   }
 }

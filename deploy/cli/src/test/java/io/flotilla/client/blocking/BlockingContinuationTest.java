@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.client.blocking;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +10,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
@@ -42,20 +42,18 @@ final class BlockingContinuationTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
   @TempDir static Path temp;
-  private static Playground playground;
+  private static RealCluster cluster;
   private static ClientConfig config;
 
   @BeforeAll
   static void start() throws IOException {
-    Layout layout = new Layout(1, 1, 1, 1, temp.resolve("node").toAbsolutePath(), Ports.base(1));
-    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    playground.start(line -> {});
-    config = ClientConfig.of(layout.endpoints()).withDeadline(Duration.ofHours(1));
+    cluster = new RealCluster(1, 1, 1, 1, temp.resolve("node")).start();
+    config = ClientConfig.of(cluster.endpoints()).withDeadline(Duration.ofHours(1));
   }
 
   @AfterAll
   static void stop() {
-    playground.close();
+    cluster.close();
   }
 
   @Test

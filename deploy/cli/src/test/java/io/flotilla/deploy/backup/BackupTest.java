@@ -1,9 +1,10 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,8 +36,8 @@ final class BackupTest {
 
   @TempDir static Path temp;
 
-  private static Playground playground;
-  private static Playground empty;
+  private static RealCluster cluster;
+  private static RealCluster empty;
   private static String source;
   private static String target;
 
@@ -48,19 +49,15 @@ final class BackupTest {
 
   @BeforeAll
   static void start() throws IOException {
-    Layout from = new Layout(3, 2, 3, 16, temp.resolve("from").toAbsolutePath(), Ports.base(3));
-    playground = new Playground(from, new InProcessServers(from, Shell.real()), false);
-    playground.start(line -> {});
-    source = from.endpoints().get(0);
-    Layout to = new Layout(1, 1, 1, 64, temp.resolve("to").toAbsolutePath(), Ports.base(1));
-    empty = new Playground(to, new InProcessServers(to, Shell.real()), false);
-    empty.start(line -> {});
-    target = to.endpoints().get(0);
+    cluster = new RealCluster(3, 2, 3, 16, temp.resolve("from")).start();
+    source = cluster.endpoints().get(0);
+    empty = new RealCluster(1, 1, 1, 64, temp.resolve("to")).start();
+    target = empty.endpoints().get(0);
   }
 
   @AfterAll
   static void stop() {
-    playground.close();
+    cluster.close();
     empty.close();
   }
 

@@ -1,10 +1,10 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardkv.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.BatchRequest;
@@ -84,23 +84,21 @@ final class PlainGrpcTest {
       Metadata.Key.of("flotilla-code", Metadata.ASCII_STRING_MARSHALLER);
 
   @TempDir static Path temp;
-  private static Playground playground;
+  private static RealCluster cluster;
   private static ManagedChannel channel;
 
   private record Reply(Status status, String code, List<ByteString> messages) {}
 
   @BeforeAll
   static void start() throws IOException {
-    Layout layout = new Layout(1, 1, 1, 1, temp.resolve("node").toAbsolutePath(), Ports.base(1));
-    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    playground.start(line -> {});
-    channel = NettyChannelBuilder.forTarget(layout.endpoints().get(0)).usePlaintext().build();
+    cluster = new RealCluster(1, 1, 1, 1, temp.resolve("node")).start();
+    channel = NettyChannelBuilder.forTarget(cluster.endpoints().get(0)).usePlaintext().build();
   }
 
   @AfterAll
   static void stop() {
     channel.shutdownNow();
-    playground.close();
+    cluster.close();
   }
 
   @Test

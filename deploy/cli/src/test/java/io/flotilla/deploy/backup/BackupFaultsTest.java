@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,11 +6,9 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.backup.BackupJob;
-import io.flotilla.deploy.backup.FakeBucket;
-import io.flotilla.deploy.backup.SavedBackup;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,18 +32,15 @@ final class BackupFaultsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @TempDir Path temp;
-  private Layout layout;
-  private Playground playground;
+  private RealCluster cluster;
   private FlotillaClient client;
   private ShardMap map;
   private int victim;
 
   @BeforeEach
   void start() throws IOException {
-    layout = new Layout(3, 3, 1, 64, temp.resolve("cluster").toAbsolutePath(), Ports.base(3));
-    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    playground.start(line -> {});
-    client = FlotillaClient.connect(ClientConfig.of(layout.endpoints()).withDeadline(PATIENCE));
+    cluster = new RealCluster(3, 3, 1, 64, temp.resolve("cluster")).start();
+    client = FlotillaClient.connect(ClientConfig.of(cluster.endpoints()).withDeadline(PATIENCE));
     map = client.admin().query(-1).join();
     victim = map.groups().get(3).nodes().get(0).node();
     write(0, 500, "old");
@@ -54,7 +49,7 @@ final class BackupFaultsTest {
   @AfterEach
   void stop() {
     client.close();
-    playground.close();
+    cluster.close();
   }
 
   @Test
@@ -79,7 +74,7 @@ final class BackupFaultsTest {
   void backupWithoutAGroupIsMarkedAndReplacesNoGoodOne() {
     String series = temp.resolve("series").toString();
     String good = run("ctl", "backup", "--into", series).succeeded().out().strip();
-    playground.servers().kill(victim);
+    cluster.kill(victim);
     // The controller may need an election, which must not use up the backup's short timeout.
     client.admin().status().join();
 
@@ -106,8 +101,8 @@ final class BackupFaultsTest {
     if (file.equals("records-00010.jsonl")) {
       client.deleteAll(keys(0, 250).toList()).join();
       write(400, 700, "new");
-      playground.servers().kill(victim);
-      playground.servers().start(victim);
+      cluster.kill(victim);
+      cluster.restart(victim);
     }
   }
 
@@ -125,6 +120,8 @@ final class BackupFaultsTest {
 
   private CommandResult run(String... arguments) {
     return CommandResult.run(
-        Map.of("FLOTILLA_ENDPOINTS", String.join(",", layout.endpoints())), new byte[0], arguments);
+        Map.of("FLOTILLA_ENDPOINTS", String.join(",", cluster.endpoints())),
+        new byte[0],
+        arguments);
   }
 }

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.Voter;
 import java.io.ByteArrayInputStream;
@@ -37,20 +38,18 @@ final class DeadGroupTest {
 
   private static final ByteArrayOutputStream OUT = new ByteArrayOutputStream();
   private static final ByteArrayOutputStream ERR = new ByteArrayOutputStream();
-  private static Playground playground;
+  private static RealCluster cluster;
   private static String endpoint;
 
   @BeforeAll
   static void start() throws IOException {
-    Layout layout = new Layout(1, 1, 1, 16, temp.toAbsolutePath(), Ports.base(1));
-    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    playground.start(line -> {});
-    endpoint = layout.endpoints().get(0);
+    cluster = new RealCluster(1, 1, 1, 16, temp).start();
+    endpoint = cluster.endpoints().get(0);
   }
 
   @AfterAll
   static void stop() {
-    playground.close();
+    cluster.close();
   }
 
   @Test

@@ -1,10 +1,10 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.copies.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +26,13 @@ final class MirrorCommandTest {
   @Test
   void thePromotedStandbyHasTheKeysAndUsersOfItsPrimary() throws Exception {
     ExecutorService thread = Executors.newSingleThreadExecutor();
-    try (Playground primary = start("primary", 4);
-        Playground standby = start("standby", 2)) {
+    try (RealCluster primary = start("primary", 4);
+        RealCluster standby = start("standby", 2)) {
       Path password = Files.writeString(temp.resolve("password"), "a long secret");
       Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
       run(primary, "ctl user add ada --admin --new-password-file " + password).succeeded();
       run(primary, "put a 1").succeeded();
-      String from = "mirror --interval 200ms --from " + primary.layout().endpoints().get(0);
+      String from = "mirror --interval 200ms --from " + primary.endpoints().get(0);
       String login = " --from-user ada --from-password-file " + password;
       String mirror = from + login + " --from-ca " + files(primary).ca();
 
@@ -48,7 +48,7 @@ final class MirrorCommandTest {
       assertThat(run(standby, "ctl status").out()).containsPattern("STANDBY at .*Z, .* s behind");
       assertThat(run(standby, "ctl status -o json").out()).contains("lag_seconds");
       assertNo(run(standby, "put c 3"), "is a standby");
-      primary.servers().kill(1);
+      primary.kill(1);
 
       String moment = run(standby, "ctl promote").succeeded().out();
 
@@ -61,7 +61,7 @@ final class MirrorCommandTest {
     }
   }
 
-  private static void awaitKey(Playground standby, String key, Future<CommandResult> mirror)
+  private static void awaitKey(RealCluster standby, String key, Future<CommandResult> mirror)
       throws Exception {
     Instant end = Instant.now().plusSeconds(120);
     while (run(standby, "get " + key).exit() != 0) {
@@ -76,23 +76,19 @@ final class MirrorCommandTest {
     assertThat(result.exit()).isOne();
   }
 
-  private Playground start(String name, int shards) throws IOException {
-    Layout layout =
-        new Layout(1, 1, 1, shards, temp.resolve(name).toAbsolutePath(), Ports.base(1), true);
-    Playground cluster = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    cluster.start(line -> {});
-    return cluster;
+  private RealCluster start(String name, int shards) throws IOException {
+    return new RealCluster(1, 1, 1, shards, temp.resolve(name)).withTls(true).start();
   }
 
-  private static TlsFiles files(Playground cluster) {
-    return new PlaygroundCertificates(cluster.layout().dir()).ofAdmin();
+  private static TlsFiles files(RealCluster cluster) {
+    return cluster.adminFiles();
   }
 
-  private static CommandResult run(Playground cluster, String command) {
+  private static CommandResult run(RealCluster cluster, String command) {
     TlsFiles admin = files(cluster);
     Map<String, String> env =
         Map.of(
-            "FLOTILLA_ENDPOINTS", cluster.layout().endpoints().get(0),
+            "FLOTILLA_ENDPOINTS", cluster.endpoints().get(0),
             "FLOTILLA_CA", admin.ca().toString(),
             "FLOTILLA_CERT", admin.cert().toString(),
             "FLOTILLA_KEY", admin.key().toString());

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardkv.redis;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.resp.Request;

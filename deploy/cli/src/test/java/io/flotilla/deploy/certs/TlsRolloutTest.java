@@ -1,12 +1,11 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.certs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.server.ServerNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ final class TlsRolloutTest {
   @TempDir Path dir;
 
   private final Map<Integer, ServerNode> nodes = new TreeMap<>();
-  private Layout layout;
+  private RealCluster cluster;
   private List<String> login = List.of();
   private int writes;
 
@@ -39,58 +38,53 @@ final class TlsRolloutTest {
 
   @Test
   void aPlainClusterGetsTlsAndThenAnotherCa() throws Exception {
-    int port = Ports.base(3);
-    layout = new Layout(3, 1, 3, 1, dir.toAbsolutePath(), port);
-    for (int node : layout.nodeIds()) {
+    cluster = new RealCluster(3, 1, 3, 1, dir);
+    for (int node : cluster.nodeIds()) {
       start(node);
     }
-    new ClusterSetup(
-            layout,
-            Tls.NONE,
-            new StartWait(new InProcessServers(layout, Shell.real()), List.of(), line -> {}))
-        .run();
+    cluster.initialize();
 
-    layout = new Layout(3, 1, 3, 1, dir.toAbsolutePath(), port, true);
-    PlaygroundCertificates first = new PlaygroundCertificates(dir);
-    first.createMissing(layout.nodeIds());
+    cluster = cluster.withTls(true);
+    cluster.createCertificates();
     restartAll("tls.mode=both");
-    logIn(first.ofAdmin().ca(), first.ofAdmin());
+    logIn(cluster.adminFiles().ca(), cluster.adminFiles());
     run("1m", "ctl", "user", "add", "admin", "--admin").succeeded();
     restartAll();
 
     login = List.of();
     assertThat(run("2s", "get", "writes").exit()).isEqualTo(3);
-    replaceCa(first);
+    replaceCa();
   }
 
-  private void replaceCa(PlaygroundCertificates first) throws Exception {
-    PlaygroundCertificates second = new PlaygroundCertificates(dir.resolve("second"));
-    second.createMissing(layout.nodeIds());
-    Path trusted = first.ofAdmin().ca();
-    String newCa = Files.readString(second.ofAdmin().ca());
+  private void replaceCa() throws Exception {
+    RealCluster second = new RealCluster(3, 1, 3, 1, dir.resolve("second"));
+    second.createCertificates();
+    Path trusted = cluster.adminFiles().ca();
+    String newCa = Files.readString(second.adminFiles().ca());
     Path both = Files.writeString(dir.resolve("both.crt"), Files.readString(trusted) + newCa);
     Files.copy(both, trusted, StandardCopyOption.REPLACE_EXISTING);
     // Only nodes that have read the file again accept the new certificate.
-    logIn(both, second.ofAdmin());
-    for (int node : layout.nodeIds()) {
+    logIn(both, second.adminFiles());
+    for (int node : cluster.nodeIds()) {
       awaitExit(0, node);
     }
 
-    for (int node : layout.nodeIds()) {
-      Files.write(first.ofNode(node).key(), Files.readAllBytes(second.ofNode(node).key()));
-      Files.write(first.ofNode(node).cert(), Files.readAllBytes(second.ofNode(node).cert()));
-      logIn(second.ofAdmin().ca(), second.ofAdmin());
+    for (int node : cluster.nodeIds()) {
+      Files.write(cluster.nodeFiles(node).key(), Files.readAllBytes(second.nodeFiles(node).key()));
+      Files.write(
+          cluster.nodeFiles(node).cert(), Files.readAllBytes(second.nodeFiles(node).cert()));
+      logIn(second.adminFiles().ca(), second.adminFiles());
       awaitExit(0, node);
-      logIn(both, second.ofAdmin());
+      logIn(both, second.adminFiles());
       write();
     }
 
     Files.writeString(trusted, newCa);
-    logIn(both, first.ofAdmin());
-    for (int node : layout.nodeIds()) {
+    logIn(both, cluster.adminFiles());
+    for (int node : cluster.nodeIds()) {
       awaitExit(3, node);
     }
-    logIn(trusted, second.ofAdmin());
+    logIn(trusted, second.adminFiles());
     nodes.get(1).close();
     start(1);
     nodes.remove(2).close();
@@ -99,7 +93,7 @@ final class TlsRolloutTest {
 
   /** Each write needs the node that was restarted before, with the one that is still to come. */
   private void restartAll(String... settings) throws Exception {
-    for (int node : layout.nodeIds()) {
+    for (int node : cluster.nodeIds()) {
       nodes.get(node).close();
       write();
       start(node, settings);
@@ -107,7 +101,7 @@ final class TlsRolloutTest {
   }
 
   private void start(int node, String... settings) throws Exception {
-    Path file = Files.writeString(layout.configFile(node), layout.config(node));
+    Path file = cluster.writeConfig(node);
     nodes.put(
         node, new ServerNode(ConfigReader.read(file, Map.of(), List.of(settings)), reason -> {}));
     nodes.get(node).start();
@@ -123,7 +117,7 @@ final class TlsRolloutTest {
 
   /** Asks only {@code node}, by a call that needs no other. */
   private void awaitExit(int exit, int node) throws InterruptedException {
-    String endpoint = "--endpoints=" + layout.endpoints().get(node - 1);
+    String endpoint = "--endpoints=" + cluster.endpoints().get(node - 1);
     for (int poll = 0; run("2s", "ctl", "query", endpoint).exit() != exit; poll++) {
       assertThat(poll).as("waiting for exit %d at node %d", exit, node).isLessThan(POLLS_MAX);
       Thread.sleep(100);
@@ -132,7 +126,7 @@ final class TlsRolloutTest {
 
   private CommandResult run(String timeout, String... arguments) {
     return CommandResult.run(
-        Map.of("FLOTILLA_ENDPOINTS", String.join(",", layout.endpoints())),
+        Map.of("FLOTILLA_ENDPOINTS", String.join(",", cluster.endpoints())),
         new byte[0],
         Stream.of(List.of(arguments), login, List.of("--timeout=" + timeout))
             .flatMap(List::stream)

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.flotilla.base.rpc.HostPort;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyReader;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
@@ -52,17 +52,14 @@ class RedisComparisonTest {
 
   @TempDir static Path directory;
   private static Optional<Process> redis = Optional.empty();
-  private static Optional<Playground> playground = Optional.empty();
+  private static Optional<RealCluster> cluster = Optional.empty();
   private static int redisPort;
 
   @BeforeAll
   static void start() throws Exception {
     assumeTrue(versionOfRedis().contains(" v=7.0."), "needs redis-server 7.0 on the PATH");
-    Layout layout =
-        new Layout(3, 3, 3, 16, directory.resolve("cluster"), Ports.base(3)).withRedis();
-    playground =
-        Optional.of(new Playground(layout, new InProcessServers(layout, Shell.real()), false));
-    playground.get().start(line -> {});
+    cluster =
+        Optional.of(new RealCluster(3, 3, 3, 16, directory.resolve("cluster")).withRedis().start());
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       redisPort = free.getLocalPort();
     }
@@ -90,7 +87,7 @@ class RedisComparisonTest {
   @AfterAll
   static void stop() {
     redis.ifPresent(Process::destroyForcibly);
-    playground.ifPresent(Playground::close);
+    cluster.ifPresent(RealCluster::close);
   }
 
   @ParameterizedTest
@@ -98,7 +95,7 @@ class RedisComparisonTest {
   void repliesAreThoseOfRedis(int protocol) throws IOException {
     RandomGenerator random = new SplittableRandom(2 * SEED + protocol);
     RandomRedisCommands commands = new RandomRedisCommands(random);
-    int port = HostPort.parse(playground.orElseThrow().layout().redis().get(protocol - 1)).port();
+    int port = HostPort.parse(cluster.orElseThrow().redis().get(protocol - 1)).port();
     try (Connection theirs = new Connection(redisPort, protocol);
         Connection ours = new Connection(port, protocol)) {
       List<Request> sent = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.base.frames;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.Target;
 import io.flotilla.client.ClientConfig;
+import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

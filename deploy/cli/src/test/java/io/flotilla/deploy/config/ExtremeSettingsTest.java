@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.server.ServerNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,16 +27,16 @@ final class ExtremeSettingsTest {
   private static final int TRIES_MAX = 10;
 
   @TempDir Path temp;
-  private Layout layout;
+  private RealCluster cluster;
 
   @ParameterizedTest
   @ValueSource(strings = {"least", "greatest"})
   void nodeStoresTheLargestValues(String end) throws Exception {
-    layout = new Layout(1, 1, 1, 4, temp.toAbsolutePath(), Ports.base(1), true);
+    cluster = new RealCluster(1, 1, 1, 4, temp).withTls(true);
     for (String command : List.of("ca", "node 1 127.0.0.1", "user admin")) {
       run("certs " + command + " --dir " + temp.resolve("certs"));
     }
-    Path file = Files.writeString(layout.configFile(1), layout.config(1));
+    Path file = cluster.writeConfig(1);
     Path value = Files.writeString(temp.resolve("value"), "v".repeat(1 << 20));
     String key = "k".repeat(4096);
     List<String> deaths = new CopyOnWriteArrayList<>();
@@ -71,7 +71,7 @@ final class ExtremeSettingsTest {
   }
 
   private String endpoint() {
-    return layout.endpoints().get(0);
+    return cluster.endpoints().get(0);
   }
 
   private CommandResult run(String command) {

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardkv.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,7 +8,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.io.BufferedReader;
@@ -37,15 +37,15 @@ final class RedisSocketsTest {
   private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
   @TempDir static Path temp;
-  private static Playground plain;
-  private static Playground secure;
+  private static RealCluster plain;
+  private static RealCluster secure;
   private static TlsFiles admin;
 
   @BeforeAll
   static void start() throws IOException {
     plain = start("plain", false);
     secure = start("secure", true);
-    admin = new PlaygroundCertificates(secure.layout().dir()).ofAdmin();
+    admin = secure.adminFiles();
   }
 
   @AfterAll
@@ -71,7 +71,7 @@ final class RedisSocketsTest {
       assertThat(client.call("STRLEN ada/k")).isEqualTo(":1");
       assertThat(client.call("RESET")).isEqualTo("+RESET");
       assertThat(client.call("STRLEN ada/k")).startsWith("-NOAUTH");
-      Path audit = secure.layout().nodeDir(1).resolve("logs/audit.log");
+      Path audit = secure.nodeDir(1).resolve("logs/audit.log");
       await(
           () ->
               client.call("PING").startsWith("-NOAUTH")
@@ -149,7 +149,7 @@ final class RedisSocketsTest {
     ByteBuffer echo =
         ReplyWriter.encode(Request.of("ECHO", "v".repeat(1 << 20))).asReadOnlyByteBuffer();
     long bytesMax = Runtime.getRuntime().maxMemory() / 4 + (64 << 20);
-    HostPort address = HostPort.parse(plain.layout().redis().get(0));
+    HostPort address = HostPort.parse(plain.redis().get(0));
     try (SocketChannel greedy =
             SocketChannel.open(new InetSocketAddress(address.host(), address.port()));
         Client other = new Client(plain, Tls.NONE)) {
@@ -178,20 +178,14 @@ final class RedisSocketsTest {
     }
   }
 
-  private static Playground start(String name, boolean isSecure) throws IOException {
-    Layout layout =
-        new Layout(1, 1, 1, 4, temp.resolve(name).toAbsolutePath(), Ports.base(1), isSecure)
-            .withRedis();
-    Playground playground =
-        new Playground(layout, new InProcessServers(layout, Shell.real()), false);
-    playground.start(line -> {});
-    return playground;
+  private static RealCluster start(String name, boolean isSecure) throws IOException {
+    return new RealCluster(1, 1, 1, 4, temp.resolve(name)).withTls(isSecure).withRedis().start();
   }
 
   private static String user(String arguments) {
     Map<String, String> env =
         Map.of(
-            "FLOTILLA_ENDPOINTS", secure.layout().endpoints().get(0),
+            "FLOTILLA_ENDPOINTS", secure.endpoints().get(0),
             "FLOTILLA_CA", admin.ca().toString(),
             "FLOTILLA_CERT", admin.cert().toString(),
             "FLOTILLA_KEY", admin.key().toString());
@@ -212,8 +206,8 @@ final class RedisSocketsTest {
     private final Socket socket;
     private final BufferedReader lines;
 
-    Client(Playground server, Tls tls) throws IOException {
-      HostPort address = HostPort.parse(server.layout().redis().get(0));
+    Client(RealCluster server, Tls tls) throws IOException {
+      HostPort address = HostPort.parse(server.redis().get(0));
       SocketFactory sockets =
           tls.isEnabled() ? tls.httpsContext().getSocketFactory() : SocketFactory.getDefault();
       socket = sockets.createSocket(address.host(), address.port());

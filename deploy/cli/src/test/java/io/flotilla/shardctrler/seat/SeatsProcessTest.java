@@ -1,9 +1,10 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardctrler.seat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,33 +30,28 @@ final class SeatsProcessTest {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-  private Layout layout;
-  private Servers servers;
-  private Playground playground;
+  private RealCluster cluster;
 
   @BeforeEach
   void start() throws IOException {
-    layout = new Layout(4, 1, 3, 16, temp.resolve("cluster").toAbsolutePath(), Ports.base(4));
-    servers = new ProcessServers(layout, Shell.real());
-    playground = new Playground(layout, servers, false);
-    playground.start(line -> {});
+    cluster = new RealCluster(4, 1, 3, 16, temp.resolve("cluster")).startProcesses();
   }
 
   @AfterEach
   void stop() {
-    playground.close();
+    cluster.close();
   }
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void aDeadHolderIsReplacedAndMayTakeAnotherSeatLater() throws IOException {
     run(1, "put", "k", "v");
-    servers.kill(3);
+    cluster.kill(3);
     run(1, "ctl", "replace", "0", "3", "4", "--wait");
     run(4, "ctl", "status");
     assertThat(out()).contains("controller on nodes 1,2,4, led by");
 
-    servers.start(3);
+    cluster.restart(3);
     run(3, "get", "k");
     run(2, "ctl", "replace", "0", "1", "3", "--wait");
     run(2, "ctl", "drain", "2", "--wait");
@@ -63,8 +59,8 @@ final class SeatsProcessTest {
     assertThat(out()).contains("controller on nodes 1,3,4, led by");
 
     // Its configuration still lists the initial controllers.
-    servers.kill(2);
-    servers.start(2);
+    cluster.kill(2);
+    cluster.restart(2);
     run(2, "get", "k");
     assertThat(out()).isEqualTo("v");
   }
@@ -84,7 +80,7 @@ final class SeatsProcessTest {
             Map.of(),
             false);
     List<String> command = new ArrayList<>(List.of(words));
-    command.addAll(List.of("--endpoints", layout.endpoints().get(node - 1), "--timeout", "60s"));
+    command.addAll(List.of("--endpoints", cluster.endpoints().get(node - 1), "--timeout", "60s"));
     assertThat(new CommandTree(shell).run(command.toArray(new String[0])))
         .as(() -> String.join(" ", command) + ": " + err.toString(StandardCharsets.UTF_8))
         .isZero();

@@ -1,8 +1,9 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;

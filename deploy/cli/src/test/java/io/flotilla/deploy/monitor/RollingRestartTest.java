@@ -1,15 +1,13 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.server.ServerNode;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,19 +30,15 @@ final class RollingRestartTest {
   @TempDir Path dir;
 
   private final Map<Integer, ServerNode> nodes = new TreeMap<>();
-  private Layout layout;
+  private RealCluster cluster;
 
   @BeforeEach
   void startCluster() throws Exception {
-    layout = new Layout(3, 4, 3, 4, dir.toAbsolutePath(), Ports.base(3));
+    cluster = new RealCluster(3, 4, 3, 4, dir);
     for (int node = 1; node <= 3; node++) {
       start(node);
     }
-    new ClusterSetup(
-            layout,
-            Tls.NONE,
-            new StartWait(new InProcessServers(layout, Shell.real()), List.of(), line -> {}))
-        .run();
+    cluster.initialize();
   }
 
   @AfterEach
@@ -62,7 +56,7 @@ final class RollingRestartTest {
     assertThat(no.exit()).isOne();
     assertThat(no.err()).hasLineCount(1).contains("no majority", "node 3 does not answer");
 
-    MoreFiles.deleteRecursively(layout.nodeDir(3), RecursiveDeleteOption.ALLOW_INSECURE);
+    MoreFiles.deleteRecursively(cluster.nodeDir(3), RecursiveDeleteOption.ALLOW_INSECURE);
     start(3);
     awaitReady(3);
     nodes.get(2).kill();
@@ -73,25 +67,23 @@ final class RollingRestartTest {
   }
 
   private void awaitReady(int node) throws InterruptedException {
-    Readiness probe = new Readiness(layout.admins().get(node - 1));
-    for (int poll = 0; !probe.isReady(); poll++) {
+    for (int poll = 0; !cluster.isReady(node); poll++) {
       assertThat(poll).as("polls until node %d is ready", node).isLessThan(POLLS_MAX);
       Thread.sleep(5);
     }
   }
 
   private void start(int node) throws Exception {
-    Files.writeString(layout.configFile(node), layout.config(node));
     nodes.put(
         node,
         new ServerNode(
-            ConfigReader.read(layout.configFile(node), Map.of(), List.of()), reason -> {}));
+            ConfigReader.read(cluster.writeConfig(node), Map.of(), List.of()), reason -> {}));
     nodes.get(node).start();
   }
 
   private CommandResult run(String... arguments) {
     return CommandResult.run(
-        Map.of("FLOTILLA_ENDPOINTS", layout.endpoints().get(0)),
+        Map.of("FLOTILLA_ENDPOINTS", cluster.endpoints().get(0)),
         new byte[0],
         Stream.concat(Stream.of(arguments), Stream.of("--timeout", "60s")).toArray(String[]::new));
   }

@@ -1,16 +1,15 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.base.frames;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.frames.FramedServer;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.GetRequest;
@@ -52,7 +51,7 @@ final class CrowdedPortTest {
   private static final int ALIVE = 3;
 
   @TempDir static Path dir;
-  private static Playground playground;
+  private static RealCluster cluster;
   private static FlotillaClient client;
   private static ShardMap map;
 
@@ -60,14 +59,8 @@ final class CrowdedPortTest {
 
   @BeforeAll
   static void start() throws IOException {
-    Layout layout = new Layout(1, 2, 1, 4, dir.toAbsolutePath(), Ports.base(1));
-    playground =
-        new Playground(
-            layout,
-            new ProcessServers(layout, Shell.real(), node -> List.of("-Xmx" + HEAP_MIB + "m")),
-            false);
-    playground.start(line -> {});
-    client = FlotillaClient.connect(ClientConfig.of(layout.endpoints()).withDeadline(WAIT_MAX));
+    cluster = new RealCluster(1, 2, 1, 4, dir).startProcesses("-Xmx" + HEAP_MIB + "m");
+    client = FlotillaClient.connect(ClientConfig.of(cluster.endpoints()).withDeadline(WAIT_MAX));
     byte[] value = new byte[500_000];
     new SplittableRandom(1).nextBytes(value);
     client.put(LARGE, ByteString.copyFrom(value)).join();
@@ -78,7 +71,7 @@ final class CrowdedPortTest {
   @AfterAll
   static void stop() {
     client.close();
-    playground.close();
+    cluster.close();
   }
 
   @AfterEach
@@ -158,7 +151,7 @@ final class CrowdedPortTest {
   }
 
   private Socket connect() throws IOException {
-    HostPort address = HostPort.parse(playground.layout().endpoints().get(0));
+    HostPort address = HostPort.parse(cluster.endpoints().get(0));
     Socket socket = new Socket(address.host(), address.port());
     sockets.add(socket);
     socket.setSoTimeout((int) WAIT_MAX.toMillis());
@@ -221,7 +214,7 @@ final class CrowdedPortTest {
   }
 
   private static double metric(String name) throws IOException {
-    URI page = URI.create("http://" + playground.layout().admins().get(0) + "/metrics");
+    URI page = URI.create("http://" + cluster.admins().get(0) + "/metrics");
     try (InputStream in = page.toURL().openStream()) {
       return new String(in.readAllBytes(), UTF_8)
           .lines()

@@ -1,10 +1,11 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.shardkv.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.RealCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,15 +31,12 @@ final class RecoverCommandTest {
 
   @Test
   void recoversAllLostGroupsAndLeavesABackup() throws IOException {
-    Layout layout = layout();
-    Servers servers = servers(layout);
-    endpoint = layout.endpoints().get(0);
-    try (Playground playground = new Playground(layout, servers, false)) {
-      playground.start(line -> {});
+    try (RealCluster cluster = start()) {
+      endpoint = cluster.endpoints().get(0);
       Path records = fill();
       String before = expect(0, "export");
-      servers.kill(4);
-      servers.kill(5);
+      cluster.kill(4);
+      cluster.kill(5);
       Path good = Files.writeString(temp.resolve("good.jsonl"), before);
       expect(3, "export", "--timeout", "2s", "--file", good.toString());
       assertThat(err.toString(StandardCharsets.UTF_8)).contains("no cut", "group");
@@ -71,16 +69,13 @@ final class RecoverCommandTest {
 
   @Test
   void rebuildsTheControllerAndThenRecoversTheGroups() throws IOException {
-    Layout layout = layout();
-    Servers servers = servers(layout);
-    endpoint = layout.endpoints().get(4);
-    try (Playground playground = new Playground(layout, servers, false)) {
-      playground.start(line -> {});
+    try (RealCluster cluster = start()) {
+      endpoint = cluster.endpoints().get(4);
       fill();
       String before = expect(0, "export");
       expect(0, "ctl", "recover-controller", "--force");
-      servers.kill(1);
-      servers.kill(2);
+      cluster.kill(1);
+      cluster.kill(2);
 
       assertThat(expect(1, "ctl", "recover-controller")).contains("--force --lost 1,2");
       assertThat(expect(0, "ctl", "recover-controller", "--force", "--lost", "1,2"))
@@ -92,15 +87,8 @@ final class RecoverCommandTest {
     }
   }
 
-  private Layout layout() throws IOException {
-    return new Layout(5, 5, 3, 16, temp.toAbsolutePath().resolve("cluster"), Ports.base(5));
-  }
-
-  private static Servers servers(Layout layout) {
-    return new Killable(
-        layout.nodeIds().stream()
-            .<Servers>map(node -> new InProcessServers(layout, Shell.real()))
-            .toList());
+  private RealCluster start() throws IOException {
+    return new RealCluster(5, 5, 3, 16, temp.resolve("cluster")).start();
   }
 
   /** Imports records, waits until every replica has them, and returns their file. */
@@ -112,34 +100,6 @@ final class RecoverCommandTest {
     expect(0, "import", records.toString());
     expect(0, "ctl", "verify", "--wait");
     return records;
-  }
-
-  /** Servers in this process that can be stopped one by one. */
-  private record Killable(List<Servers> each) implements Servers {
-    @Override
-    public void start(int node) throws IOException {
-      each.get(node - 1).start(node);
-    }
-
-    @Override
-    public String endOf(int node) {
-      return each.get(node - 1).endOf(node);
-    }
-
-    @Override
-    public void kill(int node) {
-      each.get(node - 1).close();
-    }
-
-    @Override
-    public List<Long> pids() {
-      return each.get(0).pids();
-    }
-
-    @Override
-    public void close() {
-      each.forEach(Servers::close);
-    }
   }
 
   /** Runs a command, and returns its output. */
