@@ -2,9 +2,9 @@ package io.flotilla.base.frames;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.ByteStream;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +122,9 @@ final class Opening implements RpcStream {
         PROBE,
         ByteString.EMPTY,
         PROBE_NANOS,
-        Replies.onLoop(rpc.loop, answer -> probeAnswered(), this::probeFailed));
+        RpcReply.of(
+            answer -> rpc.loop.execute(this::probeAnswered),
+            failure -> rpc.loop.execute(() -> probeFailed(failure))));
   }
 
   private void probeAnswered() {

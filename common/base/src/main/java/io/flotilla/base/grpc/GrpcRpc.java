@@ -3,7 +3,6 @@ package io.flotilla.base.grpc;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.frames.FramedRpc;
 import io.flotilla.base.rpc.ByteStream;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
@@ -107,7 +106,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
         method,
         request,
         timeoutNanos,
-        Replies.of(
+        RpcReply.of(
             reply::answer,
             failure -> {
               long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);

@@ -1,19 +1,22 @@
 /**
- * The seams for calls, streams and frames between processes. This code runs in the simulator;
- * {@code io.flotilla.base.grpc} is the real transport.
+ * The seams for calls, streams and frames between processes, and the typed calls above them. This
+ * code runs in the simulator; {@code io.flotilla.base.grpc} is the real transport.
  *
  * <pre>
- * Rpc, RpcStream                call another process; a stream of frames
- * ├ ForwardingRpc               changes only how streams are opened
- * ├ Replies                     a caller's callbacks and futures
- * ├ Backoff                     delays between attempts
- * └ GroupCalls, Leaders         find and call the leader of a group
- * RpcServer                     binds methods to handlers
+ * Method, Right                 a call's name, its messages, and who may make it
+ * ├ InternalApi                 declares the internal methods
+ * ├ Caller                      sends a request once
+ * ├ Retry                       sends it until a deadline, to Endpoints in turn, with a Backoff
+ * ├ GroupCalls, Leaders         send it once to each member of a group, to find the leader
+ * └ LoopServer, Reply           serve it on a loop
+ * Rpc, RpcStream                carry bytes to another process; a stream of frames
+ * └ ForwardingRpc               changes only how streams are opened
+ * RpcServer                     binds the names of methods to handlers of bytes
  * ├ RpcHandler, StreamHandler   serve unary calls and streams
  * ├ Call, RpcReply, RpcFailure  a request, its reply, its failure
+ * ├ Access, Logins, Origin      who calls, and with which rights
  * ├ CallerMemory                the memory held for a connection
- * ├ UserBuckets                 limits a rate for each user
- * └ LoopServer                  serves calls on a loop
+ * └ UserBuckets                 limits a rate for each user
  * Wire                          one-way frames between nodes
  * ByteStream                    a connection for a protocol with its own framing
  * SenderCheck                   whether a message is from a given node

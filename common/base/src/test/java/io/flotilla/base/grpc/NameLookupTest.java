@@ -3,8 +3,8 @@ package io.flotilla.base.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcReply;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ final class NameLookupTest {
             METHOD,
             ByteString.EMPTY,
             TimeUnit.MINUTES.toNanos(1),
-            Replies.of(code::complete, failure -> code.complete(failure.code())));
+            RpcReply.of(code::complete, failure -> code.complete(failure.code())));
         System.out.println("a plain call is " + code.join());
         TimeUnit.NANOSECONDS.sleep(2 * Connections.PAUSE_NANOS);
         ask(rpc, address);
