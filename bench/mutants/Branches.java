@@ -22,7 +22,7 @@ final class Branches {
   /** Prints a table by package, and writes the lines to {@link #LIST}. */
   static void report(Path root, List<Reach> seeds, List<Reach> tests) throws IOException {
     List<Path> classes =
-        Stream.concat(Stream.of("common/base"), Mark.MODULES.stream())
+        Mark.MODULES.stream()
             .map(module -> root.resolve(module).resolve("target/classes"))
             .toList();
     List<ISourceFileCoverage> bySeeds = handwritten(seeds, classes);

@@ -20,6 +20,7 @@ record Mark(String rule, String module, Path file, int line) {
   static final String SOURCES = "src/main/java";
   static final List<String> MODULES =
       List.of(
+          "common/base",
           "raft",
           "shardkv/store",
           "shardkv",

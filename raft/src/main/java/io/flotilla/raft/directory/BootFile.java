@@ -1,5 +1,6 @@
 package io.flotilla.raft.directory;
 
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
@@ -109,8 +110,6 @@ public final class BootFile {
     if (boot.promiseNanos() != 0) {
       covered.putLong(boot.promiseNanos());
     }
-    CRC32C crc = new CRC32C();
-    crc.update(covered.flip());
-    return crc.getValue();
+    return Integer.toUnsignedLong(Crc.of(covered.flip()));
   }
 }

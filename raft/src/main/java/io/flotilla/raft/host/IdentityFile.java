@@ -1,5 +1,7 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.base.check.Crc;
+import io.flotilla.base.runtime.WholeFile;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.flotilla.base.runtime.Disk;
@@ -18,34 +20,31 @@ public final class IdentityFile {
   /** Its name in the data directory. */
   public static final String NAME = "identity.json";
 
-  private static final String NEXT = "identity.json.next";
   private static final int FORMAT = 1;
   private static final int BYTES_MAX = 1 << 20;
 
-  private final Disk disk;
+  private final WholeFile file;
 
   /** The identity on {@code disk}, if there is one. */
   public IdentityFile(Disk disk) {
-    this.disk = disk;
+    this.file = new WholeFile(disk, "", NAME, ".next");
   }
 
   /** Reads the identity; empty for an unused directory. */
   public Optional<Identity> read() throws DiskException, StartFailure {
-    if (!disk.exists(NAME)) {
+    Optional<ByteBuffer> bytes = file.read(BYTES_MAX);
+    if (bytes.isEmpty()) {
       return Optional.empty();
     }
-    try (DiskFile file = disk.open(NAME)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
-      file.read(0, bytes);
+    try {
       IdentityRecord.Builder record = IdentityRecord.newBuilder();
-      JsonFormat.parser()
-          .merge(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8), record);
+      JsonFormat.parser().merge(StandardCharsets.UTF_8.decode(bytes.get()).toString(), record);
       if (record.getFormat() != FORMAT) {
         throw new StartFailure(
             NAME + " has format " + record.getFormat() + ", this version knows " + FORMAT);
       }
       int checksum = record.getChecksum();
-      if (checksum != crc(record.clearChecksum().build())) {
+      if (checksum != Crc.of(record.clearChecksum().build().toByteArray())) {
         throw new StartFailure(NAME + " is damaged: its checksum does not match");
       }
       return Optional.of(decode(record.build()));
@@ -56,16 +55,12 @@ public final class IdentityFile {
 
   /** Makes {@code identity} the durable one. */
   void write(Identity identity) throws DiskException {
-    disk.delete(NEXT);
-    try (DiskFile file = disk.create(NEXT)) {
+    try {
       String json = JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(encode(identity));
-      file.write(0, ByteBuffer.wrap((json + "\n").getBytes(StandardCharsets.UTF_8)));
-      file.datasync();
+      file.write(ByteBuffer.wrap((json + "\n").getBytes(StandardCharsets.UTF_8)));
     } catch (InvalidProtocolBufferException impossible) {
       throw new AssertionError(impossible);
     }
-    disk.rename(NEXT, NAME);
-    disk.dirSync("");
   }
 
   private static Identity decode(IdentityRecord record) {
@@ -92,13 +87,7 @@ public final class IdentityFile {
             .setAdmission(identity.admission())
             .setSeats(identity.seats());
     identity.controllers().forEach(each -> record.addControllers(voter(each)));
-    return record.setChecksum(crc(record.build())).build();
-  }
-
-  private static int crc(IdentityRecord record) {
-    CRC32C crc = new CRC32C();
-    crc.update(record.toByteArray());
-    return (int) crc.getValue();
+    return record.setChecksum(Crc.of(record.build().toByteArray())).build();
   }
 
   static NodeAddress address(Voter voter) {

@@ -1,5 +1,6 @@
 package io.flotilla.raft.replica;
 
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
@@ -190,7 +191,7 @@ final class SnapshotTraffic {
   }
 
   private boolean isAcceptable(Message.SnapshotChunk chunk) {
-    return backoffTicks == 0 && crc32c(chunk.bytes()) == chunk.crc32c();
+    return backoffTicks == 0 && Crc.of(chunk.bytes()) == chunk.crc32c();
   }
 
   private boolean isOfIncoming(ReceivedChunk received) {
@@ -235,7 +236,7 @@ final class SnapshotTraffic {
                     source.length(),
                     offset,
                     bytes,
-                    crc32c(bytes))));
+                    Crc.of(bytes))));
       }
 
       @Override
@@ -248,14 +249,6 @@ final class SnapshotTraffic {
   private void reply(int to, SnapshotHeader header, long nextOffset, boolean installed) {
     replica.send(
         to, new Message.SnapshotReply(replica.term(), header.position(), nextOffset, installed));
-  }
-
-  private static int crc32c(ByteString bytes) {
-    CRC32C crc = new CRC32C();
-    for (ByteBuffer part : bytes.asReadOnlyByteBufferList()) {
-      crc.update(part);
-    }
-    return (int) crc.getValue();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.flotilla.raft.rollback;
 
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.Disk;
@@ -76,7 +77,7 @@ public final class LineageFile {
     byte[] body = record.toBuilder().setSequence(++sequence).build().toByteArray();
     Check.that(HEAD_BYTES + body.length <= SLOT_BYTES, "history of %d bytes", body.length);
     ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + body.length);
-    bytes.putInt(body.length).putInt(crc(ByteBuffer.wrap(body))).put(body).flip();
+    bytes.putInt(body.length).putInt(Crc.of(body)).put(body).flip();
     try (DiskFile file = disk.exists(NAME) ? disk.open(NAME) : disk.create(NAME)) {
       if (!isAllocated) {
         file.preallocate(2L * SLOT_BYTES);
@@ -100,15 +101,9 @@ public final class LineageFile {
     }
     ByteBuffer body = bytes.slice(HEAD_BYTES, length);
     try {
-      return bytes.getInt(Integer.BYTES) == crc(body) ? HistoryRecord.parseFrom(body) : EMPTY;
+      return bytes.getInt(Integer.BYTES) == Crc.of(body) ? HistoryRecord.parseFrom(body) : EMPTY;
     } catch (InvalidProtocolBufferException malformed) {
       return EMPTY;
     }
-  }
-
-  private static int crc(ByteBuffer bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.duplicate());
-    return (int) crc.getValue();
   }
 }

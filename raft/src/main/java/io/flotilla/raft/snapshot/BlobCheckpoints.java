@@ -1,5 +1,7 @@
 package io.flotilla.raft.snapshot;
 
+import io.flotilla.base.runtime.WholeFile;
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -24,19 +26,19 @@ final class BlobCheckpoints {
   /** A decoded checkpoint: its header and the machine's bytes. */
   record Blob(SnapshotHeader header, ByteString state) {}
 
-  static final long BYTES_MAX = 256L << 20;
+  static final int BYTES_MAX = 256 << 20;
 
   private static final int MAGIC = 0x464c4232; // "FLB2"
   private static final int PREFIX_BYTES = 16;
-  private static final String NAME = "checkpoint";
-  private static final String NEXT = "checkpoint.next";
 
   private final Disk disk;
   private final String directory;
+  private final WholeFile file;
 
   BlobCheckpoints(Disk disk, String directory) {
     this.disk = disk;
     this.directory = directory;
+    this.file = new WholeFile(disk, directory, "checkpoint", ".next");
   }
 
   /** Makes the directory exist, durably. */
@@ -48,42 +50,22 @@ final class BlobCheckpoints {
   /** Reads the durable checkpoint; empty if it is missing or corrupt. */
   Optional<Blob> read() throws DiskException {
     create();
-    if (!disk.exists(path(NAME))) {
-      return Optional.empty();
-    }
-    try (DiskFile file = disk.open(path(NAME))) {
-      if (file.size() > BYTES_MAX) {
-        return Optional.empty();
-      }
-      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-      file.read(0, bytes);
-      bytes.flip();
-      return decode(ByteString.copyFrom(bytes));
-    }
+    return file.read(BYTES_MAX).map(ByteString::copyFrom).flatMap(BlobCheckpoints::decode);
   }
 
   /** The path of the checkpoint, readable or not; empty if there is none. */
   Optional<String> file() throws DiskException {
-    return disk.exists(path(NAME)) ? Optional.of(path(NAME)) : Optional.empty();
+    return file.find();
   }
 
   /** Deletes the checkpoint durably. */
   void delete() throws DiskException {
-    disk.delete(path(NAME));
-    disk.dirSync(directory);
+    file.delete();
   }
 
-  /** Makes {@code file} bytes, as from {@link #encode}, the durable checkpoint. */
+  /** Makes {@code bytes}, as from {@link #encode}, the durable checkpoint. */
   void write(ByteString bytes) throws DiskException {
-    disk.delete(path(NEXT));
-    try (DiskFile file = disk.create(path(NEXT))) {
-      file.write(0, bytes.asReadOnlyByteBuffer());
-      // SAFETY contents-before-name: a renamed file has its contents
-      file.datasync();
-    }
-    disk.rename(path(NEXT), path(NAME));
-    // SAFETY name-before-compaction: the log is compacted only after the rename is durable
-    disk.dirSync(directory);
+    file.write(bytes.asReadOnlyByteBuffer());
   }
 
   static ByteString encode(Blob blob) {
@@ -97,7 +79,7 @@ final class BlobCheckpoints {
       out.flush();
       ByteString bytes = body.toByteString();
       ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
-      prefix.putInt(MAGIC).putLong(bytes.size()).putInt(crc32c(bytes)).flip();
+      prefix.putInt(MAGIC).putLong(bytes.size()).putInt(Crc.of(bytes)).flip();
       return ByteString.copyFrom(prefix).concat(bytes);
     } catch (IOException impossible) {
       throw new AssertionError(impossible);
@@ -112,7 +94,7 @@ final class BlobCheckpoints {
     int magic = prefix.getInt();
     long length = prefix.getLong();
     ByteString body = file.substring(PREFIX_BYTES);
-    if (magic != MAGIC || length != body.size() || prefix.getInt() != crc32c(body)) {
+    if (magic != MAGIC || length != body.size() || prefix.getInt() != Crc.of(body)) {
       return Optional.empty();
     }
     try {
@@ -135,15 +117,5 @@ final class BlobCheckpoints {
       disk.dirSync(directory.substring(0, end));
     }
     disk.dirSync("");
-  }
-
-  private String path(String name) {
-    return directory + "/" + name;
-  }
-
-  private static int crc32c(ByteString bytes) {
-    CRC32C crc = new CRC32C();
-    bytes.asReadOnlyByteBufferList().forEach(crc::update);
-    return (int) crc.getValue();
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.raft.wal;
 
+import io.flotilla.base.check.Crc;
 import io.flotilla.raft.GroupId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -120,7 +121,7 @@ record BatchHeader(
 
   /** Whether the body after the header at {@code at} matches its checksum. */
   boolean matchesBody(ByteBuffer buffer, int at) {
-    return crc(buffer, at + bytes(), at + length) == bodyCrc;
+    return Crc.of(buffer, at + bytes(), at + length) == bodyCrc;
   }
 
   /** Seals a batch at the start of {@code buffer}, whose group table and body are in place. */
@@ -147,7 +148,7 @@ record BatchHeader(
     LogWatermarks watermarks = at.watermarks;
     int following = (int) (watermarks.lastSegment() - at.segment);
     buffer.putInt(0, MAGIC).putShort(4, (short) VERSION).putShort(6, (short) FIXED_BYTES);
-    buffer.putInt(8, crc(buffer, end, length));
+    buffer.putInt(8, Crc.of(buffer, end, length));
     buffer.putInt(16, length).putInt(20, groups).putInt(24, records).putInt(28, following);
     buffer.putLong(32, number).putLong(40, at.store).putLong(48, at.segment);
     buffer.putLong(56, at.offset);
@@ -157,12 +158,6 @@ record BatchHeader(
         .putLong(88, watermarks.records())
         .putLong(96, first);
     buffer.putInt(CRC_AT, headerCrc(buffer, 0, end));
-  }
-
-  static int crc(ByteBuffer buffer, int from, int to) {
-    CRC32C crc = new CRC32C();
-    update(crc, buffer, from, to);
-    return (int) crc.getValue();
   }
 
   private static int headerCrc(ByteBuffer buffer, int at, int end) {

@@ -1,5 +1,6 @@
 package io.flotilla.raft.wal;
 
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.raft.Entry;
@@ -73,7 +74,7 @@ final class RecordCodec {
     }
     int end = out.position();
     out.putInt(at, end - at);
-    out.putInt(at + 4, BatchHeader.crc(out, at + CRC_FROM, end));
+    out.putInt(at + 4, Crc.of(out, at + CRC_FROM, end));
   }
 
   /** The record at {@code at}, which must end by {@code limit}; empty if it is corrupt. */
@@ -86,7 +87,7 @@ final class RecordCodec {
     if (bytes < HEADER_BYTES || bytes > limit - at || kind.isEmpty()) {
       return Optional.empty();
     }
-    if (BatchHeader.crc(in, at + CRC_FROM, at + bytes) != in.getInt(at + 4)) {
+    if (Crc.of(in, at + CRC_FROM, at + bytes) != in.getInt(at + 4)) {
       return Optional.empty();
     }
     GroupId group = new GroupId(in.getInt(at + 12), in.getLong(at + 16));

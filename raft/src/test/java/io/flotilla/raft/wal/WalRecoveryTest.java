@@ -1,5 +1,6 @@
 package io.flotilla.raft.wal;
 
+import io.flotilla.base.check.Crc;
 import static io.flotilla.raft.wal.WalStore.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -242,7 +243,7 @@ class WalRecoveryTest {
       int end = BatchHeader.FIXED_BYTES + BatchHeader.TOUCHED_BYTES * header.getInt(20);
       ByteBuffer covered = ByteBuffer.allocate(end - 4);
       covered.put(header.slice(0, 12)).put(header.slice(16, end - 16));
-      header.putInt(12, BatchHeader.crc(covered, 0, covered.capacity()));
+      header.putInt(12, Crc.of(covered, 0, covered.capacity()));
       file.write(0, header.rewind());
     }
     store.kill();

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.history;
 
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import java.nio.ByteBuffer;
@@ -61,8 +62,6 @@ record Block(Extent extent, long millis, ByteBuffer body) {
     out.putInt(0).put(VERSION).putLong(millis);
     extent.write(out);
     out.put(body.duplicate());
-    CRC32C crc = new CRC32C();
-    crc.update(out.slice(start + Integer.BYTES, size() - Integer.BYTES));
-    out.putInt(start, (int) crc.getValue());
+    out.putInt(start, Crc.of(out, start + Integer.BYTES, start + size()));
   }
 }

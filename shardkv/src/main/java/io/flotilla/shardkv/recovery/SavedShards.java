@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.recovery;
 
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
@@ -99,7 +100,7 @@ public final class SavedShards implements AutoCloseable {
   void append(BackupRows page) throws DiskException {
     byte[] message = page.toByteArray();
     ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + message.length);
-    rows.write(end, bytes.putInt(message.length).putInt(crc(message)).put(message).flip());
+    rows.write(end, bytes.putInt(message.length).putInt(Crc.of(message)).put(message).flip());
     end += bytes.capacity();
   }
 
@@ -120,7 +121,7 @@ public final class SavedShards implements AutoCloseable {
     }
     byte[] message = new byte[length];
     rows.read(offset + HEADER_BYTES, ByteBuffer.wrap(message));
-    if (crc(message) != header.getInt(Integer.BYTES)) {
+    if (Crc.of(message) != header.getInt(Integer.BYTES)) {
       throw damaged(name, ROWS);
     }
     return new Page(BackupRows.parseFrom(message).getRowsList(), offset + HEADER_BYTES + length);
@@ -130,12 +131,6 @@ public final class SavedShards implements AutoCloseable {
   public void close() {
     rows.close();
     lock.close();
-  }
-
-  private static int crc(byte[] message) {
-    CRC32C crc = new CRC32C();
-    crc.update(message);
-    return (int) crc.getValue();
   }
 
   private static RecoveryException damaged(String directory, String file) {

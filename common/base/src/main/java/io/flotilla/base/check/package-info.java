@@ -1,2 +1,2 @@
-/** Assertions that stay on in production. */
+/** Assertions that stay on in production, and checksums. */
 package io.flotilla.base.check;

@@ -1,5 +1,6 @@
 package io.flotilla.base.runtime;
 
+import io.flotilla.base.check.Crc;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -9,61 +10,39 @@ import java.util.zip.CRC32C;
  * payload. Used on a file loop.
  */
 public final class SealedFile {
-  private static final String NEXT = ".next";
   private static final int CRC_BYTES = 4;
   private static final int BYTES_MAX = 16 << 20;
 
-  private final Disk disk;
-  private final String directory;
-  private final String path;
+  private final WholeFile file;
 
   /** The file {@code name} in {@code directory}, which exists. */
   public SealedFile(Disk disk, String directory, String name) {
-    this.disk = disk;
-    this.directory = directory;
-    this.path = directory.isEmpty() ? name : directory + "/" + name;
+    this.file = new WholeFile(disk, directory, name, ".next");
   }
 
   /** Durably replaces the content with {@code message}. */
   public void write(byte[] message) throws DiskException {
     ByteBuffer bytes = ByteBuffer.allocate(CRC_BYTES + message.length);
-    bytes.putInt(crc32c(message)).put(message).flip();
-    disk.delete(path + NEXT);
-    try (DiskFile file = disk.create(path + NEXT)) {
-      file.write(0, bytes);
-      file.datasync();
-    }
-    disk.rename(path + NEXT, path);
-    disk.dirSync(directory);
+    file.write(bytes.putInt(Crc.of(message)).put(message).flip());
   }
 
   /** Whether the file exists, even if it is corrupt. */
   public boolean exists() throws DiskException {
-    return disk.exists(path);
+    return file.find().isPresent();
   }
 
   /** The content; empty if the file is missing or corrupt. */
   public Optional<byte[]> read() throws DiskException {
-    if (!exists()) {
-      return Optional.empty();
-    }
-    try (DiskFile file = disk.open(path)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(BYTES_MAX, file.size()));
-      file.read(0, bytes);
-      bytes.flip();
-      if (bytes.remaining() < CRC_BYTES) {
-        return Optional.empty();
-      }
-      int crc = bytes.getInt();
-      byte[] message = new byte[bytes.remaining()];
-      bytes.get(message);
-      return crc == crc32c(message) ? Optional.of(message) : Optional.empty();
-    }
+    return file.read(BYTES_MAX).flatMap(SealedFile::unseal);
   }
 
-  private static int crc32c(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
+  private static Optional<byte[]> unseal(ByteBuffer bytes) {
+    if (bytes.remaining() < CRC_BYTES) {
+      return Optional.empty();
+    }
+    int crc = bytes.getInt();
+    byte[] message = new byte[bytes.remaining()];
+    bytes.get(message);
+    return crc == Crc.of(message) ? Optional.of(message) : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.client.watch;
 
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.flotilla.base.shard.KeySlot;
@@ -40,7 +41,7 @@ final class TokenText {
       out.writeUInt32NoTag(firstShard);
       out.writeUInt32NoTag(positions.length);
       writePositions(out);
-      out.writeFixed32NoTag(checksum(bytes, out.getTotalBytesWritten()));
+      out.writeFixed32NoTag(Crc.of(bytes, out.getTotalBytesWritten()));
     } catch (IOException overflow) {
       throw new UncheckedIOException(overflow);
     }
@@ -81,7 +82,7 @@ final class TokenText {
       int count = in.readUInt32();
       require(first >= 0 && count > 0 && count <= KeySlot.SLOTS - first);
       long[] positions = readPositions(in, count);
-      require(checksum(bytes, in.getTotalBytesRead()) == in.readFixed32() && in.isAtEnd());
+      require(Crc.of(bytes, in.getTotalBytesRead()) == in.readFixed32() && in.isAtEnd());
       return new TokenText(cluster, first, positions);
     } catch (IOException | IllegalArgumentException malformed) {
       throw damaged();
@@ -101,12 +102,6 @@ final class TokenText {
       at += run;
     }
     return positions;
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 
   private static void require(boolean condition) {

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.certs;
 
+import io.flotilla.deploy.command.TextFiles;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.base.tls.Pem;
 import io.flotilla.base.tls.TlsFileException;
@@ -93,18 +94,10 @@ public final class CertificateDirectory {
   }
 
   /** A running node never reads half a file, and a key is private from its first byte. */
-  private void replace(Path file, String text, String permissions) throws IOException {
-    Path part =
-        Files.createTempFile(
-            dir,
-            ".",
-            ".part",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
-    try {
-      Files.writeString(part, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(part);
-    }
+  private static void replace(Path file, String text, String permissions) throws IOException {
+    TextFiles.replace(
+        file,
+        text,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
   }
 }

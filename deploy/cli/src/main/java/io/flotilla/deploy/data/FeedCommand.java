@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data;
 
+import io.flotilla.deploy.command.TextFiles;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -155,13 +156,6 @@ public final class FeedCommand extends ClientCommand {
   }
 
   private static void save(WatchToken position, Path path) throws IOException {
-    Path part = path.resolveSibling(path.getFileName() + ".part");
-    Files.writeString(
-        part,
-        position + "\n",
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.DSYNC);
-    Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+    TextFiles.replace(path, position + "\n");
   }
 }

@@ -1,5 +1,7 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.deploy.command.TextFiles;
+import java.io.StringWriter;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
@@ -12,11 +14,9 @@ import java.util.List;
 /** {@code cluster.json}: the addresses of a running playground. One thread. */
 final class ClusterFile {
   private final Path file;
-  private final Path part;
 
   ClusterFile(Path dir) {
     this.file = dir.resolve("cluster.json");
-    this.part = dir.resolve("cluster.json.part");
   }
 
   /** Removes a stale file, because its presence signals that the cluster is serving. */
@@ -25,7 +25,7 @@ final class ClusterFile {
   }
 
   void write(Layout layout, List<Long> pids) throws IOException {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
       json.writeStartObject();
       texts(json, "endpoints", layout.endpoints());
@@ -42,9 +42,7 @@ final class ClusterFile {
       json.writeEndArray();
       json.writeEndObject();
     }
-    text.write('\n');
-    Files.write(part, text.toByteArray());
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    TextFiles.replace(file, text + "\n");
   }
 
   private static void texts(JsonGenerator json, String name, List<String> values)

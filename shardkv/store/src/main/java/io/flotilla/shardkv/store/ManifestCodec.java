@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
@@ -209,9 +210,7 @@ final class ManifestCodec {
   }
 
   private static int crc(int version, ByteString body) {
-    CRC32C crc = new CRC32C();
-    crc.update(ByteBuffer.allocate(8).putInt(version).putInt(body.size()).flip());
-    crc.update(body.asReadOnlyByteBuffer());
-    return (int) crc.getValue();
+    ByteBuffer head = ByteBuffer.allocate(8).putInt(version).putInt(body.size()).flip();
+    return Crc.of(ByteString.copyFrom(head).concat(body));
   }
 }

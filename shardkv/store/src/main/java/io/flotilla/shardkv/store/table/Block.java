@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import io.flotilla.base.check.Crc;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -55,13 +56,13 @@ final class Block {
     ByteBuffer packed = Packing.pack(records, format);
     ByteBuffer out = ByteBuffer.allocate(END_AT + end.length + packed.remaining());
     out.putInt(0).putChar((char) end.length).put(end).put(packed);
-    return out.putInt(0, crc(start, out.array())).array();
+    return out.putInt(0, Crc.of(start, out.array(), Integer.BYTES)).array();
   }
 
   /** Empty if the pair is damaged. */
   static Optional<Block> decode(byte[] start, byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
-    if (value.length < END_AT || in.getInt() != crc(start, value)) {
+    if (value.length < END_AT || in.getInt() != Crc.of(start, value, Integer.BYTES)) {
       return Optional.empty();
     }
     int packedAt = END_AT + in.getChar();
@@ -134,12 +135,5 @@ final class Block {
 
   private static int length(byte[] bytes, int at) {
     return (bytes[at] & 0xff) << Byte.SIZE | (bytes[at + 1] & 0xff);
-  }
-
-  private static int crc(byte[] start, byte[] value) {
-    CRC32C crc = new CRC32C();
-    crc.update(start);
-    crc.update(value, Integer.BYTES, value.length - Integer.BYTES);
-    return (int) crc.getValue();
   }
 }

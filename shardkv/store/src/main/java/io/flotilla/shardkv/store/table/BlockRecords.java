@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import io.flotilla.base.check.Crc;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
@@ -52,7 +53,7 @@ final class BlockRecords implements Records {
   static byte[] withChecksum(byte[] filter) {
     return ByteBuffer.allocate(filter.length + Integer.BYTES)
         .put(filter)
-        .putInt(crc(filter))
+        .putInt(Crc.of(filter))
         .array();
   }
 
@@ -107,7 +108,7 @@ final class BlockRecords implements Records {
     byte[] bytes = file.copy(filterAt, filterBytes - Integer.BYTES);
     byte[] checksum = file.copy(file.length() - Integer.BYTES, Integer.BYTES);
     // SAFETY filter-is-verified: a bit that was cleared would hide a row
-    if (ByteBuffer.wrap(checksum).getInt() != crc(bytes)) {
+    if (ByteBuffer.wrap(checksum).getInt() != Crc.of(bytes)) {
       throw file.damage("checksum of the filter");
     }
     return KeyFilter.decode(bytes).orElseThrow(() -> file.damage("unreadable filter"));
@@ -150,12 +151,6 @@ final class BlockRecords implements Records {
     return Block.decode(
             file.copy(node.keyAt(), node.keyBytes()), file.guarded(() -> search.firstValue(node)))
         .orElseThrow(() -> file.damage("checksum of a block"));
-  }
-
-  private static int crc(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
   }
 
   /** Only the first block of a walk is worth caching. */

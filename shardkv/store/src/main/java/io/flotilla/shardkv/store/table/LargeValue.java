@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -26,10 +27,8 @@ record LargeValue(FileEntry entry, MappedFile file, TableRecord.Place place, boo
   @Override
   public ByteString read() throws StoreDamage {
     byte[] stored = file.copy(place.offset(), place.storedBytes());
-    CRC32C crc = new CRC32C();
-    crc.update(stored);
     // SAFETY large-value-is-verified: the checksum of its block covers only its place
-    if ((int) crc.getValue() != place.crc()) {
+    if (Crc.of(stored) != place.crc()) {
       throw file.damage("checksum of a value");
     }
     if (!isPacked) {

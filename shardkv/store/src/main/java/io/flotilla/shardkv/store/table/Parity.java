@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -50,7 +51,7 @@ public final class Parity {
   public void add(ByteBuffer piece) {
     for (int at = piece.position(); at < piece.limit(); at += PAGE_BYTES) {
       ByteBuffer page = piece.slice(at, Math.min(PAGE_BYTES, piece.limit() - at));
-      bytes.putInt(crcAt(pagesAdded), crc(page));
+      bytes.putInt(crcAt(pagesAdded), Crc.of(page));
       xor(pagesAdded++, page);
     }
   }
@@ -88,7 +89,7 @@ public final class Parity {
     } catch (StoreDamage unreadable) {
       return Optional.empty();
     }
-    return Optional.of(found.flip()).filter(read -> crc(read) == bytes.getInt(crcAt(page)));
+    return Optional.of(found.flip()).filter(read -> Crc.of(read) == bytes.getInt(crcAt(page)));
   }
 
   /** The compiler uses vector instructions only for arrays with the same index, so this copies. */
@@ -112,11 +113,5 @@ public final class Parity {
 
   private int crcAt(int page) {
     return columns * PAGE_BYTES + page * Integer.BYTES;
-  }
-
-  private static int crc(ByteBuffer page) {
-    CRC32C crc = new CRC32C();
-    crc.update(page.duplicate());
-    return (int) crc.getValue();
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -46,7 +47,7 @@ record TableRecord(Slot slot, Optional<Place> large) {
    */
   byte[] encodeChecked(byte[] tableKey) {
     byte[] bytes = encode(CRC_BYTES);
-    return ByteBuffer.wrap(bytes).putInt(crc(tableKey, bytes)).array();
+    return ByteBuffer.wrap(bytes).putInt(Crc.of(tableKey, bytes, CRC_BYTES)).array();
   }
 
   /** The record after so many free bytes. */
@@ -86,7 +87,7 @@ record TableRecord(Slot slot, Optional<Place> large) {
   /** Empty if the record is corrupt. */
   static Optional<TableRecord> decodeChecked(byte[] tableKey, byte[] bytes) {
     return bytes.length >= CRC_BYTES + HEAD_BYTES
-            && ByteBuffer.wrap(bytes).getInt() == crc(tableKey, bytes)
+            && ByteBuffer.wrap(bytes).getInt() == Crc.of(tableKey, bytes, CRC_BYTES)
         ? Optional.of(decode(bytes, CRC_BYTES))
         : Optional.empty();
   }
@@ -117,12 +118,5 @@ record TableRecord(Slot slot, Optional<Place> large) {
                 counter,
                 lifetime);
     return new TableRecord(Slot.of(row), Optional.empty());
-  }
-
-  private static int crc(byte[] tableKey, byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(tableKey, 0, tableKey.length);
-    crc.update(bytes, CRC_BYTES, bytes.length - CRC_BYTES);
-    return (int) crc.getValue();
   }
 }
