@@ -21,62 +21,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Encodes the commands that carry a time; see docs/formats/commands.md. Stateless; any thread. */
+/** Encodes the bodies of the commands that carry a time. Stateless; any thread. */
 final class ExpiryCodec {
-  private static final byte TIMED = 9;
-  private static final byte REAP = 10;
-  private static final byte REAP_KEY = 11;
-  private static final byte DATED = 12;
-
   private ExpiryCodec() {}
 
-  static boolean hasTag(byte tag) {
-    return tag >= TIMED && tag <= DATED;
+  static ByteString encode(KvCommand.Dated dated) {
+    return date(dated).concat(KvCommandCodec.encode(dated.bare()));
   }
 
-  static boolean encodes(KvCommand command) {
-    return command instanceof KvCommand.Mutate operation
-        ? operation.change() instanceof Change.Timed
-        : command instanceof KvCommand.Dated
-            || command instanceof KvCommand.Reap
-            || command instanceof KvCommand.ReapKey;
+  static ByteString encode(KvCommand.Reap reap) {
+    return ReapCommand.newBuilder()
+        .setNowMs(reap.now())
+        .setRowsMax(reap.rowsMax())
+        .addAllShards(reap.shards())
+        .build()
+        .toByteString();
   }
 
-  static ByteString encode(KvCommand command) {
-    if (command instanceof KvCommand.Dated dated) {
-      return KvCommandCodec.joined(
-          KvCommandCodec.tagged(DATED, date(dated)), KvCommandCodec.encode(dated.bare()));
-    } else if (command instanceof KvCommand.Reap reap) {
-      return KvCommandCodec.tagged(
-          REAP,
-          ReapCommand.newBuilder()
-              .setNowMs(reap.now())
-              .setRowsMax(reap.rowsMax())
-              .addAllShards(reap.shards())
-              .build()
-              .toByteString());
-    } else if (command instanceof KvCommand.ReapKey reap) {
-      return KvCommandCodec.tagged(
-          REAP_KEY,
-          ReapKeyCommand.newBuilder()
-              .setNowMs(reap.now())
-              .setShard(reap.shard())
-              .setKey(reap.key())
-              .build()
-              .toByteString());
-    }
-    return KvCommandCodec.tagged(TIMED, toProto((KvCommand.Mutate) command).toByteString());
+  static ByteString encode(KvCommand.ReapKey reap) {
+    return ReapKeyCommand.newBuilder()
+        .setNowMs(reap.now())
+        .setShard(reap.shard())
+        .setKey(reap.key())
+        .build()
+        .toByteString();
   }
 
-  /** Empty if a field is out of range. */
-  static Optional<KvCommand> decode(byte tag, ByteString body) throws IOException {
-    return switch (tag) {
-      case REAP -> reap(ReapCommand.parseFrom(body));
-      case REAP_KEY -> reapKey(ReapKeyCommand.parseFrom(body));
-      case TIMED -> timed(TimedCommand.parseFrom(body));
-      case DATED -> dated(body);
-      default -> Optional.empty();
-    };
+  static ByteString encode(KvCommand.Mutate operation) {
+    return toProto(operation).toByteString();
   }
 
   /** The bytes of the command in a dated one; those of any other command stay as they are. */
@@ -85,7 +57,7 @@ final class ExpiryCodec {
   }
 
   private static boolean isDated(ByteString command) {
-    return command.size() > 2 && command.byteAt(1) == DATED;
+    return command.size() > 2 && command.byteAt(1) == KvCommandCodec.DATED;
   }
 
   private static ByteString afterDate(ByteString body) {
@@ -105,7 +77,7 @@ final class ExpiryCodec {
     return ByteString.copyFrom(new byte[] {(byte) date.size()}).concat(date);
   }
 
-  private static Optional<KvCommand> dated(ByteString body) throws IOException {
+  static Optional<KvCommand> dated(ByteString body) throws IOException {
     ByteString bare = body.isEmpty() ? body : afterDate(body);
     if (bare.isEmpty() || isDated(bare)) {
       return Optional.empty();
@@ -181,7 +153,8 @@ final class ExpiryCodec {
     return message.build();
   }
 
-  private static Optional<KvCommand> reap(ReapCommand reap) {
+  static Optional<KvCommand> reap(ByteString body) throws IOException {
+    ReapCommand reap = ReapCommand.parseFrom(body);
     boolean isSound =
         isTime(reap.getNowMs())
             && reap.getRowsMax() >= 1
@@ -192,13 +165,15 @@ final class ExpiryCodec {
         : Optional.empty();
   }
 
-  private static Optional<KvCommand> reapKey(ReapKeyCommand reap) {
+  static Optional<KvCommand> reapKey(ByteString body) throws IOException {
+    ReapKeyCommand reap = ReapKeyCommand.parseFrom(body);
     return isTime(reap.getNowMs()) && isShard(reap.getShard()) && isKey(reap.getKey())
         ? Optional.of(new KvCommand.ReapKey(reap.getNowMs(), reap.getShard(), reap.getKey()))
         : Optional.empty();
   }
 
-  private static Optional<KvCommand> timed(TimedCommand timed) {
+  static Optional<KvCommand> timed(ByteString body) throws IOException {
+    TimedCommand timed = TimedCommand.parseFrom(body);
     OpId id = new OpId(timed.getSession(), timed.getSeq(), timed.getFirstIncomplete());
     return change(timed)
         .filter(change -> isSound(timed))

@@ -1,5 +1,20 @@
 package io.flotilla.shardkv.group;
 
+import java.util.function.Function;
+import java.util.function.Predicate;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand.Dated;
+import io.flotilla.shardkv.rules.KvCommand.Mutate;
+import io.flotilla.shardkv.rules.KvCommand.Reap;
+import io.flotilla.shardkv.rules.KvCommand.ReapKey;
+import io.flotilla.shardkv.rules.KvCommand.Prepare;
+import io.flotilla.shardkv.rules.KvCommand.Decide;
+import io.flotilla.shardkv.rules.KvCommand.Settle;
+import io.flotilla.shardkv.rules.KvCommand.DeleteRange;
+import io.flotilla.shardkv.rules.KvCommand.Reserved;
+import io.flotilla.shardkv.rules.KvCommand.Piece;
+import io.flotilla.shardkv.rules.KvCommand.Freeze;
+import io.flotilla.shardkv.rules.KvCommand.Digest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -18,73 +33,119 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Encodes commands for the log. Each starts with a version byte and a tag byte. {@link ChangeCodec}
- * encodes changes of one key, {@link ExpiryCodec} the commands that carry a time, and {@link
- * TransactionWriter} those of transactions and range deletes. All other commands continue with a
- * protobuf message.
+ * Encodes commands for the log; see docs/formats/commands.md. Each starts with a version byte and a
+ * tag byte. {@link ChangeCodec} has the tags of the changes that carry no time, and this class has
+ * all others.
  *
  * <p>Decoding accepts any bytes and never throws. Stateless; any thread.
  */
 public final class KvCommandCodec {
   static final byte VERSION = 1;
 
-  private static final byte CONTROL = 16;
+  static final byte DATED = 12;
   private static final byte PIECE = 17;
-  private static final byte FREEZE = 18;
-  private static final byte TRIM = 19;
-  private static final byte DIGEST = 20;
-  private static final byte PREPARE = 40;
-  private static final byte DECIDE = 41;
-  private static final byte SETTLE = 42;
-  private static final byte DECIDE_ONCE = 43;
-  private static final byte DELETE_RANGE = 45;
-  private static final byte DELETE_RANGE_WITHOUT_LOCK_KEYS = 46;
-  private static final byte RESERVED = 50;
 
   /** Version and tag. */
   private static final int HEAD_BYTES = 2;
 
   private static final int COPIED_BYTES_MAX = 4 << 10;
 
+  /** The tags never change. A command is written in the first form that takes it. */
+  private static final Form<?>[] FORMS = {
+    form(DATED, Dated.class, ExpiryCodec::encode, ExpiryCodec::dated),
+    form(9, Mutate.class, ExpiryCodec::encode, ExpiryCodec::timed),
+    form(10, Reap.class, ExpiryCodec::encode, ExpiryCodec::reap),
+    form(11, ReapKey.class, ExpiryCodec::encode, ExpiryCodec::reapKey),
+    form(40, Prepare.class, TransactionWriter::encode, TransactionReader::prepare),
+    form(41, Decide.class, TransactionWriter::encode, body -> TransactionReader.decide(body, false))
+        .only(decide -> decide.request().isEmpty()),
+    form(43, Decide.class, TransactionWriter::encode, body -> TransactionReader.decide(body, true)),
+    form(42, Settle.class, TransactionWriter::encode, TransactionReader::settle).urgent(),
+    form(45, DeleteRange.class, TransactionWriter::encode, body -> TransactionReader.deleteRange(body, false))
+        .only(step -> !step.range().omitsLockKeys()),
+    form(46, DeleteRange.class, TransactionWriter::encode, body -> TransactionReader.deleteRange(body, true)),
+    form(
+        50,
+        Reserved.class,
+        ReservedCodec::encode,
+        body -> ReservedCodec.command(Operation.parseFrom(body))),
+    form(
+        PIECE,
+        Piece.class,
+        piece -> MoveMessages.toProto(piece).toByteString(),
+        body -> MoveMessages.piece(PieceRequest.parseFrom(body))),
+    form(
+            18,
+            Freeze.class,
+            freeze -> MoveMessages.toProto(freeze.stamp()).toByteString(),
+            body -> MoveMessages.stamp(MoveStamp.parseFrom(body)).map(Freeze::new))
+        .urgent(),
+    form(
+            19,
+            KvCommand.Trim.class,
+            trim -> MoveMessages.toProto(trim).toByteString(),
+            body -> MoveMessages.trim(Trim.parseFrom(body)))
+        .urgent(),
+    form(20, Digest.class, KvCommandCodec::encodeDigest, KvCommandCodec::digest).urgent(),
+    form(
+            16,
+            KvCommand.class,
+            fromController -> MoveMessages.toProto(fromController).toByteString(),
+            body -> MoveMessages.command(GroupCommandRequest.parseFrom(body)))
+        .urgent(),
+  };
+
+  /** Stands for every tag that is not in the table. */
+  private static final Form<?> ABSENT =
+      form(0, KvCommand.class, command -> ByteString.EMPTY, body -> Optional.empty());
+
+  private record Form<C extends KvCommand>(
+      int tag,
+      Class<C> type,
+      Predicate<C> condition,
+      Function<C, ByteString> writer,
+      Reader reader,
+      boolean isUrgent) {
+    Form<C> only(Predicate<C> narrower) {
+      return new Form<>(tag, type, narrower, writer, reader, isUrgent);
+    }
+
+    Form<C> urgent() {
+      return new Form<>(tag, type, condition, writer, reader, true);
+    }
+
+    boolean takes(KvCommand command) {
+      return type.isInstance(command) && condition.test(type.cast(command));
+    }
+
+    ByteString write(KvCommand command) {
+      return tagged(tag, writer.apply(type.cast(command)));
+    }
+
+    @SuppressWarnings("unchecked") // an Optional is immutable
+    Optional<KvCommand> read(ByteString body) throws IOException {
+      return (Optional<KvCommand>) reader.read(body);
+    }
+  }
+
+  private interface Reader {
+    /** Empty if a field is out of range. */
+    Optional<? extends KvCommand> read(ByteString body) throws IOException;
+  }
+
   private KvCommandCodec() {}
 
   /** The bytes of a command. */
   public static ByteString encode(KvCommand command) {
-    if (ExpiryCodec.encodes(command)) {
-      return ExpiryCodec.encode(command);
-    }
-
-    if (command instanceof KvCommand.Mutate operation) {
+    if (command instanceof Mutate operation && !(operation.change() instanceof Change.Timed)) {
       return ChangeCodec.encode(operation);
-    } else if (command instanceof KvCommand.Decide decide) {
-      return tagged(
-          decide.request().isPresent() ? DECIDE_ONCE : DECIDE, TransactionWriter.encode(decide));
-    } else if (command instanceof KvCommand.Prepare prepare) {
-      return tagged(PREPARE, TransactionWriter.encode(prepare));
-    } else if (command instanceof KvCommand.DeleteRange step) {
-      return tagged(
-          step.range().omitsLockKeys() ? DELETE_RANGE_WITHOUT_LOCK_KEYS : DELETE_RANGE,
-          TransactionWriter.encode(step));
-    } else if (command instanceof KvCommand.Settle settle) {
-      return tagged(SETTLE, TransactionWriter.encode(settle));
-    } else if (command instanceof KvCommand.Reserved step) {
-      return tagged(RESERVED, ReservedCodec.encode(step));
-    } else if (command instanceof KvCommand.Piece piece) {
-      return encodePiece(MoveMessages.toProto(piece).toByteString());
-    } else if (command instanceof KvCommand.Freeze freeze) {
-      return tagged(FREEZE, MoveMessages.toProto(freeze.stamp()).toByteString());
-    } else if (command instanceof KvCommand.Trim trim) {
-      return tagged(TRIM, MoveMessages.toProto(trim).toByteString());
-    } else if (command instanceof KvCommand.Digest digest) {
-      return tagged(
-          DIGEST,
-          DigestStep.newBuilder()
-              .setRun(digest.run())
-              .setFrom(digest.from())
-              .build()
-              .toByteString());
     }
-    return tagged(CONTROL, MoveMessages.toProto(command).toByteString());
+    for (Form<?> form : FORMS) {
+      if (form.takes(command)) {
+        return form.write(command);
+      }
+    }
+    throw new AssertionError("KvCommandCodec has no form for " + command.getClass());
   }
 
   /**
@@ -92,6 +153,24 @@ public final class KvCommandCodec {
    */
   public static ByteString encodePiece(ByteString request) {
     return tagged(PIECE, request);
+  }
+
+  /** Decodes a command; empty if the bytes are malformed. */
+  public static Optional<KvCommand> decode(ByteString bytes) {
+    if (bytes.size() < HEAD_BYTES || bytes.byteAt(0) != VERSION) {
+      return Optional.empty();
+    }
+    byte tag = bytes.byteAt(1);
+    try {
+      if (ChangeCodec.hasTag(tag)) {
+        CodedInputStream in = bytes.newCodedInput();
+        in.skipRawBytes(HEAD_BYTES);
+        return ChangeCodec.decode(tag, in);
+      }
+      return formOf(tag).read(bytes.substring(HEAD_BYTES));
+    } catch (IOException malformed) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -102,99 +181,56 @@ public final class KvCommandCodec {
     return hasKnownHead(command) && hasKnownHead(ExpiryCodec.bare(command));
   }
 
+  /**
+   * Whether parked calls may be waiting for this command. That holds for the urgent forms, and for
+   * the pieces of a shard that its source no longer serves.
+   */
+  static boolean isUrgent(ByteString entry) {
+    ByteString bytes = ExpiryCodec.bare(entry);
+    if (bytes.size() < HEAD_BYTES) {
+      return false;
+    }
+    return bytes.byteAt(1) == PIECE
+        ? decode(bytes).filter(read -> read instanceof Piece piece && piece.isAwaited()).isPresent()
+        : formOf(bytes.byteAt(1)).isUrgent();
+  }
+
   private static boolean hasKnownHead(ByteString bytes) {
     if (bytes.size() < HEAD_BYTES) {
       return true;
     }
     byte tag = bytes.byteAt(1);
-    boolean isOfGroup = tag >= CONTROL && tag <= DIGEST;
-    boolean isOfTransaction = tag >= PREPARE && tag <= DECIDE_ONCE;
-    return bytes.byteAt(0) == VERSION
-        && (ChangeCodec.hasTag(tag)
-            || isOfRangeDelete(tag)
-            || isOfTransaction
-            || tag == RESERVED
-            || isOfGroup
-            || ExpiryCodec.hasTag(tag));
+    return bytes.byteAt(0) == VERSION && (ChangeCodec.hasTag(tag) || formOf(tag).tag() != ABSENT.tag());
   }
 
-  private static boolean isOfRangeDelete(byte tag) {
-    return tag == DELETE_RANGE || tag == DELETE_RANGE_WITHOUT_LOCK_KEYS;
-  }
-
-  /** Decodes a command; empty if the bytes are malformed. */
-  public static Optional<KvCommand> decode(ByteString bytes) {
-    if (bytes.size() < 2 || bytes.byteAt(0) != VERSION) {
-      return Optional.empty();
-    }
-    byte tag = bytes.byteAt(1);
-    try {
-      if (ChangeCodec.hasTag(tag)) {
-        CodedInputStream in = bytes.newCodedInput();
-        in.skipRawBytes(HEAD_BYTES);
-        return ChangeCodec.decode(tag, in);
+  private static Form<?> formOf(byte tag) {
+    for (Form<?> form : FORMS) {
+      if (form.tag() == tag) {
+        return form;
       }
-      ByteString body = bytes.substring(HEAD_BYTES);
-      if (ExpiryCodec.hasTag(tag)) {
-        return ExpiryCodec.decode(tag, body);
-      }
-
-      return switch (tag) {
-        case CONTROL -> MoveMessages.command(GroupCommandRequest.parseFrom(body));
-        case PIECE -> MoveMessages.piece(PieceRequest.parseFrom(body)).map(KvCommand.class::cast);
-        case FREEZE -> MoveMessages.stamp(MoveStamp.parseFrom(body)).map(KvCommand.Freeze::new);
-        case TRIM -> MoveMessages.trim(Trim.parseFrom(body)).map(KvCommand.class::cast);
-        case PREPARE -> TransactionReader.prepare(body).map(KvCommand.class::cast);
-        case DECIDE, DECIDE_ONCE ->
-            TransactionReader.decide(body, tag == DECIDE_ONCE).map(KvCommand.class::cast);
-        case DELETE_RANGE, DELETE_RANGE_WITHOUT_LOCK_KEYS ->
-            TransactionReader.deleteRange(body, tag != DELETE_RANGE).map(KvCommand.class::cast);
-        case SETTLE -> TransactionReader.settle(body).map(KvCommand.class::cast);
-        case RESERVED -> ReservedCodec.command(Operation.parseFrom(body));
-        case DIGEST -> {
-          DigestStep step = DigestStep.parseFrom(body);
-          yield step.getFrom().size() <= DigestCursor.BYTES_MAX
-              ? Optional.of(new KvCommand.Digest(step.getRun(), step.getFrom()))
-              : Optional.empty();
-        }
-        default -> Optional.empty();
-      };
-    } catch (InvalidProtocolBufferException e) {
-      return Optional.empty();
-    } catch (IOException e) {
-      return Optional.empty();
     }
+    return ABSENT;
   }
 
-  /**
-   * Whether parked calls may be waiting for this command. That holds for all commands except client
-   * operations and the pieces of a shard that its source still serves.
-   */
-  static boolean isUrgent(ByteString entry) {
-    ByteString bytes = ExpiryCodec.bare(entry);
-    if (bytes.size() < HEAD_BYTES
-        || bytes.byteAt(1) < CONTROL
-        || ChangeCodec.hasTag(bytes.byteAt(1))
-        || bytes.byteAt(1) == RESERVED
-        || isOfRangeDelete(bytes.byteAt(1))
-        || bytes.byteAt(1) == PREPARE
-        || bytes.byteAt(1) == DECIDE
-        || bytes.byteAt(1) == DECIDE_ONCE) {
-      return false;
-    }
-    return bytes.byteAt(1) != PIECE
-        || decode(bytes)
-            .filter(command -> command instanceof KvCommand.Piece piece && piece.isAwaited())
-            .isPresent();
+  private static <C extends KvCommand> Form<C> form(
+      int tag, Class<C> type, Function<C, ByteString> writer, Reader reader) {
+    return new Form<>(tag, type, command -> true, writer, reader, false);
   }
 
-  static ByteString tagged(byte tag, ByteString message) {
-    return joined(ByteString.copyFrom(new byte[] {VERSION, tag}), message);
+  private static ByteString encodeDigest(Digest step) {
+    return DigestStep.newBuilder().setRun(step.run()).setFrom(step.from()).build().toByteString();
+  }
+
+  private static Optional<Digest> digest(ByteString body) throws IOException {
+    DigestStep step = DigestStep.parseFrom(body);
+    return step.getFrom().size() <= DigestCursor.BYTES_MAX
+        ? Optional.of(new Digest(step.getRun(), step.getFrom()))
+        : Optional.empty();
   }
 
   /** A small entry is copied into one array, because each of its readers would walk a rope. */
-  static ByteString joined(ByteString head, ByteString body) {
-    ByteString whole = head.concat(body);
+  private static ByteString tagged(int tag, ByteString body) {
+    ByteString whole = ByteString.copyFrom(new byte[] {VERSION, (byte) tag}).concat(body);
     return whole.size() > COPIED_BYTES_MAX
         ? whole
         : UnsafeByteOperations.unsafeWrap(whole.toByteArray());

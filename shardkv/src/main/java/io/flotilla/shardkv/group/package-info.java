@@ -5,7 +5,7 @@
  * <pre>
  * KvMachine                           applies committed entries
  * ├ KvCommandCodec, MoveMessages      commands as log bytes and wire messages
- * │ └ ChangeCodec                     the tag and arguments of each change
+ * │ └ ChangeCodec, ExpiryCodec        the changes of a key; the commands with a time
  * ├ Prefetch, RowWalks, CommandQueue  load rows from files before the apply
  * ├ StoreRows                         the store as the rules see it
  * ├ TalliedRows                       tells the store how much of it is live
