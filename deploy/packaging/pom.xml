@@ -83,6 +83,8 @@
                 <data>
                   <type>archive</type>
                   <src>${tarball}</src>
+                  <!-- A server does not need the Java libraries for applications. -->
+                  <excludes>*/maven/**</excludes>
                   <mapper>
                     <type>perm</type>
                     <strip>1</strip>
