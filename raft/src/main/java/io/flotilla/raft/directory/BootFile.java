@@ -5,7 +5,6 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * Numbers the starts of a data directory, so that peers notice a restart, and stores the last run's

@@ -1,19 +1,17 @@
 package io.flotilla.raft.host;
 
-import io.flotilla.base.check.Crc;
-import io.flotilla.base.runtime.WholeFile;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
-import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.base.runtime.WholeFile;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.IdentityRecord;
 import io.flotilla.internal.v1.Voter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /** {@code identity.json}: replaced as a whole, so that it is always the old or the new one. */
 public final class IdentityFile {

@@ -1,7 +1,7 @@
 package io.flotilla.raft.replica;
 
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Crc;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotParts;
@@ -13,11 +13,9 @@ import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.snapshot.IncomingSnapshot;
 import io.flotilla.raft.snapshot.OutgoingSnapshot;
 import io.flotilla.raft.snapshot.SnapshotLoops;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 
 /**
  * The snapshots one replica sends and receives. Owned by the group's loop.

@@ -1,8 +1,8 @@
 package io.flotilla.raft.rollback;
 
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
@@ -10,7 +10,6 @@ import io.flotilla.internal.v1.HistoryRecord;
 import io.flotilla.internal.v1.StampRecord;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The file {@code history}: two slots, each a length, a CRC32C and a {@link HistoryRecord}.

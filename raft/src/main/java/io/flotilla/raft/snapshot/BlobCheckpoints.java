@@ -1,20 +1,18 @@
 package io.flotilla.raft.snapshot;
 
-import io.flotilla.base.runtime.WholeFile;
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
-import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.base.runtime.WholeFile;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The checkpoint of a small state machine: one file, replaced as a whole. On a file loop.

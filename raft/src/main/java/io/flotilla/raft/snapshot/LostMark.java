@@ -1,14 +1,12 @@
 package io.flotilla.raft.snapshot;
 
 import io.flotilla.base.check.Crc;
-import io.flotilla.base.runtime.WholeFile;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
-import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.base.runtime.WholeFile;
 import io.flotilla.raft.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A file that records that a state machine's checkpoint was discarded, with the last position the

@@ -1,8 +1,8 @@
 package io.flotilla.raft.wal;
 
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.base.check.Crc;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;

@@ -1,9 +1,9 @@
 package io.flotilla.raft.wal;
 
-import io.flotilla.base.check.Crc;
 import static io.flotilla.raft.wal.WalStore.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.raft.GroupId;

@@ -1,23 +1,7 @@
 package io.flotilla.shardkv.group;
 
-import java.util.function.Function;
-import java.util.function.Predicate;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand.Dated;
-import io.flotilla.shardkv.rules.KvCommand.Mutate;
-import io.flotilla.shardkv.rules.KvCommand.Reap;
-import io.flotilla.shardkv.rules.KvCommand.ReapKey;
-import io.flotilla.shardkv.rules.KvCommand.Prepare;
-import io.flotilla.shardkv.rules.KvCommand.Decide;
-import io.flotilla.shardkv.rules.KvCommand.Settle;
-import io.flotilla.shardkv.rules.KvCommand.DeleteRange;
-import io.flotilla.shardkv.rules.KvCommand.Reserved;
-import io.flotilla.shardkv.rules.KvCommand.Piece;
-import io.flotilla.shardkv.rules.KvCommand.Freeze;
-import io.flotilla.shardkv.rules.KvCommand.Digest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.internal.v1.DigestStep;
 import io.flotilla.internal.v1.GroupCommandRequest;
@@ -25,12 +9,27 @@ import io.flotilla.internal.v1.MoveStamp;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.Trim;
 import io.flotilla.shardkv.digest.DigestCursor;
+import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvCommand.Dated;
+import io.flotilla.shardkv.rules.KvCommand.Decide;
+import io.flotilla.shardkv.rules.KvCommand.DeleteRange;
+import io.flotilla.shardkv.rules.KvCommand.Digest;
+import io.flotilla.shardkv.rules.KvCommand.Freeze;
+import io.flotilla.shardkv.rules.KvCommand.Mutate;
+import io.flotilla.shardkv.rules.KvCommand.Piece;
+import io.flotilla.shardkv.rules.KvCommand.Prepare;
+import io.flotilla.shardkv.rules.KvCommand.Reap;
+import io.flotilla.shardkv.rules.KvCommand.ReapKey;
+import io.flotilla.shardkv.rules.KvCommand.Reserved;
+import io.flotilla.shardkv.rules.KvCommand.Settle;
 import io.flotilla.shardkv.rules.txn.TransactionReader;
 import io.flotilla.shardkv.rules.txn.TransactionWriter;
 import io.flotilla.v1.Operation;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Encodes commands for the log; see docs/formats/commands.md. Each starts with a version byte and a
@@ -61,9 +60,17 @@ public final class KvCommandCodec {
         .only(decide -> decide.request().isEmpty()),
     form(43, Decide.class, TransactionWriter::encode, body -> TransactionReader.decide(body, true)),
     form(42, Settle.class, TransactionWriter::encode, TransactionReader::settle).urgent(),
-    form(45, DeleteRange.class, TransactionWriter::encode, body -> TransactionReader.deleteRange(body, false))
+    form(
+            45,
+            DeleteRange.class,
+            TransactionWriter::encode,
+            body -> TransactionReader.deleteRange(body, false))
         .only(step -> !step.range().omitsLockKeys()),
-    form(46, DeleteRange.class, TransactionWriter::encode, body -> TransactionReader.deleteRange(body, true)),
+    form(
+        46,
+        DeleteRange.class,
+        TransactionWriter::encode,
+        body -> TransactionReader.deleteRange(body, true)),
     form(
         50,
         Reserved.class,
@@ -200,7 +207,8 @@ public final class KvCommandCodec {
       return true;
     }
     byte tag = bytes.byteAt(1);
-    return bytes.byteAt(0) == VERSION && (ChangeCodec.hasTag(tag) || formOf(tag).tag() != ABSENT.tag());
+    return bytes.byteAt(0) == VERSION
+        && (ChangeCodec.hasTag(tag) || formOf(tag).tag() != ABSENT.tag());
   }
 
   private static Form<?> formOf(byte tag) {

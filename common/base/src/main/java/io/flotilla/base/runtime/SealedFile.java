@@ -3,7 +3,6 @@ package io.flotilla.base.runtime;
 import io.flotilla.base.check.Crc;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A small, checksummed file that is replaced atomically. It holds a CRC32C (4 bytes), then the

@@ -1,15 +1,14 @@
 package io.flotilla.client.watch;
 
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.flotilla.base.check.Crc;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.zip.CRC32C;
 
 /** The fields of a token and their text, as docs/formats/watch-token.md describes it. */
 final class TokenText {

@@ -1,15 +1,13 @@
 package io.flotilla.deploy.certs;
 
-import io.flotilla.deploy.command.TextFiles;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.base.tls.Pem;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.command.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

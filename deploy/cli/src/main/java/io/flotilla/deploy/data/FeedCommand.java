@@ -1,6 +1,5 @@
 package io.flotilla.deploy.data;
 
-import io.flotilla.deploy.command.TextFiles;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -17,14 +16,13 @@ import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
+import io.flotilla.deploy.command.TextFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

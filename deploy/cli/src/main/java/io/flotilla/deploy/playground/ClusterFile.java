@@ -1,14 +1,12 @@
 package io.flotilla.deploy.playground;
 
-import io.flotilla.deploy.command.TextFiles;
-import java.io.StringWriter;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
+import io.flotilla.deploy.command.TextFiles;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /** {@code cluster.json}: the addresses of a running playground. One thread. */

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Crc;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.zip.CRC32C;
 
 /** Manifests as bytes, big-endian; see docs/formats/checkpoint.md. Stateless. */
 final class ManifestCodec {

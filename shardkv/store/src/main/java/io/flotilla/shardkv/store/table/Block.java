@@ -4,7 +4,6 @@ import io.flotilla.base.check.Crc;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Neighbouring records, unpacked; see docs/formats/checkpoint.md. A block knows the range of keys

@@ -1,12 +1,11 @@
 package io.flotilla.shardkv.store.table;
 
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.base.check.Crc;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A value in a values file, which is verified when it is read. Any loop.

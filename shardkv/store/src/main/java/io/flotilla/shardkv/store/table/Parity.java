@@ -7,7 +7,6 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * What it takes to restore damaged pages of one file: the checksum of each page, and the XOR of the

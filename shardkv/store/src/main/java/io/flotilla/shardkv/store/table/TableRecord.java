@@ -1,14 +1,13 @@
 package io.flotilla.shardkv.store.table;
 
-import io.flotilla.base.check.Crc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.base.check.Crc;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A table's record for a key: the row, a pointer into the values file, or a removal marker. See
