@@ -59,7 +59,6 @@ public final class DataNode {
   private final Settler settler;
   private final CutService cuts;
   private final ViewPins pins;
-  private final PlainViews views;
   private final TimeCheck time;
   private final Supplier<FlotillaClient> localClients;
 
@@ -101,7 +100,6 @@ public final class DataNode {
             watch::refresh);
     this.settler = new Settler(node, scope, operations, watch::refresh);
     this.pins = new ViewPins(node, steady);
-    this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
     this.groups = new LocalGroups(node, scope, sizes, stores, new Replicas());
     this.memory = new MapMemory(seams, scope, groups::reconcile);
@@ -116,7 +114,7 @@ public final class DataNode {
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
     KvService kv =
         new KvService(seams.loop(), seams.rpc(), operations, scans, node.host()::cutOffPeers);
-    kv.bind(seams.server());
+    kv.bind(server);
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());
     this.localClients =
         () ->
@@ -132,8 +130,8 @@ public final class DataNode {
     watches.bind(server, scans);
     cuts.bind(server);
     new DigestService(operations).bind(server);
-    views.bind(seams.server());
-    new PinService(node, operations, pins).bind(seams.server());
+    new PlainViews(node, scope, clientSeams, watch, operations).bind(server);
+    new PinService(node, operations, pins).bind(server);
     new BackupService(node, operations, pins).bind(seams.server());
   }
 
@@ -167,7 +165,6 @@ public final class DataNode {
 
   /** Stops the background work. */
   public void stop() {
-    views.stop();
     pins.stop();
     scope.close();
   }

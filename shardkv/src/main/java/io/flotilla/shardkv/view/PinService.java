@@ -1,16 +1,14 @@
 package io.flotilla.shardkv.view;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Pins;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
@@ -35,43 +33,48 @@ import java.util.function.Consumer;
  * Serves this node's parts of views, and passes on the calls for other nodes. Owned by the loop.
  */
 public final class PinService {
-  private static final String SERVICE = "flotilla.internal.v1.Pins/";
-
   private final NodeAccess node;
   private final EventLoop loop;
+  private final Caller caller;
   private final Operations operations;
   private final ViewPins pins;
 
   /** Not the queue of live scans, which must not wait for the file loop. */
   private final Scans reads;
 
-  private interface Method {
-    void serve(PinRequest request, RpcReply reply) throws InvalidProtocolBufferException;
-  }
-
   public PinService(NodeAccess node, Operations operations, ViewPins pins) {
     this.node = node;
     this.loop = node.seams().loop();
+    this.caller = Caller.on(loop, node.seams().rpc());
     this.operations = operations;
     this.pins = pins;
     this.reads = new Scans(loop, operations.traffic(), operations::level);
   }
 
   /** Binds the methods. */
-  public void bind(RpcServer server) {
-    LoopServer methods = new LoopServer(loop, server);
-    methods.bind(SERVICE + "Read", (call, reply) -> route(call, reply, this::read));
-    methods.bind(SERVICE + "Keep", (call, reply) -> route(call, reply, this::keep));
-    methods.bind(SERVICE + "Drop", (call, reply) -> route(call, reply, this::drop));
+  public void bind(LoopServer server) {
+    bind(server, Pins.READ, this::read);
+    bind(server, Pins.KEEP, this::keep);
+    bind(server, Pins.DROP, this::drop);
   }
 
-  private void route(Call call, RpcReply reply, Method method)
-      throws InvalidProtocolBufferException {
-    PinRequest request = PinRequest.parseFrom(call.request());
-    if (request.getNode() == node.self().node()) {
-      method.serve(request, reply);
-      return;
-    }
+  private void bind(
+      LoopServer server,
+      Method<PinRequest, PinResponse> method,
+      LoopServer.Handler<PinRequest, PinResponse> here) {
+    server.bind(
+        method,
+        (request, reply) -> {
+          if (request.getNode() == node.self().node()) {
+            here.serve(request, reply);
+          } else {
+            passOn(method, request, reply);
+          }
+        });
+  }
+
+  private void passOn(
+      Method<PinRequest, PinResponse> method, PinRequest request, Reply<PinResponse> reply) {
     Optional<NodeAddress> keeper =
         operations.map().stream()
             .flatMap(map -> map.groups().values().stream())
@@ -79,20 +82,19 @@ public final class PinService {
             .filter(member -> member.node() == request.getNode())
             .findFirst();
     if (keeper.isEmpty() || request.getIsPassedOn()) {
-      reply.fail(new RpcFailure(Code.UNAVAILABLE, "node " + request.getNode() + " is not known"));
+      reply.fail(Code.UNAVAILABLE, "node " + request.getNode() + " is not known");
     } else {
-      node.seams()
-          .rpc()
-          .ask(
-              keeper.get().client(),
-              call.method(),
-              request.toBuilder().setIsPassedOn(true).build().toByteString(),
-              call.remainingNanos(),
-              Replies.onLoop(loop, response -> answer(reply, response), reply::fail));
+      caller.ask(
+          keeper.get().client(),
+          method,
+          request.toBuilder().setIsPassedOn(true).build(),
+          reply.call().remainingNanos(),
+          reply::answerIfRoom,
+          reply::fail);
     }
   }
 
-  private void keep(PinRequest request, RpcReply reply) {
+  private void keep(PinRequest request, Reply<PinResponse> reply) {
     Optional<HeldView> view = readable(request, reply);
     if (view.isPresent()) {
       PinResponse.Builder response = PinResponse.newBuilder();
@@ -104,38 +106,39 @@ public final class PinService {
           response.addShardsBuilder().setShard(shard).setRows(group.shard(shard).tally().rows());
         }
       }
-      reply.answer(response.build().toByteString());
+      reply.answer(response.build());
     }
   }
 
-  private void drop(PinRequest request, RpcReply reply) {
+  private void drop(PinRequest request, Reply<PinResponse> reply) {
     pins.release(request.getView());
-    reply.answer(ByteString.EMPTY);
+    reply.answer(PinResponse.getDefaultInstance());
   }
 
-  private void read(PinRequest request, RpcReply reply) throws InvalidProtocolBufferException {
+  private void read(PinRequest request, Reply<PinResponse> reply)
+      throws InvalidProtocolBufferException {
     Operation read = Operation.parseFrom(request.getOperation());
     Optional<String> problem =
         read.hasGet() || read.hasScan()
             ? Intake.problemOf(read, operations.map().map(ShardMap::shardCount).orElse(0))
             : Optional.of("a view serves only gets and scans");
     if (problem.isPresent() && operations.map().isPresent()) {
-      reply.fail(new RpcFailure(Code.INVALID_ARGUMENT, problem.get()));
+      reply.fail(Code.INVALID_ARGUMENT, problem.get());
     } else if (!reads.add(over -> begin(request, read, reply, over))) {
-      reply.fail(new RpcFailure(Code.BUSY, "too many reads of views wait on this node"));
+      reply.fail(Code.BUSY, "too many reads of views wait on this node");
     }
   }
 
   /** The view is looked up only now, because it may have ended while the read waited. */
   private void begin(
-      PinRequest request, Operation read, RpcReply reply, Consumer<MessageLite> over) {
+      PinRequest request, Operation read, Reply<PinResponse> reply, Consumer<MessageLite> over) {
     Optional<HeldView> view = readable(request, reply);
     Optional<PinnedGroup> group =
         view.flatMap(held -> held.groupOf(read.getShard()))
             .filter(found -> found.served().containsAll(read.getScan().getShardsList()));
     if (group.isEmpty()) {
       if (view.isPresent()) {
-        reply.fail(new RpcFailure(Code.INVALID_ARGUMENT, "the view has these shards elsewhere"));
+        reply.fail(Code.INVALID_ARGUMENT, "the view has these shards elsewhere");
       }
       over.accept(PinResponse.getDefaultInstance());
       return;
@@ -143,7 +146,7 @@ public final class PinService {
     long timeMillis = view.orElseThrow().timeMillis;
     Consumer<PinResponse> then =
         response -> {
-          answer(reply, response.toByteString());
+          reply.answerIfRoom(response);
           over.accept(response);
         };
     Consumer<StoreDamage> damaged =
@@ -194,14 +197,14 @@ public final class PinService {
   }
 
   /** The view of a request. If it is empty, the call has been answered. */
-  private Optional<HeldView> readable(PinRequest request, RpcReply reply) {
+  private Optional<HeldView> readable(PinRequest request, Reply<PinResponse> reply) {
     Optional<HeldView> view = pins.find(request.getView());
     Optional<Integer> unwritten = view.flatMap(HeldView::unwritten);
     if (view.isEmpty()) {
       reply.fail(ended(request.getView()));
     } else if (unwritten.isPresent()) {
       String why = "group " + unwritten.get() + " is still writing the checkpoint of the view";
-      reply.fail(new RpcFailure(Code.BUSY, why));
+      reply.fail(Code.BUSY, why);
     }
     return view.filter(held -> unwritten.isEmpty());
   }
@@ -209,13 +212,5 @@ public final class PinService {
   private RpcFailure ended(long view) {
     String unknown = "the view has ended: node " + node.self().node() + " no longer has it";
     return new RpcFailure(Code.TOO_OLD, pins.ending(view).orElse(unknown));
-  }
-
-  private static void answer(RpcReply reply, ByteString response) {
-    if (reply.memory().hasRoom(response.size())) {
-      reply.answer(response);
-    } else {
-      reply.fail(CallerMemory.FULL);
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
@@ -12,6 +11,7 @@ import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedRun;
 import io.flotilla.client.feed.FeedSink;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.service.message.ClientFailures;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Runs a feed for a plain gRPC caller. Owned by the loop. */
-final class PlainFeed extends PlainStream implements FeedSink {
+final class PlainFeed extends PlainStream<FeedRequest> implements FeedSink {
   private final Watchers watchers;
   private final Supplier<CompletableFuture<Cut>> cuts;
   private Optional<FeedRun> run = Optional.empty();
@@ -34,14 +34,14 @@ final class PlainFeed extends PlainStream implements FeedSink {
       Watchers watchers,
       Supplier<CompletableFuture<Cut>> cuts,
       WatchStats stats) {
-    super(watchers.loop(), stream, stats);
+    super(watchers.loop(), Watches.FEED, stream, stats);
     this.watchers = watchers;
     this.cuts = cuts;
   }
 
   @Override
-  void begin(ByteString request) throws InvalidProtocolBufferException {
-    FeedSpec spec = specOf(FeedRequest.parseFrom(request));
+  void begin(FeedRequest request) {
+    FeedSpec spec = specOf(request);
     prefix = spec.prefix();
     if (admit()) {
       run = Optional.of(new FeedRun(watchers, cuts, spec, DEADLINE_NANOS, this));

@@ -3,7 +3,10 @@ package io.flotilla.shardkv.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -16,7 +19,7 @@ import java.util.Optional;
  * The stream of a watch or a feed for a plain gRPC caller. It buffers nothing: its source pauses
  * while the stream has no room. Owned by the loop.
  */
-abstract class PlainStream implements RpcStream.Listener {
+abstract class PlainStream<Q extends MessageLite> implements RpcStream.Listener {
   static final long DEADLINE_NANOS = 10_000_000_000L;
 
   /** The longest silence of a healthy stream. It lets the caller detect a frozen node. */
@@ -24,20 +27,22 @@ abstract class PlainStream implements RpcStream.Listener {
 
   final EventLoop loop;
   final RpcStream stream;
+  private final Method<Q, ?> method;
   private final WatchStats stats;
   private Optional<Timeout> silence = Optional.empty();
   private long sentNanos;
   private boolean hasAsked;
   private boolean isRunning;
 
-  PlainStream(EventLoop loop, RpcStream stream, WatchStats stats) {
+  PlainStream(EventLoop loop, Method<Q, ?> method, RpcStream stream, WatchStats stats) {
+    this.method = method;
     this.loop = loop;
     this.stream = stream;
     this.stats = stats;
   }
 
-  /** Reads the request, and starts the source if {@link #admit} allows it. */
-  abstract void begin(ByteString request) throws InvalidProtocolBufferException;
+  /** Starts the source if {@link #admit} allows it. */
+  abstract void begin(Q request);
 
   /** Why the caller may not read what it has asked for, if that is so now. */
   abstract Optional<RpcFailure> denial();
@@ -114,9 +119,9 @@ abstract class PlainStream implements RpcStream.Listener {
 
   private void start(ByteString frame) {
     try {
-      begin(frame);
+      begin(method.requests().parseFrom(frame));
     } catch (InvalidProtocolBufferException malformed) {
-      fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+      fail(LoopServer.MALFORMED);
     } catch (FlotillaException invalid) {
       fail(ClientFailures.ofRead(invalid));
     }

@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.WatchSink;
 import io.flotilla.client.watch.WatchSpec;
@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Runs a watch for a plain gRPC caller. Owned by the loop. */
-final class PlainWatch extends PlainStream implements WatchSink {
+final class PlainWatch extends PlainStream<WatchKeysRequest> implements WatchSink {
   /** The least time between responses that only advance the token. */
   private static final long PROGRESS_NANOS = 250_000_000L;
 
@@ -35,13 +35,13 @@ final class PlainWatch extends PlainStream implements WatchSink {
   private boolean isProgressQueued;
 
   PlainWatch(EventLoop loop, RpcStream stream, Watchers watchers, WatchStats stats) {
-    super(loop, stream, stats);
+    super(loop, Watches.WATCH, stream, stats);
     this.watchers = watchers;
   }
 
   @Override
-  void begin(ByteString request) throws InvalidProtocolBufferException {
-    WatchSpec spec = specOf(WatchKeysRequest.parseFrom(request));
+  void begin(WatchKeysRequest request) {
+    WatchSpec spec = specOf(request);
     key = spec.key();
     if (admit()) {
       watcher = Optional.of(new Watcher(watchers, spec, DEADLINE_NANOS, this));

@@ -1,12 +1,11 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.PendingOperation;
 import io.flotilla.shardkv.service.TaskLimiter;
@@ -16,6 +15,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Passes operations of a batch on to the node that they name, for clients that cannot connect to
@@ -29,14 +29,14 @@ final class Forwarding {
   private static final long REQUEST_BYTES_MAX = 64L << 20;
 
   private final EventLoop loop;
-  private final Rpc rpc;
+  private final Caller peers;
   private final Operations operations;
   private final TreeMap<Integer, TaskLimiter> limiters = new TreeMap<>();
   private long requestBytes;
 
   Forwarding(EventLoop loop, Rpc rpc, Operations operations) {
     this.loop = loop;
-    this.rpc = rpc;
+    this.peers = Caller.direct(rpc);
     this.operations = operations;
   }
 
@@ -51,6 +51,24 @@ final class Forwarding {
     target(request)
         .ifPresentOrElse(
             node -> enqueue(operation, node), () -> operation.complete(Refusals.notLeader(0)));
+  }
+
+  /**
+   * Sends an operation to {@code node}. The transport's thread parses the outcome, not the loop.
+   */
+  void send(
+      NodeAddress node,
+      Operation operation,
+      long timeoutNanos,
+      Consumer<Outcome> onOutcome,
+      Consumer<RpcFailure> onFailure) {
+    peers.ask(
+        node.client(),
+        Kv.FORWARDED,
+        operation,
+        timeoutNanos,
+        outcome -> loop.execute(() -> onOutcome.accept(outcome)),
+        failure -> loop.execute(() -> onFailure.accept(failure)));
   }
 
   private boolean namesLeaderHere(Operation request) {
@@ -75,7 +93,7 @@ final class Forwarding {
         limiters.computeIfAbsent(
             node.node(), id -> new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX));
     if (requestBytes > REQUEST_BYTES_MAX
-        || !queue.add(over -> new Hop(operation, over).send(node))) {
+        || !queue.add(over -> new Hop(operation, over).start(node))) {
       complete(operation, Refusals.busy());
     }
   }
@@ -85,7 +103,7 @@ final class Forwarding {
     operation.complete(outcome);
   }
 
-  private final class Hop implements RpcReply {
+  private final class Hop {
     private final PendingOperation operation;
     private final Runnable over;
 
@@ -94,31 +112,16 @@ final class Forwarding {
       this.over = over;
     }
 
-    void send(NodeAddress node) {
+    void start(NodeAddress node) {
       long now = loop.nanoTime();
       if (operation.isOver(now)) {
-        end(Refusals.outOfTime());
+        loop.execute(() -> end(Refusals.outOfTime()));
       } else {
-        rpc.ask(
-            node.client(),
-            KvService.EXECUTE,
-            operation.request().toByteString(),
-            operation.deadlineNanos() - now,
-            this);
+        send(node, operation.request(), operation.deadlineNanos() - now, this::end, this::failed);
       }
     }
 
-    @Override
-    public void answer(ByteString response) {
-      try {
-        end(Outcome.parseFrom(response));
-      } catch (InvalidProtocolBufferException malformed) {
-        end(Refusals.unknown("the answer is malformed"));
-      }
-    }
-
-    @Override
-    public void fail(RpcFailure failure) {
+    private void failed(RpcFailure failure) {
       // A write without an answer may have been executed, so it must not look refused.
       boolean hadNoEffect = failure.isDefinite() || Intake.isRead(operation.request());
       end(
@@ -128,11 +131,8 @@ final class Forwarding {
     }
 
     private void end(Outcome outcome) {
-      loop.execute(
-          () -> {
-            complete(operation, outcome);
-            over.run();
-          });
+      complete(operation, outcome);
+      over.run();
     }
   }
 }

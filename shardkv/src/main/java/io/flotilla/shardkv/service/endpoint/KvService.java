@@ -1,20 +1,19 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.Leaders;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Caller;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
@@ -24,8 +23,8 @@ import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -38,10 +37,6 @@ import java.util.function.Supplier;
  * caller gets an unknown outcome and never a refusal.
  */
 public final class KvService {
-  private static final String SERVICE = "flotilla.v1.Kv/";
-  static final String BATCH = SERVICE + "Batch";
-  static final String EXECUTE = "flotilla.internal.v1.Kv/Execute";
-
   /** Forwarded calls outlive their callers, and queue up while their leader does not answer. */
   private static final long FORWARDED_BYTES_MAX = 64L << 20;
 
@@ -53,7 +48,6 @@ public final class KvService {
   private final FlotillaClient scans;
   private final Supplier<Set<Integer>> cutOffPeers;
   private final Forwarding forwarding;
-  private final Set<Operation.RequestCase> unaryCases = EnumSet.noneOf(Operation.RequestCase.class);
   private final Leaders leaders = new Leaders();
   private long forwardedBytes;
 
@@ -76,14 +70,18 @@ public final class KvService {
   }
 
   /** Binds every method of the service except OpenSession. */
-  public void bind(RpcServer server) {
-    server.bindStream(BATCH, this::accept);
-    UnaryCalls.methods().forEach((method, name) -> bindUnary(server, name, method));
-    new UnaryBatches(loop, unaryCases, this::start).bind(server);
+  public void bind(LoopServer server) {
+    server.bindStream(Kv.BATCH, this::accept);
+    Map<Operation.RequestCase, Method<?, ?>> unary = UnaryCalls.methods();
+    unary.forEach(
+        (kind, method) ->
+            server.bind(
+                method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
+    new UnaryBatches(loop, unary.keySet(), this::start).bind(server);
     new PlainScan(loop, scans).bind(server);
     new PlainTransact(loop, scans, operations).bind(server);
     new PlainDeleteRange(loop, scans, operations).bind(server);
-    server.bind(EXECUTE, (call, reply) -> loop.execute(() -> executeForwarded(call, reply)));
+    server.bind(Kv.FORWARDED, this::executeForwarded);
   }
 
   /** The network for a client on this node's loop, whose own address is {@code self}. */
@@ -95,22 +93,13 @@ public final class KvService {
     return new BatchConnection(stream, loop, forwarding, operations.stats());
   }
 
-  private void bindUnary(RpcServer server, String name, Operation.RequestCase method) {
-    unaryCases.add(method);
-    server.bind(SERVICE + name, (call, reply) -> loop.execute(() -> unary(method, call, reply)));
-  }
-
-  private void unary(Operation.RequestCase method, Call call, RpcReply reply) {
-    Caller caller = outcome -> reply(fitted(outcome, reply), reply);
+  private void unary(Operation.Builder operation, Reply<?> reply) {
+    Caller caller = outcome -> reply(fitted(outcome, reply), reply.bytes());
     // The transport has counted the request already.
-    if (!reply.memory().hasRoom(0)) {
+    if (reply.bytes().memory().hasRoom(0)) {
+      start(operation, reply.call().remainingNanos(), caller);
+    } else {
       refuse(Refusals.busy(), caller);
-      return;
-    }
-    try {
-      start(UnaryCalls.parse(method, call.request()), call.remainingNanos(), caller);
-    } catch (InvalidProtocolBufferException malformed) {
-      refuse(Refusals.invalid("malformed request"), caller);
     }
   }
 
@@ -218,37 +207,29 @@ public final class KvService {
       return;
     }
     forwardedBytes += bytes;
-    rpc.ask(
-        to.client(),
-        EXECUTE,
-        operation.toByteString(),
+    forwarding.send(
+        to,
+        operation,
         remainingNanos,
-        Replies.onLoop(
-            loop,
-            response -> {
-              forwardedBytes -= bytes;
-              forwarded(members, to.node(), response, caller);
-            },
-            failure -> {
-              forwardedBytes -= bytes;
-              // Names the node, so that late failures do not evict a newer leader.
-              leaders.failed(members, to.node());
-              notForwarded(operation, failure, caller);
-            }));
+        outcome -> {
+          forwardedBytes -= bytes;
+          forwarded(members, to.node(), outcome, caller);
+        },
+        failure -> {
+          forwardedBytes -= bytes;
+          // Names the node, so that late failures do not evict a newer leader.
+          leaders.failed(members, to.node());
+          notForwarded(operation, failure, caller);
+        });
   }
 
-  private void forwarded(GroupMembers members, int asked, ByteString response, Caller caller) {
-    try {
-      Outcome outcome = Outcome.parseFrom(response);
-      Refusal refusal = outcome.getRefusal();
-      if (outcome.hasRefusal() && refusal.getCode() == Refusal.Code.NOT_LEADER) {
-        leaders.failed(members, asked);
-        leaders.led(members, refusal.getLeader());
-      }
-      finish(outcome, caller);
-    } catch (InvalidProtocolBufferException malformed) {
-      finish(Refusals.unknown("the answer is malformed"), caller);
+  private void forwarded(GroupMembers members, int asked, Outcome outcome, Caller caller) {
+    Refusal refusal = outcome.getRefusal();
+    if (outcome.hasRefusal() && refusal.getCode() == Refusal.Code.NOT_LEADER) {
+      leaders.failed(members, asked);
+      leaders.led(members, refusal.getLeader());
     }
+    finish(outcome, caller);
   }
 
   private void notForwarded(Operation operation, RpcFailure failure, Caller caller) {
@@ -257,23 +238,19 @@ public final class KvService {
     refuse(isDefinite ? Refusals.unavailable(message) : Refusals.unknown(message), caller);
   }
 
-  private void executeForwarded(Call call, RpcReply reply) {
+  private void executeForwarded(Operation operation, Reply<Outcome> reply) {
     // Closing a node's connection would lose the outcomes of all calls that it has forwarded.
-    if (!reply.memory().hasRoom(0)) {
-      refuse(Refusals.busy(), outcome -> reply.answer(outcome.toByteString()));
+    if (!reply.bytes().memory().hasRoom(0)) {
+      refuse(Refusals.busy(), reply::answer);
       return;
     }
-    try {
-      operations.execute(
-          Operation.parseFrom(call.request()),
-          Intake.deadline(loop.nanoTime(), call.remainingNanos()),
-          outcome -> {
-            operations.stats().flush();
-            reply.answer(fitted(outcome, reply).toByteString());
-          });
-    } catch (InvalidProtocolBufferException malformed) {
-      refuse(Refusals.invalid("malformed request"), outcome -> reply(outcome, reply));
-    }
+    operations.execute(
+        operation,
+        Intake.deadline(loop.nanoTime(), reply.call().remainingNanos()),
+        outcome -> {
+          operations.stats().flush();
+          reply.answer(fitted(outcome, reply));
+        });
   }
 
   /** Refuses a call that has not reached {@link Operations}, which counts its own refusals. */
@@ -287,8 +264,8 @@ public final class KvService {
     caller.answer(outcome);
   }
 
-  private Outcome fitted(Outcome outcome, RpcReply reply) {
-    if (ReadResults.fits(outcome, reply.memory())) {
+  private Outcome fitted(Outcome outcome, Reply<?> reply) {
+    if (ReadResults.fits(outcome, reply.bytes().memory())) {
       return outcome;
     }
     operations.stats().refused(Refusal.Code.BUSY);

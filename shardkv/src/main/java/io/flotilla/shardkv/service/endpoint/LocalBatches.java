@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.client.request.PublicApi.Kv;
 
 /**
  * The network of a client that runs on a node's loop. Its batches for that node need no socket, and
@@ -14,7 +15,7 @@ import io.flotilla.base.rpc.StreamHandler;
 record LocalBatches(Rpc inner, String self, StreamHandler batches) implements ForwardingRpc {
   @Override
   public RpcStream open(String address, String method, RpcStream.Listener listener) {
-    if (!address.equals(self) || !method.equals(KvService.BATCH)) {
+    if (!address.equals(self) || !method.equals(Kv.BATCH.name())) {
       return inner.open(address, method, listener);
     }
     return new End(batches.accept(new End(listener)));

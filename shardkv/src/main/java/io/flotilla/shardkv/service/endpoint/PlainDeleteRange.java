@@ -1,15 +1,13 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.client.request.RangeDelete;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.ClientFailures;
@@ -35,29 +33,28 @@ final class PlainDeleteRange {
     this.operations = operations;
   }
 
-  void bind(RpcServer server) {
-    new LoopServer(loop, server).bind("flotilla.v1.Kv/DeleteRange", this::delete);
+  void bind(LoopServer server) {
+    server.bind(Kv.DELETE_RANGE, this::delete);
   }
 
-  private void delete(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    DeleteRangeRequest request = DeleteRangeRequest.parseFrom(call.request());
+  private void delete(DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
     if (operations.level() < FeatureLevel.FOURTH) {
       reply.fail(
           UnaryCalls.failure(
               Refusals.unsupported(FeatureLevel.FOURTH, operations.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "too many range deletes run on this node"));
+      reply.fail(RpcFailure.Code.BUSY, "too many range deletes run on this node");
     } else {
-      run(request, Intake.deadline(0, call.remainingNanos()), reply);
+      run(request, Intake.deadline(0, reply.call().remainingNanos()), reply);
     }
   }
 
-  private void run(DeleteRangeRequest request, long nanos, RpcReply reply) {
+  private void run(DeleteRangeRequest request, long nanos, Reply<DeleteRangeResponse> reply) {
     running++;
     CompletableFuture<Long> deleted = new CompletableFuture<>();
     RangeDelete delete = new RangeDelete(client, deleted);
     Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
-    reply.onCancelled(() -> deleted.cancel(false));
+    reply.bytes().onCancelled(() -> deleted.cancel(false));
     var unused =
         delete
             .start(request)
@@ -75,8 +72,7 @@ final class PlainDeleteRange {
                                 ? delete.partly("the deadline has passed")
                                 : failure));
                   } else {
-                    reply.answer(
-                        DeleteRangeResponse.newBuilder().setDeleted(count).build().toByteString());
+                    reply.answer(DeleteRangeResponse.newBuilder().setDeleted(count).build());
                   }
                 });
   }

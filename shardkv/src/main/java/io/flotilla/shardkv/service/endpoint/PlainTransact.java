@@ -1,15 +1,13 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Refusals;
@@ -41,27 +39,26 @@ final class PlainTransact {
     this.operations = operations;
   }
 
-  void bind(RpcServer server) {
-    new LoopServer(loop, server).bind("flotilla.v1.Kv/Transact", this::transact);
+  void bind(LoopServer server) {
+    server.bind(Kv.TRANSACT, this::transact);
   }
 
-  private void transact(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    TransactRequest request = TransactRequest.parseFrom(call.request());
+  private void transact(TransactRequest request, Reply<TransactResponse> reply) {
     int level = TransactionIntake.levelOf(request);
     if (operations.level() < level) {
       reply.fail(UnaryCalls.failure(Refusals.unsupported(level, operations.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "too many transactions run on this node"));
+      reply.fail(RpcFailure.Code.BUSY, "too many transactions run on this node");
     } else {
-      run(request, Math.max(1, Math.min(call.remainingNanos(), CALL_NANOS_MAX)), reply);
+      run(request, Math.max(1, Math.min(reply.call().remainingNanos(), CALL_NANOS_MAX)), reply);
     }
   }
 
-  private void run(TransactRequest request, long nanos, RpcReply reply) {
+  private void run(TransactRequest request, long nanos, Reply<TransactResponse> reply) {
     running++;
     CompletableFuture<TransactionResult> outcome =
         client.withDeadline(Duration.ofNanos(nanos)).transact(new Transaction(request));
-    reply.onCancelled(() -> outcome.cancel(false));
+    reply.bytes().onCancelled(() -> outcome.cancel(false));
     var unused =
         outcome.whenComplete(
             (result, failure) -> {
@@ -73,8 +70,7 @@ final class PlainTransact {
                     TransactResponse.newBuilder()
                         .setSucceeded(result.succeeded())
                         .addAllRows(result.rows())
-                        .build()
-                        .toByteString());
+                        .build());
               }
             });
   }

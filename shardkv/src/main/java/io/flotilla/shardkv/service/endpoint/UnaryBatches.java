@@ -1,14 +1,11 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Access;
-import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Caller;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationRights;
@@ -52,53 +49,45 @@ final class UnaryBatches {
     this.router = router;
   }
 
-  void bind(RpcServer server) {
-    new LoopServer(loop, server).bind("flotilla.v1.Kv/Execute", this::execute);
+  void bind(LoopServer server) {
+    server.bind(Kv.EXECUTE, this::execute);
   }
 
-  private void execute(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    List<Operation> operations = BatchRequest.parseFrom(call.request()).getOperationsList();
-    int bytes = call.request().size() + operations.size() * OPERATION_BYTES;
+  private void execute(BatchRequest request, Reply<BatchResponse> reply) {
+    List<Operation> operations = request.getOperationsList();
+    int bytes = reply.call().request().size() + operations.size() * OPERATION_BYTES;
     if (operations.size() > OPERATIONS_MAX) {
       reply.fail(
-          new RpcFailure(
-              RpcFailure.Code.INVALID_ARGUMENT,
-              "Execute takes at most " + OPERATIONS_MAX + " operations"));
+          RpcFailure.Code.INVALID_ARGUMENT,
+          "Execute takes at most " + OPERATIONS_MAX + " operations");
     } else if (operations.isEmpty()) {
-      reply.answer(BatchResponse.getDefaultInstance().toByteString());
-    } else if (!reply.memory().hasRoom(bytes)) {
+      reply.answer(BatchResponse.getDefaultInstance());
+    } else if (!reply.bytes().memory().hasRoom(bytes)) {
       reply.fail(CallerMemory.FULL);
     } else {
-      new Run(
-              operations,
-              call.access(),
-              Intake.deadline(loop.nanoTime(), call.remainingNanos()),
-              reply)
-          .start(bytes);
+      new Run(operations, reply).start(bytes);
     }
   }
 
   private final class Run {
     private final List<Operation> operations;
-    private final Access access;
     private final long deadlineNanos;
-    private final RpcReply reply;
+    private final Reply<BatchResponse> reply;
     private final BatchResponse.Builder response = BatchResponse.newBuilder();
     private int answered;
     private long valueBytes;
     private long heldBytes;
     private boolean isCancelled;
 
-    Run(List<Operation> operations, Access access, long deadlineNanos, RpcReply reply) {
-      this.access = access;
+    Run(List<Operation> operations, Reply<BatchResponse> reply) {
       this.operations = operations;
-      this.deadlineNanos = deadlineNanos;
+      this.deadlineNanos = Intake.deadline(loop.nanoTime(), reply.call().remainingNanos());
       this.reply = reply;
     }
 
     void start(int requestBytes) {
       hold(requestBytes);
-      reply.onCancelled(() -> loop.execute(() -> isCancelled = true));
+      reply.bytes().onCancelled(() -> loop.execute(() -> isCancelled = true));
       for (int i = 0; i < Math.min(RUNNING_MAX, operations.size()); i++) {
         startNext();
       }
@@ -112,7 +101,7 @@ final class UnaryBatches {
       response.addOutcomes(Outcome.getDefaultInstance());
       Operation operation = operations.get(index);
       long left = deadlineNanos - loop.nanoTime();
-      Optional<RpcFailure> denial = OperationRights.admit(operation, access);
+      Optional<RpcFailure> denial = OperationRights.admit(operation, reply.call().access());
       if (denial.isPresent()) {
         ended(index, Refusals.notAdmitted(denial.get()));
       } else if (!allowed.contains(operation.getRequestCase())) {
@@ -128,20 +117,21 @@ final class UnaryBatches {
 
     private void hold(long bytes) {
       heldBytes += bytes;
-      reply.memory().add(bytes);
+      reply.bytes().memory().add(bytes);
     }
 
     private void ended(int index, Outcome outcome) {
       valueBytes += outcome.getGet().getValue().size();
       boolean fits =
           !outcome.hasGet()
-              || (valueBytes <= VALUE_BYTES_MAX && ReadResults.fits(outcome, reply.memory()));
+              || (valueBytes <= VALUE_BYTES_MAX
+                  && ReadResults.fits(outcome, reply.bytes().memory()));
       Outcome sent = fits ? outcome : Refusals.busy();
       hold(sent.getGet().getValue().size());
       response.setOutcomes(index, sent.toBuilder().setCall(operations.get(index).getCall()));
       if (++answered == operations.size()) {
         hold(-heldBytes);
-        reply.answer(response.build().toByteString());
+        reply.answer(response.build());
       } else {
         loop.execute(this::startNext);
       }

@@ -1,11 +1,12 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.MessageLite;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.Operation;
@@ -19,34 +20,34 @@ import java.util.Map;
 final class UnaryCalls {
   private UnaryCalls() {}
 
-  /** The names of the methods in kv.proto that take the request of an operation on one key. */
-  static Map<Operation.RequestCase, String> methods() {
-    Map<Operation.RequestCase, String> names = new EnumMap<>(Operation.RequestCase.class);
-    for (MethodDescriptor method :
-        KvOuterClass.getDescriptor().findServiceByName("Kv").getMethods()) {
+  /** The methods in kv.proto that take the request of an operation on one key. */
+  static Map<Operation.RequestCase, Method<?, ?>> methods() {
+    Map<String, Method<?, ?>> declared = Method.declaredIn(PublicApi.class);
+    ServiceDescriptor kv = KvOuterClass.getDescriptor().findServiceByName("Kv");
+    Map<Operation.RequestCase, Method<?, ?>> methods = new EnumMap<>(Operation.RequestCase.class);
+    for (MethodDescriptor method : kv.getMethods()) {
       for (FieldDescriptor field : Operation.getDescriptor().getOneofs().get(0).getFields()) {
         if (field.getMessageType().equals(method.getInputType())
             && field.getMessageType().findFieldByName("key") != null) {
-          names.put(Operation.RequestCase.forNumber(field.getNumber()), method.getName());
+          methods.put(
+              Operation.RequestCase.forNumber(field.getNumber()),
+              declared.get(kv.getFullName() + "/" + method.getName()));
         }
       }
     }
-    return names;
+    return methods;
   }
 
-  /** Parses a request into an operation. The caller adds the routing fields. */
-  static Operation.Builder parse(Operation.RequestCase method, ByteString bytes)
-      throws InvalidProtocolBufferException {
+  /** Wraps a request in an operation. The caller adds the routing fields. */
+  static Operation.Builder operation(Operation.RequestCase kind, MessageLite request) {
     Operation.Builder operation = Operation.newBuilder();
     // Gets and puts avoid the cost of reflection.
-    return switch (method) {
-      case GET -> operation.setGet(GetRequest.parseFrom(bytes));
-      case PUT -> operation.setPut(PutRequest.parseFrom(bytes));
-      default -> {
-        FieldDescriptor field = Operation.getDescriptor().findFieldByNumber(method.getNumber());
-        yield operation.setField(
-            field, operation.newBuilderForField(field).mergeFrom(bytes).build());
-      }
+    return switch (kind) {
+      case GET -> operation.setGet((GetRequest) request);
+      case PUT -> operation.setPut((PutRequest) request);
+      default ->
+          operation.setField(
+              Operation.getDescriptor().findFieldByNumber(kind.getNumber()), request);
     };
   }
 

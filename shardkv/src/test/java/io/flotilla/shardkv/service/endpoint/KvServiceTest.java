@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -17,6 +17,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.OpId;
@@ -67,7 +68,7 @@ class KvServiceTest {
   @BeforeEach
   void serve() {
     new KvService(loop, own, operations, scans, Set::of)
-        .bind(simulation.network().server(node, ADDRESS));
+        .bind(new LoopServer(loop, simulation.network().server(node, ADDRESS)));
     operations.opened(group.open());
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));
@@ -154,7 +155,9 @@ class KvServiceTest {
   void withoutRoomAForwardedWriteIsAnsweredWithBusy() throws Exception {
     node.callerMemory().limit(-1);
 
-    call(KvService.EXECUTE, operation().setPut(PutRequest.newBuilder().setKey(bytes("k"))).build());
+    call(
+        PublicApi.Kv.FORWARDED.name(),
+        operation().setPut(PutRequest.newBuilder().setKey(bytes("k"))).build());
 
     assertThat(group.proposals).isZero();
     assertThat(answers).hasSize(1);
@@ -206,7 +209,7 @@ class KvServiceTest {
             "flotilla.v1.Kv/Put",
             put,
             10 * SECOND,
-            Replies.of(answers::add, failures::add));
+            RpcReply.of(answers::add, failures::add));
       }
       simulation.runFor(20 * SECOND);
       assertThat(failures).filteredOn(each -> each.code() == RpcFailure.Code.BUSY).hasSize(round);

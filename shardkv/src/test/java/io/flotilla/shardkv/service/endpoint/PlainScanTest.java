@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -63,7 +63,7 @@ class PlainScanTest {
     FlotillaClient scans =
         FlotillaClient.over(
             new ClientSeams(loop, own, node.random("scans")), ClientConfig.of(List.of(ADDRESS)));
-    new KvService(loop, own, operations, scans, Set::of).bind(server);
+    new KvService(loop, own, operations, scans, Set::of).bind(new LoopServer(loop, server));
     for (SoloGroup group : groups) {
       int shard = group.id().gid() - 1;
       operations.opened(group.open());
@@ -140,7 +140,7 @@ class PlainScanTest {
           "flotilla.v1.Kv/Count",
           ByteString.EMPTY,
           60_000_000_000L,
-          Replies.of(ended::add, ended::add));
+          RpcReply.of(ended::add, ended::add));
     }
     simulation.runFor(10_000_000);
 
