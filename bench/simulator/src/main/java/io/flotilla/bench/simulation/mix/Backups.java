@@ -186,11 +186,14 @@ final class Backups implements Activity {
     for (int shard = 0; shard < one.cut().shardCount(); shard++) {
       rows.putAll(ledger.rows(shard, one.cut().position(shard)));
     }
+    long optional = rows.keySet().stream().filter(Coordinators::isOptionalInRanges).count();
     rows.keySet().removeIf(Ledger::isOfLock);
+    List<ScanPage.Row> found =
+        one.page().rows().stream().filter(row -> !Coordinators.isOptionalInRanges(row.key())).toList();
     List<ScanPage.Row> expected =
         (one.range().request().getReverse() ? rows.descendingMap() : rows)
             .entrySet().stream()
-                .limit(one.page().next().isPresent() ? one.page().rows().size() : rows.size())
+                .limit(one.page().next().isPresent() ? found.size() : rows.size())
                 .map(
                     row ->
                         new ScanPage.Row(
@@ -198,7 +201,7 @@ final class Backups implements Activity {
                             new VersionedValue(row.getValue().value(), row.getValue().counter())))
                 .toList();
     Check.that(
-        one.page().rows().equals(expected) && one.count() == rows.size(),
+        found.equals(expected) && rows.size() <= one.count() && one.count() <= rows.size() + optional,
         "views: a page or a count differs from the rows at the %s",
         one.cut());
   }

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * Processes take turns with one lock, and write their tokens under its fence. Some give up waiting,
  * pause beyond their lease, or close their client. In the end, no key of the lock may stay. Another
  * process {@linkplain JudgedCache caches} the keys of the mixed load. The lock lies among those
- * keys, so all calls on their ranges meet it.
+ * keys, so all calls on their ranges meet it, unless the run begins at an old feature level.
  */
 final class Coordinators implements Activity {
   private static final long MILLI = 1_000_000;
@@ -32,6 +32,9 @@ final class Coordinators implements Activity {
   private static final Duration TTL_LASTING = Duration.ofMinutes(10);
 
   private static final ByteString GUARDED = ByteString.copyFromUtf8("guarded");
+
+  /** It lies apart from the mixed keys, because their model has no keys of locks. */
+  private static final String JOB_AT_OLD_LEVEL = "old-job";
 
   private final RandomGenerator random;
   private final Duration ttl;
@@ -46,10 +49,18 @@ final class Coordinators implements Activity {
     this.ttl = Duration.ofMillis(random.nextLong(1_000, 3_000));
   }
 
+  /**
+   * Whether a call on a range may have {@code key} or leave it out. Below level 5, "scans, counts,
+   * watches and ranges in transactions have these keys" (docs/run/upgrades.md).
+   */
+  static boolean isOptionalInRanges(ByteString key) {
+    return key.toStringUtf8().startsWith(JOB_AT_OLD_LEVEL + "/");
+  }
+
   @Override
   public void start(Run run, long nanos) {
     endNanos = run.simulation.now() + nanos;
-    job = MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
+    job = !run.load.isAtLatestLevel() ? JOB_AT_OLD_LEVEL : MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
     IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, number).rest());
     cache = Optional.of(new JudgedCache(run, random, endNanos));
   }
@@ -67,7 +78,7 @@ final class Coordinators implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     long highest = 0;
-    for (Ledger.Change write : JudgedCache.changesOf(run, GUARDED)) {
+    for (Ledger.Change write : run.changesOf(GUARDED)) {
       long token = Long.parseLong(write.row().orElseThrow().value().toStringUtf8());
       Check.that(token >= highest, "locks: token %d has written after token %d", token, highest);
       highest = token;
@@ -106,12 +117,7 @@ final class Coordinators implements Activity {
       rest();
     }
 
-    /** Below the newest feature level, ranges have the keys of locks, and the model has none. */
     private void contend() {
-      if (!run.load.isAtLatestLevel()) {
-        done();
-        return;
-      }
       Coordination locks =
           client.coordination().withTtl(isLasting && random.nextBoolean() ? TTL_LASTING : ttl);
       CompletableFuture<Optional<HeldLock>> wait =
@@ -150,7 +156,11 @@ final class Coordinators implements Activity {
           "locks: %s is held beside an earlier one",
           lock);
       won.add(lock);
-      count();
+      if (run.load.isAtLatestLevel()) {
+        count();
+      } else {
+        run.reached("lock won at an old level", 1);
+      }
       run.then(lock.lost(), cause -> run.reached("lock lost", 1));
       if (random.nextInt(12) == 0) {
         run.simulation.node(name).pause(random.nextLong(2 * ttl.toNanos()));

@@ -44,12 +44,6 @@ final class JudgedCache {
     readLater();
   }
 
-  static List<Change> changesOf(Run run, ByteString key) {
-    return run.applied.ledger().of(KeySlot.shard(key, run.cluster.config().shards())).stream()
-        .filter(change -> change.key().equals(key))
-        .toList();
-  }
-
   /** The keys that exist now, among those whose changes are {@code selected}. */
   static Map<ByteString, VersionedValue> rows(Run run, Predicate<Change> selected) {
     Map<ByteString, VersionedValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
@@ -112,7 +106,7 @@ final class JudgedCache {
         row.isPresent()
             ? row.get().version() >= version
             : version == 0
-                || changesOf(run, key).stream()
+                || run.changesOf(key).stream()
                     .anyMatch(change -> change.version() > version && change.row().isEmpty()),
         "caches: %s is behind version %d after it has caught up",
         key.toStringUtf8(),

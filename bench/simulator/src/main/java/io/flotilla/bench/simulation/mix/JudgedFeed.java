@@ -110,6 +110,7 @@ final class JudgedFeed {
 
   /** With exactly the ledger's changes between two cuts, a replay has the ledger's rows. */
   private void commit(Cut cut) {
+    uncommitted.removeIf(change -> Coordinators.isOptionalInRanges(change.key()));
     for (int shard = 0; shard < cut.shardCount(); shard++) {
       int wanted = shard;
       List<FeedChange> got =

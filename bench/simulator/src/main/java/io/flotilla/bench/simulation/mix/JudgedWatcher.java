@@ -187,6 +187,9 @@ public final class JudgedWatcher {
   }
 
   private void check(KeyChange change) {
+    if (Coordinators.isOptionalInRanges(change.key())) {
+      return;
+    }
     int shard = KeySlot.shard(change.key(), seen.length);
     Optional<Change> next = expected(shard);
     Check.that(

@@ -82,36 +82,29 @@ final class OldLevel implements Activity {
   public void judge(Run run, ReferenceModel model) {
     long millis = upgrade.orElseThrow().millis();
     for (Exchange call : run.load.history()) {
-      boolean isNew =
-          call.request() instanceof TransactRequest
-              || call.outcome().hasPutWith()
-              || call.outcome().hasIncrement()
-              || call.outcome().hasLease();
       Check.that(
-          level >= FeatureLevel.THIRD
-              || !isNew
-              || !call.isAnswered()
-              || call.end().millis() >= millis,
-          "feature levels: an old node could not apply %s",
-          call);
-    }
-    for (Exchange call : run.load.history()) {
-      Check.that(
-          level >= FeatureLevel.FOURTH
-              || !Ranges.needsFourthLevel(call)
-              || !call.isAnswered()
-              || call.end().millis() >= millis,
-          "feature levels: an old node could not apply %s",
-          call);
-    }
-    for (Exchange call : run.load.history()) {
-      Check.that(
-          !TimedRequests.keepsLifetime(call) || !call.isAnswered() || call.end().millis() >= millis,
+          levelOf(call) <= level || !call.isAnswered() || call.end().millis() >= millis,
           "feature levels: an old node could not apply %s",
           call);
     }
     run.reached("call refused at an old level", call -> call.isRefused(Code.UNSUPPORTED));
     run.reached(
         "call answered at an old level", call -> call.isAnswered() && call.end().millis() < millis);
+  }
+
+  /** The lowest level at which the call may be answered. */
+  private static int levelOf(Exchange call) {
+    if (TimedRequests.keepsLifetime(call)) {
+      return FeatureLevel.FIFTH;
+    }
+    if (Ranges.needsFourthLevel(call)) {
+      return FeatureLevel.FOURTH;
+    }
+    boolean needsThird =
+        call.request() instanceof TransactRequest
+            || call.outcome().hasPutWith()
+            || call.outcome().hasIncrement()
+            || call.outcome().hasLease();
+    return needsThird ? FeatureLevel.THIRD : FeatureLevel.FIRST;
   }
 }

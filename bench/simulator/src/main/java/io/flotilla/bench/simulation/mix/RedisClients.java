@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.mix;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.bench.simulation.workload.RedisWorkload;
 import java.util.Optional;
@@ -23,7 +24,7 @@ final class RedisClients implements Activity {
 
   @Override
   public void prepare(Run run) {
-    load = Optional.of(new RedisWorkload(run.cluster, random));
+    load = Optional.of(new RedisWorkload(run.cluster, key -> run.changesOf(ByteString.copyFromUtf8(key)), random));
     run.await(load.get().prepare());
   }
 

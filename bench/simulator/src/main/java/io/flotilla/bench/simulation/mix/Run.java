@@ -1,5 +1,9 @@
 package io.flotilla.bench.simulation.mix;
 
+import java.util.List;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
@@ -60,6 +64,13 @@ public final class Run {
 
   boolean has(Feature feature) {
     return features.contains(feature);
+  }
+
+  /** All changes that the replicas have applied to {@code key}. */
+  List<Change> changesOf(ByteString key) {
+    return applied.ledger().of(KeySlot.shard(key, cluster.config().shards())).stream()
+        .filter(change -> change.key().equals(key))
+        .toList();
   }
 
   /** Counts a situation that some seed of every build must reach. */

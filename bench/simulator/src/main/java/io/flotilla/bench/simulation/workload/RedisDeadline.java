@@ -1,5 +1,8 @@
 package io.flotilla.bench.simulation.workload;
 
+import java.util.function.Function;
+import io.flotilla.bench.simulation.model.Ledger.Change;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -10,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * One key with a TTL, which is rewritten and renamed until it is gone. Whatever the clocks do, it
- * must never get a later deadline, have one name at a time, and never return.
+ * must keep a deadline that is not provisional, have one name at a time, and never return.
  */
 final class RedisDeadline {
   private static final Reply ABSENT = Reply.of(-2);
@@ -53,8 +56,12 @@ final class RedisDeadline {
     return Stream.concat(Stream.of(change), look.stream()).toList();
   }
 
-  /** Judges the last reply to {@link #next}, which is no error. */
-  void take(Reply look) {
+  /**
+   * Judges the last reply to {@link #next}, which is no error.
+   *
+   * @param history gives all changes of a key
+   */
+  void take(Reply look, Function<String, List<Change>> history) {
     List<Reply> present =
         RedisSteps.items(look).stream().filter(each -> !each.equals(ABSENT)).toList();
     if (present.isEmpty()) {
@@ -65,8 +72,8 @@ final class RedisDeadline {
     Check.that(absences == 0, "redis: %s has returned after its expiry", names);
     // docs/use/expiry.md: the leader starts a provisional TTL "again that would otherwise start in
     // the future", which makes it end sooner. "A fixed deadline never changes."
-    boolean isKept =
-        given.isPresent() ? millis == given.getAsLong() : millis <= deadline.orElse(millis);
+    long before = given.orElse(deadline.orElse(millis));
+    boolean isKept = millis == before || (millis < before && wasProvisional(before, history));
     Check.that(
         present.size() == 1 && millis > 0 && isKept,
         "redis: %s had the deadline %s, and has %s now",
@@ -74,6 +81,14 @@ final class RedisDeadline {
         deadline,
         present);
     deadline = OptionalLong.of(millis);
+  }
+
+  private boolean wasProvisional(long millis, Function<String, List<Change>> history) {
+    return given.isEmpty()
+        && names.stream()
+            .flatMap(name -> history.apply(name).stream())
+            .map(change -> Lifetime.of(change.row()))
+            .anyMatch(lifetime -> lifetime.isProvisional() && lifetime.expiresAt() == millis);
   }
 
   /** Whether it was seen alive, and then twice as gone. */

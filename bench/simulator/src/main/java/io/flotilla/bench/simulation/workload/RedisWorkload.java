@@ -1,5 +1,7 @@
 package io.flotilla.bench.simulation.workload;
 
+import java.util.function.Function;
+import io.flotilla.bench.simulation.model.Ledger.Change;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -46,6 +48,7 @@ public final class RedisWorkload {
 
   private final SimCluster cluster;
   private final Simulation simulation;
+  private final Function<String, List<Change>> changesOf;
   private final RandomGenerator random;
   private final RedisSteps steps;
   private final RedisHistory history;
@@ -55,7 +58,11 @@ public final class RedisWorkload {
   private int busy;
   private int deadlines;
 
-  public RedisWorkload(SimCluster cluster, RandomGenerator random) {
+  /**
+   * @param changesOf gives all changes that the replicas have applied to a key
+   */
+  public RedisWorkload(SimCluster cluster, Function<String, List<Change>> changesOf, RandomGenerator random) {
+    this.changesOf = changesOf;
     this.cluster = cluster;
     this.simulation = cluster.simulation();
     this.random = random;
@@ -355,7 +362,7 @@ public final class RedisWorkload {
           replies -> {
             Reply look = replies.get(replies.size() - 1);
             if (areAnswers(List.of(look))) {
-              key.take(look);
+              key.take(look, changesOf);
             }
             reach("redis key expired", key.hasExpired());
             expiring = expiring.filter(any -> !key.isOver());
