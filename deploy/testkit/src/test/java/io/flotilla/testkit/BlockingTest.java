@@ -147,16 +147,16 @@ class BlockingTest {
     try (BlockingFeed ofStock = stock.feed(FeedSpec.all());
         BlockingFeed ofAll = store.feed(FeedSpec.all())) {
       store.put("other", "text");
-      stock.put("mug", 3L, PutOptions.ttl(LONG_WAIT));
+      stock.put("mug", 3L);
       fake.advance(FeedSpec.INTERVAL_DEFAULT);
 
       assertEquals(1, batchOf(ofStock).changes().size());
       FeedEvent.Changes all = batchOf(ofAll);
       assertEquals(2, store.decode(all).size());
       assertEquals(
-          List.of(List.of("mug", Optional.of(3L), true)),
+          List.of(List.of("mug", Optional.of(3L), false)),
           stock.decode(all).stream()
-              .map(change -> List.of(change.key(), change.value(), change.deadline().isPresent()))
+              .map(change -> List.of(change.key(), change.value(), change.isExpired()))
               .toList());
     }
   }

@@ -1,49 +1,51 @@
 package io.flotilla.client.blocking;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.feed.FeedChange;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A {@link FeedChange} with the prefix and codecs of a store. Its key and value are decoded when
+ * One change of a key, with the prefix and codecs of a store. Its key and value are decoded when
  * you ask for them, so one that is UNREADABLE hides no other change.
  */
-public final class DecodedChange<K, V> {
+public sealed class DecodedChange<K, V> permits Change {
   private final Layout<K, V> layout;
-  private final FeedChange change;
+  private final ByteString key;
+  private final Optional<ByteString> value;
+  private final long version;
+  private final boolean isExpired;
 
-  DecodedChange(Layout<K, V> layout, FeedChange change) {
+  DecodedChange(Layout<K, V> layout, ByteString key, Optional<ByteString> value, long version, boolean isExpired) {
     this.layout = layout;
-    this.change = change;
+    this.key = key;
+    this.value = value;
+    this.version = version;
+    this.isExpired = isExpired;
   }
 
   /** The key, without the prefix of the store. */
   public K key() {
-    return layout.keyOf(change.key());
+    return layout.keyOf(key);
   }
 
   /** The whole new value; empty if the key was deleted. */
   public Optional<V> value() {
-    return change.value().map(value -> layout.valueOf(change.key(), value));
+    return value.map(bytes -> layout.valueOf(key, bytes));
   }
 
   /** The new version. A deletion has one too. */
   public long version() {
-    return change.version();
-  }
-
-  /** When the key or its lease was due at the time of the change; empty for never. */
-  public Optional<Instant> deadline() {
-    return change.deadline();
+    return version;
   }
 
   /** Whether the key was deleted because its time to live or lease ended. */
   public boolean isExpired() {
-    return change.isExpired();
+    return isExpired;
   }
 
   @Override
   public String toString() {
-    return change.key().toStringUtf8() + " at version " + version();
+    return key.toStringUtf8() + " at version " + version();
   }
 }
