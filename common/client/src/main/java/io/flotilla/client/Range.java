@@ -13,16 +13,16 @@ import java.util.OptionalInt;
  *
  * <pre>{@code store.scan(Range.prefix("score/").reverse().first(10))}</pre>
  *
- * @param request the same selection as a message, for one page
- * @param rowsMax the argument of {@link #first}; empty for all rows
+ * @param request the same selection as a message
  */
-public record Range(ScanRequest request, OptionalInt rowsMax) {
+public record Range(ScanRequest request) {
   private static final int LIMIT_DEFAULT = 1_000;
 
-  /** All keys that {@code request} finds on its pages. */
-  public Range(ScanRequest request) {
-    this(request, OptionalInt.empty());
-  }
+  /**
+   * As the limit of bytes, this arbitrary number says that the limit of rows ends the range. A
+   * second component would break the record patterns of programs. Servers take it for 1 MiB.
+   */
+  private static final int FIRST_ROWS_MARK = 0x7F1257F1;
 
   /** All keys, ascending, at most 1,000 a page. */
   public static Range all() {
@@ -74,12 +74,17 @@ public record Range(ScanRequest request, OptionalInt rowsMax) {
    * whatever the limits of pages, and that page is the last.
    */
   public Range first(int rows) {
-    return new Range(request.toBuilder().setLimit(rows).build(), OptionalInt.of(rows));
+    return with(request.toBuilder().setLimit(rows).setLimitBytes(FIRST_ROWS_MARK));
+  }
+
+  /** The argument of {@link #first}; empty for all rows. */
+  public OptionalInt rowsMax() {
+    return request.getLimitBytes() == FIRST_ROWS_MARK ? OptionalInt.of(request.getLimit()) : OptionalInt.empty();
   }
 
   /** Reads 1 to 10,000 rows at a time. The scan still goes on to the end of the range. */
   public Range pageSize(int rows) {
-    return with(request.toBuilder().setLimit(rows));
+    return rowsMax().isPresent() ? this : with(request.toBuilder().setLimit(rows));
   }
 
   /**
@@ -89,7 +94,7 @@ public record Range(ScanRequest request, OptionalInt rowsMax) {
    */
   @Deprecated(since = "0.5.0")
   public Range limit(int rows) {
-    return with(request.toBuilder().setLimit(rows));
+    return rowsMax().isPresent() ? this : with(request.toBuilder().setLimit(rows));
   }
 
   /**
@@ -97,7 +102,7 @@ public record Range(ScanRequest request, OptionalInt rowsMax) {
    * of 0, is 1 MiB.
    */
   public Range limitBytes(int bytes) {
-    return with(request.toBuilder().setLimitBytes(bytes));
+    return rowsMax().isPresent() ? this : with(request.toBuilder().setLimitBytes(bytes));
   }
 
   /** Continues after {@link ScanPage#next} of the previous page. */
@@ -110,7 +115,7 @@ public record Range(ScanRequest request, OptionalInt rowsMax) {
     Requests.checkScan(request);
   }
 
-  private Range with(ScanRequest.Builder changed) {
-    return new Range(changed.build(), rowsMax);
+  private static Range with(ScanRequest.Builder changed) {
+    return new Range(changed.build());
   }
 }

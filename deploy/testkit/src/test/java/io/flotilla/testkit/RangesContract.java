@@ -60,7 +60,9 @@ interface RangesContract {
             kept.pageSize(5),
             kept.first(1_000),
             kept.limitBytes(5),
-            kept.from("z").to("a"))
+            kept.from("2"),
+            kept.to("z"),
+            Range.all().from("z").to("a"))
         .forEach(range -> StoreContract.assertInvalid(store().deleteRange(range)));
     BlockingStore<String, String> typed = store().blocking().typed("kept/", Codec.TEXT, Codec.TEXT);
     assertThatThrownBy(() -> typed.deleteRange(Range.prefix("")))
@@ -90,6 +92,7 @@ interface RangesContract {
     ScanPage page = store().scan(whole).join();
     assertThat(page.rows()).hasSize(3);
     assertThat(page.next()).isEmpty();
+    assertThat(store().scan(new Range(whole.request())).join()).isEqualTo(page);
     assertThat(store().atomically(tx -> tx.scan(whole)).join()).isEqualTo(page);
     assertThat(
             store()

@@ -54,8 +54,7 @@ record Layout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
             .setFrom(bound(given.getFrom()))
             .setTo(bound(given.getTo()))
             .setAfter(bound(given.getAfter()))
-            .build(),
-        range.rowsMax());
+            .build());
   }
 
   WatchSpec spec(WatchSpec spec) {

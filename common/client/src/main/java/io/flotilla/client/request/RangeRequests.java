@@ -41,10 +41,12 @@ public final class RangeRequests {
   static DeleteRangeRequest delete(Range range) {
     ScanRequest scan = range.request();
     range.check();
-    if (range.rowsMax().isPresent()
-        || scan.getLimit() != Range.all().request().getLimit()
+    if (scan.getLimit() != Range.all().request().getLimit()
         || scan.getLimitBytes() != 0) {
       throw Requests.invalid("a range delete removes the whole range, and takes no limit");
+    }
+    if (isOutside(scan.getFrom(), scan.getPrefix()) || isOutside(scan.getTo(), scan.getPrefix())) {
+      throw Requests.invalid("a bound of a range delete is a whole key, and must start with the prefix");
     }
     RangeState bounds = bounds(scan).build();
     return DeleteRangeRequest.newBuilder()
@@ -52,6 +54,11 @@ public final class RangeRequests {
         .setFrom(bounds.getFrom())
         .setTo(bounds.getTo())
         .build();
+  }
+
+  /** Whether a bound lacks the prefix, and so selects all of the prefix's keys or none. */
+  public static boolean isOutside(ByteString bound, ByteString prefix) {
+    return !bound.isEmpty() && !bound.startsWith(prefix);
   }
 
   /** Why a range delete is invalid; empty if it is valid. */

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data;
 
+import io.flotilla.client.request.RangeRequests;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Range;
@@ -46,7 +47,7 @@ final class RangeOptions {
         : Optional.empty();
   }
 
-  /** Names a bound that lacks the prefix, and so selects all of the prefix's keys or none. */
+  /** Names a bound that lacks the prefix. */
   static Optional<String> strayBound(Range range) {
     ScanRequest keys = range.request();
     return stray("--from", keys.getFrom(), keys.getPrefix())
@@ -54,7 +55,7 @@ final class RangeOptions {
   }
 
   private static Optional<String> stray(String option, ByteString bound, ByteString prefix) {
-    return bound.isEmpty() || bound.startsWith(prefix)
+    return !RangeRequests.isOutside(bound, prefix)
         ? Optional.empty()
         : Optional.of(
             option
