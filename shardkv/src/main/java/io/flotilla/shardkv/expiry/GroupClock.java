@@ -29,7 +29,7 @@ public final class GroupClock {
   /** The voters' clocks are missing for less than this whenever they are read anew. */
   private static final long READING_MILLIS_MAX = 1_000;
 
-  /** Whoever waits for the time asks at least this often. */
+  /** A caller that waits for the time asks at least this often. */
   private static final long ASKING_NANOS = 50 * MILLI_NANOS;
 
   /** If nobody has asked for this long, the wait was over, even on a slow machine. */

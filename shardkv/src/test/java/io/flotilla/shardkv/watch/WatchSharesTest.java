@@ -42,7 +42,7 @@ final class WatchSharesTest {
   private final Watchers watchers = new Watchers(seams, List.of(), maps, 1 << 20);
 
   @Test
-  void pollsCountTowardsTheirUserWhoeverSendsThem() {
+  void pollsCountTowardsTheirUserWhicheverClientSendsThem() {
     PollConnection ada = connect(ADA);
     assertThat(poll(ada, BOB, 9_000)).isBetween(7_000L, 7_500L);
     assertThat(poll(connect(NODE), ADA, 1)).isZero();

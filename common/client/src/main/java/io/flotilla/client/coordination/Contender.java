@@ -114,7 +114,7 @@ final class Contender {
             result.completeExceptionally(
                 new FlotillaException(
                     Code.UNAVAILABLE,
-                    "the cluster has not said in time who has the lock " + queue.name()));
+                    "the queue of the lock " + queue.name() + " could not be read in time"));
           }
         });
   }

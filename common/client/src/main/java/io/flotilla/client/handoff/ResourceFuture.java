@@ -66,7 +66,7 @@ public final class ResourceFuture<T> extends LoopFuture<T> {
     return stage;
   }
 
-  /** Whoever asks for a copy wants the original to outlive it. */
+  /** A caller asks for a copy so that the original can outlive it. */
   @Override
   public CompletableFuture<T> copy() {
     openStages.incrementAndGet();

@@ -130,7 +130,7 @@ final class LabProcessesTest {
     assertThat(lab.strokes("alone")).isEqualTo(20);
   }
 
-  /** Each node takes cuts and runs a transaction over all groups, whoever leads them. */
+  /** Each node takes cuts and runs a transaction over all groups, whichever node leads them. */
   @Test
   void oneDeadLinkStopsNothing() {
     List<Integer> gids = List.copyOf(lab.map().groups().keySet());
