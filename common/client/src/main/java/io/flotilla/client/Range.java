@@ -79,7 +79,9 @@ public record Range(ScanRequest request) {
 
   /** The argument of {@link #first}; empty for all rows. */
   public OptionalInt rowsMax() {
-    return request.getLimitBytes() == FIRST_ROWS_MARK ? OptionalInt.of(request.getLimit()) : OptionalInt.empty();
+    return request.getLimitBytes() == FIRST_ROWS_MARK
+        ? OptionalInt.of(request.getLimit())
+        : OptionalInt.empty();
   }
 
   /** Reads 1 to 10,000 rows at a time. The scan still goes on to the end of the range. */

@@ -286,7 +286,10 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   public List<DecodedChange<K, V>> decode(FeedEvent.Changes batch) {
     return batch.changes().stream()
         .filter(change -> change.key().startsWith(layout.prefix()))
-        .map(each -> new DecodedChange<>(layout, each.key(), each.value(), each.version(), each.isExpired()))
+        .map(
+            each ->
+                new DecodedChange<>(
+                    layout, each.key(), each.value(), each.version(), each.isExpired()))
         .toList();
   }
 

@@ -1,8 +1,6 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.feed.FeedChange;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -16,7 +14,12 @@ public sealed class DecodedChange<K, V> permits Change {
   private final long version;
   private final boolean isExpired;
 
-  DecodedChange(Layout<K, V> layout, ByteString key, Optional<ByteString> value, long version, boolean isExpired) {
+  DecodedChange(
+      Layout<K, V> layout,
+      ByteString key,
+      Optional<ByteString> value,
+      long version,
+      boolean isExpired) {
     this.layout = layout;
     this.key = key;
     this.value = value;

@@ -67,8 +67,8 @@ public final class Coordination {
 
   /**
    * The same, but empty if others still have the lock after {@code wait}, which may be zero. It
-   * fails with UNAVAILABLE if it cannot read the lock's queue within {@code wait} or 3 s,
-   * whichever is longer. A client that is still connecting gets its deadline for that.
+   * fails with UNAVAILABLE if it cannot read the lock's queue within {@code wait} or 3 s, whichever
+   * is longer. A client that is still connecting gets its deadline for that.
    */
   public CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration wait) {
     Duration patience = wait.isNegative() ? Duration.ZERO : wait;

@@ -41,12 +41,12 @@ public final class RangeRequests {
   static DeleteRangeRequest delete(Range range) {
     ScanRequest scan = range.request();
     range.check();
-    if (scan.getLimit() != Range.all().request().getLimit()
-        || scan.getLimitBytes() != 0) {
+    if (scan.getLimit() != Range.all().request().getLimit() || scan.getLimitBytes() != 0) {
       throw Requests.invalid("a range delete removes the whole range, and takes no limit");
     }
     if (isOutside(scan.getFrom(), scan.getPrefix()) || isOutside(scan.getTo(), scan.getPrefix())) {
-      throw Requests.invalid("a bound of a range delete is a whole key, and must start with the prefix");
+      throw Requests.invalid(
+          "a bound of a range delete is a whole key, and must start with the prefix");
     }
     RangeState bounds = bounds(scan).build();
     return DeleteRangeRequest.newBuilder()

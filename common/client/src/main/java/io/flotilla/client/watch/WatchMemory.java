@@ -5,8 +5,8 @@ import java.util.TreeMap;
 
 /**
  * The memory that watches or polls may hold, shared among users. A user may hold seven times what
- * stays free. So one user gets at most seven eighths, and a user who holds little finds room. Owned by
- * the loop.
+ * stays free. So one user gets at most seven eighths, and a user who holds little finds room. Owned
+ * by the loop.
  */
 @Internal
 public final class WatchMemory {

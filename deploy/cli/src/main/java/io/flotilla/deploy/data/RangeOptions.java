@@ -1,9 +1,9 @@
 package io.flotilla.deploy.data;
 
-import io.flotilla.client.request.RangeRequests;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Range;
+import io.flotilla.client.request.RangeRequests;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;

@@ -189,7 +189,9 @@ final class Backups implements Activity {
     long optional = rows.keySet().stream().filter(Coordinators::isOptionalInRanges).count();
     rows.keySet().removeIf(Ledger::isOfLock);
     List<ScanPage.Row> found =
-        one.page().rows().stream().filter(row -> !Coordinators.isOptionalInRanges(row.key())).toList();
+        one.page().rows().stream()
+            .filter(row -> !Coordinators.isOptionalInRanges(row.key()))
+            .toList();
     List<ScanPage.Row> expected =
         (one.range().request().getReverse() ? rows.descendingMap() : rows)
             .entrySet().stream()
@@ -201,7 +203,9 @@ final class Backups implements Activity {
                             new VersionedValue(row.getValue().value(), row.getValue().counter())))
                 .toList();
     Check.that(
-        found.equals(expected) && rows.size() <= one.count() && one.count() <= rows.size() + optional,
+        found.equals(expected)
+            && rows.size() <= one.count()
+            && one.count() <= rows.size() + optional,
         "views: a page or a count differs from the rows at the %s",
         one.cut());
   }

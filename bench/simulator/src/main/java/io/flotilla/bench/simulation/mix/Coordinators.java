@@ -60,7 +60,10 @@ final class Coordinators implements Activity {
   @Override
   public void start(Run run, long nanos) {
     endNanos = run.simulation.now() + nanos;
-    job = !run.load.isAtLatestLevel() ? JOB_AT_OLD_LEVEL : MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
+    job =
+        !run.load.isAtLatestLevel()
+            ? JOB_AT_OLD_LEVEL
+            : MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
     IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, number).rest());
     cache = Optional.of(new JudgedCache(run, random, endNanos));
   }

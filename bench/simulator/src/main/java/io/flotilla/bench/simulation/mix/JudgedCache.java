@@ -3,7 +3,6 @@ package io.flotilla.bench.simulation.mix;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.model.Receipts;
 import io.flotilla.client.FlotillaClient;

@@ -24,7 +24,10 @@ final class RedisClients implements Activity {
 
   @Override
   public void prepare(Run run) {
-    load = Optional.of(new RedisWorkload(run.cluster, key -> run.changesOf(ByteString.copyFromUtf8(key)), random));
+    load =
+        Optional.of(
+            new RedisWorkload(
+                run.cluster, key -> run.changesOf(ByteString.copyFromUtf8(key)), random));
     run.await(load.get().prepare());
   }
 

@@ -1,18 +1,18 @@
 package io.flotilla.bench.simulation.mix;
 
-import java.util.List;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeySlot;
-import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.bench.simulation.model.ClockDoubts;
 import io.flotilla.bench.simulation.model.Exchange;
+import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.Recorder;
 import io.flotilla.sim.Simulation;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.flotilla.bench.simulation.workload;
 
-import java.util.function.Function;
-import io.flotilla.bench.simulation.model.Ledger.Change;
-import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.store.row.Lifetime;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 

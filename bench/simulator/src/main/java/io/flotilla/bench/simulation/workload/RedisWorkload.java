@@ -1,10 +1,9 @@
 package io.flotilla.bench.simulation.workload;
 
-import java.util.function.Function;
-import io.flotilla.bench.simulation.model.Ledger.Change;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.RedisSteps.Step;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.redis.Failures;
@@ -23,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,7 +61,8 @@ public final class RedisWorkload {
   /**
    * @param changesOf gives all changes that the replicas have applied to a key
    */
-  public RedisWorkload(SimCluster cluster, Function<String, List<Change>> changesOf, RandomGenerator random) {
+  public RedisWorkload(
+      SimCluster cluster, Function<String, List<Change>> changesOf, RandomGenerator random) {
     this.changesOf = changesOf;
     this.cluster = cluster;
     this.simulation = cluster.simulation();

@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.scene;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
@@ -95,6 +96,7 @@ public final class RedisScene {
               client,
               Duration.ofSeconds(10),
               scene::shards,
+              () -> FeatureLevel.LATEST,
               scene.cluster()::trueMillis,
               random,
               true)

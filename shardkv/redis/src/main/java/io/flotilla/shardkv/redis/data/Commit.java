@@ -152,7 +152,7 @@ final class Commit {
 
   private void finish(Draft draft, Map<ByteString, GetResponse> stored) {
     List<Compare> compares = draft.rows().compares();
-    List<Write> writes = draft.rows().writes();
+    List<Write> writes = draft.rows().writes(store.level().getAsInt());
     if (isPipeline() && writes.isEmpty() && compares.size() > 1) {
       store.when(
           SteadyRows.changed(inTime(), draft.rows().keysRead(), stored),

@@ -33,12 +33,19 @@ public final class DataCommands {
       FlotillaClient client,
       Duration timeout,
       IntSupplier shardCount,
+      IntSupplier level,
       LongSupplier epochMillis,
       RandomGenerator random,
       boolean isOrdered) {
     this.store =
         new Store(
-            loop, client.withDeadline(timeout), timeout.toNanos(), shardCount, epochMillis, random);
+            loop,
+            client.withDeadline(timeout),
+            timeout.toNanos(),
+            shardCount,
+            level,
+            epochMillis,
+            random);
     this.queues = new KeyQueues(store);
     this.isOrdered = isOrdered;
   }

@@ -1,9 +1,11 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.v1.Compare;
@@ -205,23 +207,33 @@ final class Rows {
     return compares;
   }
 
-  /** One write for each key that the commands have changed. */
-  List<Write> writes() {
+  /** One write for each key that the commands have changed, as the feature level allows it. */
+  List<Write> writes(int level) {
     List<Write> writes = new ArrayList<>(written.size());
     written.forEach(
         (key, entry) ->
             writes.add(
-                entry.map(last -> write(key, last)).orElseGet(() -> Transaction.delete(key))));
+                entry
+                    .map(last -> write(key, last, level))
+                    .orElseGet(() -> Transaction.delete(key))));
     return writes;
   }
 
-  private Write write(ByteString key, Entry entry) {
+  private Write write(ByteString key, Entry entry, int level) {
     Expiry expiry = entry.deadline().expiry();
     if (expiry.hasLease()) {
       return leasedWrite(key, entry.value(), entry.deadline()).orElseThrow();
     }
     Write put = Transaction.put(key, entry.value());
-    return entry.deadline().isNever() ? put : put.toBuilder().setExpiry(expiry).build();
+    if (entry.deadline().isNever()) {
+      return put;
+    }
+    // A deadline that is given as a time is fixed, but the stored one may be provisional.
+    boolean isKept =
+        versionsRead.containsKey(key) && Deadline.of(read(key)).equals(entry.deadline());
+    return isKept && level >= FeatureLevel.FIFTH
+        ? Transaction.put(key, entry.value(), PutOptions.keepLifetime())
+        : put.toBuilder().setExpiry(expiry).build();
   }
 
   /** A put would need the key of the lease, which no read returns. Other writes keep a lease. */

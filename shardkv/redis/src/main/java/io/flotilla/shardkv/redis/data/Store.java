@@ -20,12 +20,14 @@ import java.util.random.RandomGenerator;
  *
  * @param timeoutNanos the time for one command, with its waiting and all its calls
  * @param shardCount 0 while the node has no map
+ * @param level the feature level that this node knows
  */
 record Store(
     EventLoop loop,
     FlotillaClient client,
     long timeoutNanos,
     IntSupplier shardCount,
+    IntSupplier level,
     LongSupplier epochMillis,
     RandomGenerator random) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
@@ -43,7 +45,7 @@ record Store(
   Store until(long deadlineNanos) {
     Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - loop.nanoTime()));
     return new Store(
-        loop, client.withDeadline(left), timeoutNanos, shardCount, epochMillis, random);
+        loop, client.withDeadline(left), timeoutNanos, shardCount, level, epochMillis, random);
   }
 
   /** Executes one native operation. */

@@ -137,6 +137,7 @@ public final class RedisRole implements NodeRole {
             client,
             topology.isPresent() ? CLUSTER_DEADLINE : SINGLE_DEADLINE,
             () -> map.get().map(ShardMap::shardCount).orElse(0),
+            operations::level,
             clock::millis,
             seams.random(),
             isOrdered),

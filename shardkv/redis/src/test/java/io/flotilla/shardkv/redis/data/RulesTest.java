@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -63,7 +64,8 @@ class RulesTest {
 
     assertThat(rows.lacksRows()).isFalse();
     assertThat(rows.compares()).isEmpty();
-    assertThat(rows.writes()).containsExactly(Transaction.put(KEY, ByteString.copyFromUtf8("2x")));
+    assertThat(rows.writes(FeatureLevel.LATEST))
+        .containsExactly(Transaction.put(KEY, ByteString.copyFromUtf8("2x")));
   }
 
   @ParameterizedTest
@@ -91,7 +93,8 @@ class RulesTest {
     assertThat(run("APPEND k x; PTTL k", rows)).isEqualTo(Reply.of(20));
 
     assertThat(rows.compares()).containsExactly(Transaction.version(KEY, 7));
-    assertThat(rows.writes().get(0).getExpiry().getAtMs()).isEqualTo(50);
+    assertThat(rows.writes(FeatureLevel.FOURTH).get(0).getExpiry().getAtMs()).isEqualTo(50);
+    assertThat(rows.writes(FeatureLevel.FIFTH).get(0).getExpiry().getKeep()).isTrue();
   }
 
   @ParameterizedTest

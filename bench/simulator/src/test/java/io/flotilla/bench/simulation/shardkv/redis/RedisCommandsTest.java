@@ -9,6 +9,7 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
@@ -101,6 +102,32 @@ class RedisCommandsTest {
 
     assertThat(ask("PEXPIRETIME c")).isEqualTo(deadline);
     assertThat(redis.scene.await(redis.library.timeToLive(bytes("b")))).isPresent();
+  }
+
+  @Test
+  void provisionalDeadlineIsCorrectedAfterRewrites() {
+    RedisScene own = new RedisScene();
+    RedisLink writer = own.connect(1);
+    own.ask(writer, "SET k 1");
+    List<ClusterNode> nodes = own.scene.cluster().nodes();
+    ShardMap map = own.scene.await(own.library.admin().query(-1));
+    int gid = map.shards().get(KeySlot.shard(bytes("k"), map.shardCount())).owner();
+    List<Integer> voters = map.groups().get(gid).nodeIds();
+    ClusterNode wrong = nodes.get(voters.get(1) - 1);
+    nodes.get(voters.get(2) - 1).process().crash(false);
+    wrong.skewWallClock(50_000);
+    own.scene.pass(7_000 * MILLI);
+    own.ask(writer, "SET k 1 EX 10");
+
+    own.ask(writer, "APPEND k 0");
+    own.ask(writer, "SET k 2 KEEPTTL");
+    own.ask(writer, "MULTI; INCR k; SETRANGE k 0 x; SET other 1; EXEC");
+    assertThat(Long.parseLong(own.ask(writer, "PEXPIRETIME k")))
+        .isGreaterThan(own.scene.cluster().trueMillis() + 50_000);
+    wrong.skewWallClock(0);
+    own.scene.pass(3_000 * MILLI);
+
+    assertThat(Long.parseLong(own.ask(writer, "TTL k"))).isBetween(1L, 10L);
   }
 
   @Test
