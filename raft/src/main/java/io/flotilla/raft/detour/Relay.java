@@ -1,10 +1,9 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -23,10 +22,10 @@ import java.util.regex.Pattern;
  */
 public final class Relay {
   /** The method for a unary call. */
-  public static final String CALL = "flotilla.internal.v1.Relay/Call";
+  public static final String CALL = InternalApi.Relay.CALL.name();
 
   /** The method for a stream, whose first frame names its target. */
-  public static final String STREAM = "flotilla.internal.v1.Relay/Stream";
+  public static final String STREAM = InternalApi.Relay.STREAM.name();
 
   private static final Pattern METHOD = Pattern.compile("flotilla\\.[\\w.]{1,64}/\\w{1,64}");
 
@@ -45,7 +44,7 @@ public final class Relay {
 
   /** Binds both methods. */
   public void bind(RpcServer server) {
-    new LoopServer(loop, server).bind(CALL, this::pass);
+    new LoopServer(loop, server).bind(InternalApi.Relay.CALL, this::pass);
     server.bindStream(STREAM, stream -> new RelayedStream(loop, direct, this::refusalOf, stream));
   }
 
@@ -58,8 +57,8 @@ public final class Relay {
         .toByteString();
   }
 
-  private void pass(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    RelayRequest envelope = RelayRequest.parseFrom(call.request());
+  /** The response is that of the inner method, so it passes unread. */
+  private void pass(RelayRequest envelope, Reply<?> reply) {
     Optional<RpcFailure> refusal = refusalOf(envelope);
     if (refusal.isPresent()) {
       reply.fail(refusal.get());
@@ -68,8 +67,8 @@ public final class Relay {
           envelope.getAddress(),
           envelope.getMethod(),
           envelope.getRequest(),
-          call.remainingNanos(),
-          Replies.of(reply::answer, reply::fail));
+          reply.call().remainingNanos(),
+          RpcReply.of(reply.bytes()::answer, reply::fail));
     }
   }
 

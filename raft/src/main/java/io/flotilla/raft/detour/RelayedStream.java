@@ -1,7 +1,8 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
@@ -62,17 +63,12 @@ final class RelayedStream implements RpcStream.Listener {
   }
 
   private void connect(ByteString first) {
-    try {
-      RelayRequest envelope = RelayRequest.parseFrom(first);
-      Optional<RpcFailure> refusal = refusals.apply(envelope);
-      if (refusal.isPresent()) {
-        end(refusal.get());
-      } else {
-        target =
-            Optional.of(direct.open(envelope.getAddress(), envelope.getMethod(), new Target()));
-      }
-    } catch (InvalidProtocolBufferException malformed) {
-      end(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+    Optional<RelayRequest> envelope = InternalApi.Relay.CALL.requestIn(first);
+    Optional<RpcFailure> refusal = envelope.map(refusals).orElse(Optional.of(LoopServer.MALFORMED));
+    if (refusal.isPresent()) {
+      end(refusal.get());
+    } else {
+      target = envelope.map(to -> direct.open(to.getAddress(), to.getMethod(), new Target()));
     }
   }
 

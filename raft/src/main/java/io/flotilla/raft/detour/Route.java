@@ -1,7 +1,7 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * nothing more. Owned by the loop, except where a method says otherwise.
  */
 final class Route {
-  private static final String PROBE = "flotilla.internal.v1.Node/Hello";
+  private static final String PROBE = InternalApi.Node.HELLO.name();
 
   /** The silence that raises a doubt, the timeout of a check, and the pause between two checks. */
   private static final long CHECK_NANOS = 1_000_000_000L;
@@ -89,7 +89,7 @@ final class Route {
 
   /** Learns from the outcome of a call, and passes it on. */
   RpcReply watching(RpcReply reply) {
-    return Replies.of(
+    return RpcReply.of(
         response -> {
           heard();
           reply.answer(response);
@@ -167,14 +167,13 @@ final class Route {
 
     private void probe(
         String to, String method, ByteString request, long timeoutNanos, Runnable onAnswer) {
+      Runnable answered =
+          () -> {
+            onAnswer.run();
+            ended();
+          };
       RpcReply reply =
-          Replies.onLoop(
-              loop,
-              response -> {
-                onAnswer.run();
-                ended();
-              },
-              failure -> ended());
+          RpcReply.of(response -> loop.execute(answered), failure -> loop.execute(this::ended));
       network.direct().ask(to, method, request, timeoutNanos, reply);
     }
 

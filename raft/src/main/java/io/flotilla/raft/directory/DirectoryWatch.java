@@ -3,6 +3,7 @@ package io.flotilla.raft.directory;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import java.util.function.Consumer;
 
 /**
@@ -13,12 +14,11 @@ import java.util.function.Consumer;
 public final class DirectoryWatch {
   private static final long EVERY_NANOS = 2_000_000_000L;
 
-  private final EventLoop loop;
+  private final Scope loop;
   private final EventLoop fileLoop;
   private final Disk disk;
   private final String file;
   private final Consumer<DiskException> onGone;
-  private boolean isStopped;
 
   /**
    * Creates a watch without starting it.
@@ -27,7 +27,7 @@ public final class DirectoryWatch {
    * @param onGone called once if the file disappears
    */
   public DirectoryWatch(
-      EventLoop loop, EventLoop fileLoop, Disk disk, String file, Consumer<DiskException> onGone) {
+      Scope loop, EventLoop fileLoop, Disk disk, String file, Consumer<DiskException> onGone) {
     this.loop = loop;
     this.fileLoop = fileLoop;
     this.disk = disk;
@@ -35,14 +35,9 @@ public final class DirectoryWatch {
     this.onGone = onGone;
   }
 
+  /** Watches until the scope is closed. */
   public void start() {
-    if (!isStopped) {
-      loop.schedule(EVERY_NANOS, () -> fileLoop.execute(this::poll));
-    }
-  }
-
-  public void stop() {
-    isStopped = true;
+    loop.schedule(EVERY_NANOS, () -> fileLoop.execute(this::poll));
   }
 
   private void poll() {
@@ -56,8 +51,7 @@ public final class DirectoryWatch {
   }
 
   private void gone() {
-    if (!isStopped) {
-      isStopped = true;
+    if (!loop.isClosed()) {
       onGone.accept(new DiskException.Broken("the data directory was removed while in use"));
     }
   }

@@ -1,14 +1,15 @@
 package io.flotilla.raft.host;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.Printable;
-import io.flotilla.internal.v1.HelloResponse;
+import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.InitResponse;
 import io.flotilla.internal.v1.RegisterRequest;
@@ -26,8 +27,6 @@ import java.util.function.Consumer;
  * loop.
  */
 final class Bootstrap {
-  private static final String INIT = "flotilla.internal.v1.Node/Init";
-  private static final String REGISTER = "flotilla.internal.v1.Node/Register";
   private static final long ASK_NANOS = 1_000_000_000L;
 
   private final Seams seams;
@@ -55,7 +54,7 @@ final class Bootstrap {
     this.uninitialized = uninitialized;
     this.writer = writer;
     this.listener = listener;
-    seams.server().bind(INIT, (call, reply) -> seams.loop().execute(() -> init(call, reply)));
+    new LoopServer(seams.loop(), seams.server()).bind(InternalApi.Node.INIT, this::init);
     ask();
   }
 
@@ -64,43 +63,35 @@ final class Bootstrap {
    * lost the response may retry.
    */
   static void refuse(Seams seams, String cluster) {
-    seams.server().bind(INIT, (call, reply) -> answerInitialized(cluster, call, reply));
+    new LoopServer(seams.loop(), seams.server())
+        .bind(
+            InternalApi.Node.INIT,
+            (request, reply) -> {
+              if (request.getCluster().equals(cluster)) {
+                reply.answer(InitResponse.getDefaultInstance());
+              } else {
+                reply.fail(refused("this node already belongs to cluster " + cluster));
+              }
+            });
   }
 
-  private static void answerInitialized(String cluster, Call call, RpcReply reply) {
-    try {
-      if (InitRequest.parseFrom(call.request()).getCluster().equals(cluster)) {
-        reply.answer(InitResponse.getDefaultInstance().toByteString());
-      } else {
-        reply.fail(refused("this node already belongs to cluster " + cluster));
-      }
-    } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(refused("malformed request"));
+  private void init(InitRequest request, Reply<InitResponse> reply) {
+    String problem = isOver ? "this node is already being initialized" : problemOf(request);
+    if (!problem.isEmpty()) {
+      reply.fail(refused(problem));
+      return;
     }
-  }
-
-  private void init(Call call, RpcReply reply) {
-    try {
-      InitRequest request = InitRequest.parseFrom(call.request());
-      String problem = isOver ? "this node is already being initialized" : problemOf(request);
-      if (!problem.isEmpty()) {
-        reply.fail(refused(problem));
-        return;
-      }
-      initialize(
-          new Identity(
-              uninitialized.node(),
-              uninitialized.store(),
-              request.getCluster(),
-              request.getControllersList().stream().map(IdentityFile::address).toList(),
-              request.getShards(),
-              request.getReplicas(),
-              0,
-              0),
-          () -> reply.answer(InitResponse.getDefaultInstance().toByteString()));
-    } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(refused("malformed request"));
-    }
+    initialize(
+        new Identity(
+            uninitialized.node(),
+            uninitialized.store(),
+            request.getCluster(),
+            request.getControllersList().stream().map(IdentityFile::address).toList(),
+            request.getShards(),
+            request.getReplicas(),
+            0,
+            0),
+        () -> reply.answer(InitResponse.getDefaultInstance()));
   }
 
   private String problemOf(InitRequest request) {
@@ -142,13 +133,16 @@ final class Bootstrap {
     if (config.clusterName().isEmpty()) {
       register(address);
     } else {
-      call(address, PeerDiscovery.HELLO, ByteString.EMPTY, hello -> compareName(address, hello));
+      call(
+          address,
+          InternalApi.Node.HELLO,
+          HelloRequest.getDefaultInstance(),
+          hello -> compareName(address, hello.getCluster()));
     }
   }
 
   /** Runs before registering, because the wrong cluster would replace its own node of this id. */
-  private void compareName(String address, ByteString hello) {
-    String cluster = clusterOf(hello);
+  private void compareName(String address, String cluster) {
     if (isOver || cluster.isEmpty()) {
       seams.loop().schedule(ASK_NANOS / 4, this::ask);
       return;
@@ -162,16 +156,8 @@ final class Bootstrap {
     }
   }
 
-  private static String clusterOf(ByteString hello) {
-    try {
-      return HelloResponse.parseFrom(hello).getCluster();
-    } catch (InvalidProtocolBufferException malformed) {
-      return "";
-    }
-  }
-
   private void register(String address) {
-    ByteString request =
+    RegisterRequest request =
         RegisterRequest.newBuilder()
             .setNode(
                 Voter.newBuilder()
@@ -181,22 +167,15 @@ final class Bootstrap {
                     .setPeer(config.peerAddress()))
             .setFeatureLevel(config.featureLevel())
             .setProcess(config.process())
-            .build()
-            .toByteString();
-    call(address, REGISTER, request, this::registered);
+            .build();
+    call(address, InternalApi.Node.REGISTER, request, this::registered);
   }
 
-  private void call(String address, String method, ByteString request, Consumer<ByteString> then) {
-    seams
-        .rpc()
-        .ask(
-            address,
-            method,
-            request,
-            ASK_NANOS,
-            Replies.of(
-                response -> seams.loop().execute(() -> then.accept(response)),
-                failure -> seams.loop().schedule(ASK_NANOS / 4, () -> again(failure))));
+  private <Q extends MessageLite, R extends MessageLite> void call(
+      String address, Method<Q, R> method, Q request, Consumer<R> then) {
+    Consumer<RpcFailure> later =
+        failure -> seams.loop().schedule(ASK_NANOS / 4, () -> again(failure));
+    Caller.on(seams.loop(), seams.rpc()).ask(address, method, request, ASK_NANOS, then, later);
   }
 
   private void again(RpcFailure failure) {
@@ -206,26 +185,21 @@ final class Bootstrap {
     ask();
   }
 
-  private void registered(ByteString response) {
-    try {
-      RegisterResponse found = RegisterResponse.parseFrom(response);
-      if (found.getCluster().isEmpty()) {
-        seams.loop().schedule(ASK_NANOS, this::ask);
-      } else if (!isOver) {
-        initialize(
-            new Identity(
-                uninitialized.node(),
-                uninitialized.store(),
-                found.getCluster(),
-                found.getControllersList().stream().map(IdentityFile::address).toList(),
-                found.getShards(),
-                0,
-                found.getAdmission(),
-                found.getSeats()),
-            () -> {});
-      }
-    } catch (InvalidProtocolBufferException malformed) {
+  private void registered(RegisterResponse found) {
+    if (found.getCluster().isEmpty()) {
       seams.loop().schedule(ASK_NANOS, this::ask);
+    } else if (!isOver) {
+      initialize(
+          new Identity(
+              uninitialized.node(),
+              uninitialized.store(),
+              found.getCluster(),
+              found.getControllersList().stream().map(IdentityFile::address).toList(),
+              found.getShards(),
+              0,
+              found.getAdmission(),
+              found.getSeats()),
+          () -> {});
     }
   }
 

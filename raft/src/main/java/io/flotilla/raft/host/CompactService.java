@@ -1,10 +1,9 @@
 package io.flotilla.raft.host;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.internal.v1.CompactRequest;
 import io.flotilla.internal.v1.CompactResponse;
 
@@ -13,7 +12,8 @@ import io.flotilla.internal.v1.CompactResponse;
  * during a long run. Owned by the loop.
  */
 public final class CompactService {
-  public static final String METHOD = "flotilla.internal.v1.Node/Compact";
+  /** The name of the call that it serves. */
+  public static final String METHOD = InternalApi.Node.COMPACT.name();
 
   private static final int PENDING_MAX = 64;
 
@@ -30,11 +30,11 @@ public final class CompactService {
   /** {@code life} must differ after each start of the node. */
   static void bind(Seams seams, SpaceKeeper keeper, long life) {
     new LoopServer(seams.loop(), seams.server())
-        .bind(METHOD, new CompactService(keeper, life)::serve);
+        .bind(InternalApi.Node.COMPACT, new CompactService(keeper, life)::serve);
   }
 
-  private void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    if (CompactRequest.parseFrom(call.request()).getStart()) {
+  private void serve(CompactRequest request, Reply<CompactResponse> reply) {
+    if (request.getStart()) {
       if (pending == PENDING_MAX) {
         reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "too many compactions are waiting"));
         return;
@@ -51,7 +51,6 @@ public final class CompactService {
             .setLife(life)
             .setRunning(pending > 0)
             .setFailure(pending > 0 ? "" : failure)
-            .build()
-            .toByteString());
+            .build());
   }
 }

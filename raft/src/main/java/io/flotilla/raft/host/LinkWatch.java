@@ -1,10 +1,11 @@
 package io.flotilla.raft.host;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.raft.transport.LinkObserver;
 import io.flotilla.raft.transport.LinkProbe;
@@ -24,8 +25,6 @@ import java.util.TreeSet;
  * <p>A round that runs late counts once, so a node that was paused does not blame its peers.
  */
 final class LinkWatch implements LinkObserver {
-  private static final String METHOD = "flotilla.internal.v1.Node/Links";
-
   private final NodeAccess node;
   private final Seams seams;
   private final PeerLinks links;
@@ -45,12 +44,8 @@ final class LinkWatch implements LinkObserver {
   static void start(NodeAccess node, PeerLinks links) {
     LinkWatch watch = new LinkWatch(node, links);
     links.observeWith(watch);
-    node.seams()
-        .server()
-        .bind(
-            METHOD,
-            (call, reply) ->
-                node.seams().loop().execute(() -> reply.answer(watch.status().toByteString())));
+    new LoopServer(node.seams().loop(), node.seams().server())
+        .answer(InternalApi.Node.LINKS, request -> watch.status());
     node.seams().loop().execute(watch::round);
   }
 
@@ -109,20 +104,17 @@ final class LinkWatch implements LinkObserver {
 
   /** The call also finds a detour to the peer, before a client needs one. */
   private void askWhetherRunning(int peer) {
-    RpcReply reply =
-        Replies.onLoop(seams.loop(), hello -> running.add(peer), failure -> running.remove(peer));
-    long timeoutNanos = node.config().raft().electionMaxNanos();
-    node.find(peer)
-        .ifPresent(
-            found ->
-                seams
-                    .rpc()
-                    .ask(
-                        found.client(),
-                        PeerDiscovery.HELLO,
-                        ByteString.EMPTY,
-                        timeoutNanos,
-                        reply));
+    Optional<NodeAddress> found = node.find(peer);
+    if (found.isPresent()) {
+      Caller.on(seams.loop(), seams.rpc())
+          .ask(
+              found.get().client(),
+              InternalApi.Node.HELLO,
+              HelloRequest.getDefaultInstance(),
+              node.config().raft().electionMaxNanos(),
+              hello -> running.add(peer),
+              failure -> running.remove(peer));
+    }
   }
 
   private void report(int peer, LinkHealth link) {

@@ -1,8 +1,10 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.GroupId;
@@ -55,16 +57,14 @@ public final class Node {
   private final List<NodeRole> roles;
   private final NodeListener listener;
   private final PeerDirectory directory = new PeerDirectory();
-  private Optional<Disk.Lock> lock = Optional.empty();
   private long boot;
   private long nonce;
   private Optional<LineageFile> history = Optional.empty();
   private Optional<RollbackGuard> guard = Optional.empty();
   private Optional<RaftHost> host = Optional.empty();
   private Optional<PeerDiscovery> discovery = Optional.empty();
-  private final DirectoryWatch watch;
   private final Ballast ballast;
-  private boolean isStopped;
+  private final Scope life;
 
   public Node(Seams seams, NodeConfig config, List<NodeRole> roles, NodeListener listener) {
     this.seams = seams;
@@ -72,8 +72,7 @@ public final class Node {
     this.roles = List.copyOf(roles);
     this.listener = listener;
     this.ballast = new Ballast(seams.disk(), config.wal());
-    this.watch =
-        new DirectoryWatch(seams.loop(), seams.fileLoop(), seams.disk(), LOCK, this::latch);
+    this.life = new Scope(seams.loop());
   }
 
   /** Starts asynchronously and reports the result to the listener. Any thread, once. */
@@ -87,7 +86,7 @@ public final class Node {
   public void retire(Runnable then) {
     Runnable end =
         () -> {
-          if (!isStopped) {
+          if (!life.isClosed()) {
             stop();
             then.run();
           }
@@ -99,15 +98,7 @@ public final class Node {
 
   /** Stops roles and replicas and unlocks the directory; what is durable stays. On the loop. */
   public void stop() {
-    isStopped = true;
-    watch.stop();
-    guard.ifPresent(RollbackGuard::stop);
-    discovery.ifPresent(PeerDiscovery::stop);
-    if (host.isPresent()) {
-      roles.forEach(NodeRole::stop);
-      host.get().stop();
-    }
-    lock.ifPresent(Disk.Lock::close);
+    life.close();
   }
 
   /** The replicas, once started. On the loop. */
@@ -171,12 +162,13 @@ public final class Node {
 
   private void directoryOpen(Disk.Lock taken, Identity identity, long number, LineageFile past) {
     history = Optional.of(past);
-    lock = Optional.of(taken);
     boot = number;
-    watch.start();
-    if (isStopped) {
-      taken.close();
-    } else if (identity.isBorn()) {
+    life.onClose(taken::close);
+    new DirectoryWatch(life, seams.fileLoop(), seams.disk(), LOCK, this::latch).start();
+    if (life.isClosed()) {
+      return;
+    }
+    if (identity.isBorn()) {
       recover(identity);
     } else {
       bindHello(identity);
@@ -253,7 +245,7 @@ public final class Node {
   }
 
   private void recovered(Identity identity, WalRecovery.Result log) {
-    if (isStopped) {
+    if (life.isClosed()) {
       return;
     }
     NodeAddress self =
@@ -280,6 +272,8 @@ public final class Node {
             new RefusalLog(seams.loop(), listener::noticed));
     RaftHost started = new RaftHost(config, seams, log.wal(), links, log.groups());
     host = Optional.of(started);
+    life.onClose(started::stop);
+    life.onClose(() -> roles.forEach(NodeRole::stop));
     if (config.featureLevel() > FeatureLevel.FIRST) {
       startGuard(new GuardedNode(boot, nonce, log.wal(), started, links, listener));
     }
@@ -329,6 +323,7 @@ public final class Node {
         new LineageWriter(seams.loop(), seams.fileLoop(), seams.meter(), history.orElseThrow());
     RollbackGuard started = new RollbackGuard(seams.loop(), directory, writer, node);
     guard = Optional.of(started);
+    life.onClose(started::stop);
     node.links().guardWith(started);
     started.start();
   }
@@ -351,6 +346,7 @@ public final class Node {
     }
   }
 
+  /** Answers on the transport's thread, so that a busy loop does not make the node look dead. */
   private void bindHello(Identity identity) {
     HelloResponse hello =
         HelloResponse.newBuilder()
@@ -367,7 +363,7 @@ public final class Node {
     seams
         .server()
         .bind(
-            PeerDiscovery.HELLO,
+            InternalApi.Node.HELLO.name(),
             (call, reply) -> {
               seams.loop().execute(() -> discovery.ifPresent(open -> open.heard(call)));
               reply.answer(hello.toByteString());
@@ -377,7 +373,7 @@ public final class Node {
   /** Only controller nodes need peer discovery; the others get addresses from the controller. */
   private void introduce(String cluster, NodeAddress self) {
     if (discovery.isEmpty()) {
-      PeerDiscovery started = new PeerDiscovery(seams, cluster, self, directory);
+      PeerDiscovery started = new PeerDiscovery(seams, life, cluster, self, directory);
       discovery = Optional.of(started);
       started.start(config.controllers());
     }

@@ -1,14 +1,15 @@
 package io.flotilla.raft.host;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.transport.PeerDirectory;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Lets controller nodes find each other after their addresses have changed. At its start each sends
@@ -18,54 +19,44 @@ import io.flotilla.raft.transport.PeerDirectory;
  * stored addresses may be stale, and updating them needs a quorum. Owned by the loop.
  */
 final class PeerDiscovery {
-  static final String HELLO = "flotilla.internal.v1.Node/Hello";
-
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final long RETRY_NANOS_MIN = 100_000_000L;
   private static final long RETRY_NANOS_MAX = 2_000_000_000L;
 
   private final Seams seams;
+  private final Scope life;
   private final String cluster;
   private final NodeAddress self;
   private final PeerDirectory directory;
-  private final ByteString request;
-  private boolean isStopped;
+  private final HelloRequest request;
 
-  PeerDiscovery(Seams seams, String cluster, NodeAddress self, PeerDirectory directory) {
+  PeerDiscovery(
+      Seams seams, Scope life, String cluster, NodeAddress self, PeerDirectory directory) {
     this.seams = seams;
+    this.life = life;
     this.cluster = cluster;
     this.self = self;
     this.directory = directory;
     this.request =
-        HelloRequest.newBuilder()
-            .setCluster(cluster)
-            .setNode(IdentityFile.voter(self))
-            .build()
-            .toByteString();
+        HelloRequest.newBuilder().setCluster(cluster).setNode(IdentityFile.voter(self)).build();
   }
 
   /** Announces this node at the client addresses {@code controllers}, which may include its own. */
   void start(Iterable<String> controllers) {
     for (String each : controllers) {
       if (!each.equals(self.client())) {
-        new Visit(each).ask();
+        visit(each, RETRY_NANOS_MIN);
       }
     }
   }
 
-  void stop() {
-    isStopped = true;
-  }
-
   /** Handles a Hello request, which may identify its sender. */
   void heard(Call call) {
-    try {
-      HelloRequest hello = HelloRequest.parseFrom(call.request());
-      if (hello.hasNode()) {
-        meet(hello.getCluster(), IdentityFile.address(hello.getNode()));
-      }
-    } catch (InvalidProtocolBufferException malformed) {
+    Optional<HelloRequest> hello = InternalApi.Node.HELLO.requestIn(call.request());
+    if (hello.isEmpty()) {
       seams.meter().count("flotilla_raft_introductions_refused_total", 1);
+    } else if (hello.get().hasNode()) {
+      meet(hello.get().getCluster(), IdentityFile.address(hello.get().getNode()));
     }
   }
 
@@ -81,48 +72,22 @@ final class PeerDiscovery {
     }
   }
 
-  /** The requests to one address. */
-  private final class Visit implements RpcReply {
-    private final String address;
-    private long retryNanos = RETRY_NANOS_MIN;
-
-    Visit(String address) {
-      this.address = address;
-    }
-
-    void ask() {
-      if (!isStopped) {
-        seams.rpc().ask(address, HELLO, request, ASK_NANOS, this);
-      }
-    }
-
-    @Override
-    public void answer(ByteString response) {
-      seams.loop().execute(() -> answered(response));
-    }
-
-    @Override
-    public void fail(RpcFailure failure) {
-      seams.loop().execute(this::askLater);
-    }
-
-    private void answered(ByteString response) {
-      try {
-        HelloResponse hello = HelloResponse.parseFrom(response);
-        meet(
-            hello.getCluster(),
-            new NodeAddress(hello.getNode(), hello.getStore(), hello.getClient(), hello.getPeer()));
-        if (!hello.getCluster().equals(cluster)) {
-          askLater();
-        }
-      } catch (InvalidProtocolBufferException malformed) {
-        askLater();
-      }
-    }
-
-    private void askLater() {
-      seams.loop().schedule(retryNanos, this::ask);
-      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
-    }
+  private void visit(String address, long retryNanos) {
+    Runnable later =
+        () ->
+            life.schedule(
+                retryNanos, () -> visit(address, Math.min(2 * retryNanos, RETRY_NANOS_MAX)));
+    Consumer<HelloResponse> answered =
+        hello -> {
+          meet(
+              hello.getCluster(),
+              new NodeAddress(
+                  hello.getNode(), hello.getStore(), hello.getClient(), hello.getPeer()));
+          if (!hello.getCluster().equals(cluster)) {
+            later.run();
+          }
+        };
+    Caller.on(life, seams.rpc())
+        .ask(address, InternalApi.Node.HELLO, request, ASK_NANOS, answered, failure -> later.run());
   }
 }

@@ -1,7 +1,6 @@
 package io.flotilla.shardctrler.access;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
@@ -9,6 +8,7 @@ import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.UserChange;
@@ -26,13 +26,12 @@ public final class AccessGuard {
   private static final List<String> SELF_CHECKING =
       List.of(PublicApi.Kv.BATCH.name(), PublicApi.Watches.POLL.name());
 
-  private final EventLoop loop;
   private final MethodRights rights;
   private final Set<GuardedStream> open = new LinkedHashSet<>();
-  private boolean isScheduled;
+  private final Alarm nextCheck;
 
   public AccessGuard(EventLoop loop, MethodRights rights) {
-    this.loop = loop;
+    this.nextCheck = new Alarm(loop, this::recheck);
     this.rights = rights;
   }
 
@@ -67,18 +66,14 @@ public final class AccessGuard {
         || call.access() instanceof Access.Unrestricted) {
       return call;
     }
-    try {
-      UserChange change = UserChange.parseFrom(call.request());
-      Optional<ByteString> salt = MethodRights.saltOfOwnPassword(call.access(), change);
-      if (salt.isEmpty()) {
-        return call;
-      }
-      UserChange once = change.toBuilder().setOldSalt(salt.get()).build();
-      return new Call(
-          call.method(), once.toByteString(), call.remainingNanos(), call.caller(), call.access());
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new AssertionError("an allowed change of a user does not parse", malformed);
+    UserChange change = PublicApi.Users.CHANGE.requestIn(call.request()).orElseThrow();
+    Optional<ByteString> salt = MethodRights.saltOfOwnPassword(call.access(), change);
+    if (salt.isEmpty()) {
+      return call;
     }
+    UserChange once = change.toBuilder().setOldSalt(salt.get()).build();
+    return new Call(
+        call.method(), once.toByteString(), call.remainingNanos(), call.caller(), call.access());
   }
 
   /** Opens a stream that ends when its caller loses the rights for it. */
@@ -89,25 +84,15 @@ public final class AccessGuard {
     GuardedStream guarded =
         new GuardedStream(stream, request -> rights.check(method, stream.access(), request));
     open.add(guarded);
-    recheckLater();
+    nextCheck.ringWithin(RECHECK_NANOS);
     return guarded.open(handler);
   }
 
   /** Checks all open streams again. */
   public void recheck() {
     open.removeIf(stream -> !stream.recheck());
-  }
-
-  private void recheckLater() {
-    if (!isScheduled && !open.isEmpty()) {
-      isScheduled = true;
-      loop.schedule(
-          RECHECK_NANOS,
-          () -> {
-            isScheduled = false;
-            recheck();
-            recheckLater();
-          });
+    if (!open.isEmpty()) {
+      nextCheck.ringWithin(RECHECK_NANOS);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.level;
 
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.LevelRules;
@@ -21,14 +21,11 @@ public final class LevelDriver {
 
   private static final long ASK_NANOS_MAX = 5_000_000_000L;
 
-  private final EventLoop loop;
+  private final Scope loop;
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
   private final Nodes nodes;
   private final int understood;
-
-  /** Increases when leadership starts or ends, which stops the polling of earlier generations. */
-  private long generation;
 
   /** Asks every registered node. */
   public interface Nodes {
@@ -37,12 +34,13 @@ public final class LevelDriver {
   }
 
   /**
+   * @param loop ends with the leadership
    * @param state supplies the current applied state
    * @param decisions the controller's log
    * @param understood the highest level of this node
    */
   public LevelDriver(
-      EventLoop loop,
+      Scope loop,
       Supplier<ControllerState> state,
       Decisions decisions,
       Nodes nodes,
@@ -56,25 +54,19 @@ public final class LevelDriver {
 
   /** This node leads, and has applied what was committed before. */
   public void start() {
-    generation++;
-    ask(generation, ASK_NANOS_MIN);
+    ask(ASK_NANOS_MIN);
   }
 
-  /** Called when this node loses leadership. */
-  public void stop() {
-    generation++;
-  }
-
-  private void ask(long asking, long pauseNanos) {
-    if (asking == generation && state.get().featureLevel() < understood) {
+  private void ask(long pauseNanos) {
+    if (state.get().featureLevel() < understood) {
       nodes.ask(
           announced -> {
-            if (asking == generation) {
+            if (!loop.isClosed()) {
               LevelRules.next(state.get(), announced)
                   .ifPresent(raise -> decisions.propose(raise, isApplied -> {}));
             }
           });
-      loop.schedule(pauseNanos, () -> ask(asking, Math.min(2 * pauseNanos, ASK_NANOS_MAX)));
+      loop.schedule(pauseNanos, () -> ask(Math.min(2 * pauseNanos, ASK_NANOS_MAX)));
     }
   }
 }

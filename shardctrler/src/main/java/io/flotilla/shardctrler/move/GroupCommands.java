@@ -1,9 +1,8 @@
 package io.flotilla.shardctrler.move;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.Activate;
 import io.flotilla.internal.v1.Applied;
@@ -25,8 +24,6 @@ import java.util.function.Consumer;
 
 /** Builds and sends the controller's commands to groups. Stateless. */
 public final class GroupCommands {
-  private static final String METHOD = "flotilla.internal.v1.Group/Command";
-
   private GroupCommands() {}
 
   /** Whether {@code step} of {@code move} may share one command with others to the same group. */
@@ -69,14 +66,12 @@ public final class GroupCommands {
       GroupMembers group,
       GroupCommandRequest command,
       Consumer<Optional<Applied>> then) {
-    ByteString request =
-        command.toBuilder().setControllerRebuilds(sender.rebuilds()).build().toByteString();
-    calls.ask(group, METHOD, request, GroupCommands::read, then);
+    GroupCommandRequest request =
+        command.toBuilder().setControllerRebuilds(sender.rebuilds()).build();
+    calls.ask(group, InternalApi.Group.COMMAND, request, GroupCommands::read, then);
   }
 
-  private static GroupCalls.Heard<Applied> read(ByteString bytes)
-      throws InvalidProtocolBufferException {
-    GroupCommandResponse response = GroupCommandResponse.parseFrom(bytes);
+  private static GroupCalls.Heard<Applied> read(GroupCommandResponse response) {
     return response.hasApplied()
         ? GroupCalls.Heard.answer(response.getApplied())
         : GroupCalls.Heard.notLeader(response.getNotLeader().getLeader());

@@ -3,8 +3,9 @@ package io.flotilla.shardctrler.move;
 import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.Applied;
 import io.flotilla.internal.v1.ShardStatus;
@@ -26,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Drives moves to completion while this node leads the controller. It acts only on replicated
+ * Drives moves to completion during one leadership of the controller. It acts only on replicated
  * state, so a new leader continues where the old one stopped. All its commands are idempotent.
  * Owned by the loop.
  */
@@ -54,19 +55,24 @@ public final class MoveDriver {
   private final MoveLimits limits;
   private final TreeMap<Long, Track> tracks = new TreeMap<>();
   private final ShardBackoff shardBackoff = new ShardBackoff();
-  private Optional<Timeout> wake = Optional.empty();
-  private boolean isPumpComing;
+
+  /**
+   * Coalesces events into one pass over all moves and shards. With 16,384 shards, a pass per report
+   * would delay a new controller's heartbeats until it lost leadership.
+   */
+  private final Alarm pass;
+
   private boolean isStarting;
-  private boolean isRunning;
-  private long generation;
   private long proposeNanos;
 
   /**
+   * @param loop ends with the leadership. Only a pass sends or proposes, so late replies do
+   *     nothing.
    * @param state supplies the current applied state
    * @param decisions the controller's log
    */
   public MoveDriver(
-      EventLoop loop,
+      Scope loop,
       Rpc rpc,
       Supplier<ControllerState> state,
       Decisions decisions,
@@ -76,31 +82,11 @@ public final class MoveDriver {
     this.state = state;
     this.decisions = decisions;
     this.limits = limits;
+    this.pass = new Alarm(loop, this::pump);
+    this.proposeNanos = loop.nanoTime();
   }
 
-  /** This node leads, and has applied what was committed before. */
-  public void start() {
-    isRunning = true;
-    generation++;
-    proposeNanos = loop.nanoTime();
-    pump();
-  }
-
-  /**
-   * Called when this node loses leadership. Commands in flight may still take effect, which is
-   * harmless.
-   */
-  public void stop() {
-    isRunning = false;
-    generation++;
-    isStarting = false;
-    tracks.clear();
-    shardBackoff.clear();
-    wake.ifPresent(Timeout::cancel);
-    wake = Optional.empty();
-  }
-
-  /** Called after entries were applied. */
+  /** Called at the start, and after entries were applied. */
   public void onApplied() {
     pumpSoon();
   }
@@ -123,24 +109,8 @@ public final class MoveDriver {
         .map(track -> track.progress(now));
   }
 
-  /**
-   * Coalesces events into one pass over all moves and shards. With 16,384 shards, a pass per report
-   * would delay a new controller's heartbeats until it lost leadership.
-   */
   private void pumpSoon() {
-    if (!isPumpComing) {
-      isPumpComing = true;
-      Runnable pass =
-          () -> {
-            isPumpComing = false;
-            pump();
-          };
-      if (passDelayNanos() == 0) {
-        loop.execute(pass);
-      } else {
-        loop.schedule(passDelayNanos(), pass);
-      }
-    }
+    pass.ringWithin(passDelayNanos());
   }
 
   private long passDelayNanos() {
@@ -148,9 +118,6 @@ public final class MoveDriver {
   }
 
   private void pump() {
-    if (!isRunning) {
-      return;
-    }
     long now = loop.nanoTime();
     follow(now);
     tell(now);
@@ -205,15 +172,11 @@ public final class MoveDriver {
 
   private void send(Step step, List<Move> moves) {
     GroupId group = GroupCommands.group(step, moves.get(0));
-    long sentIn = generation;
     Consumer<Optional<Applied>> then =
-        answer -> {
-          if (generation == sentIn) {
+        answer ->
             answer.ifPresentOrElse(
                 applied -> heard(step, moves, applied.getShardsList()),
                 () -> unanswered(step, moves));
-          }
-        };
     GroupMembers members = state.get().map().groups().get(group.gid());
     if (members == null) {
       loop.execute(() -> then.accept(Optional.empty()));
@@ -300,15 +263,11 @@ public final class MoveDriver {
   }
 
   private void propose(CtrlCommand command, List<Track> about) {
-    long proposedIn = generation;
     about.forEach(Track::propose);
     boolean isStart = command instanceof CtrlCommand.StartMoves;
     decisions.propose(
         command,
         isApplied -> {
-          if (generation != proposedIn) {
-            return;
-          }
           about.forEach(track -> track.proposed(isApplied));
           isStarting &= !isStart;
           if (!isApplied) {
@@ -319,8 +278,6 @@ public final class MoveDriver {
   }
 
   private void arm(long now) {
-    wake.ifPresent(Timeout::cancel);
-    wake = Optional.empty();
     boolean isIdle = tracks.isEmpty() && shardBackoff.now(now).isEmpty() && now - proposeNanos >= 0;
     if (isIdle) {
       return;
@@ -334,6 +291,6 @@ public final class MoveDriver {
     if (now - proposeNanos < 0) {
       delay = Math.min(delay, proposeNanos - now);
     }
-    wake = Optional.of(loop.schedule(Math.max(delay, passDelayNanos()), this::pump));
+    pass.ringWithin(Math.max(delay, passDelayNanos()));
   }
 }

@@ -34,8 +34,4 @@ final class ShardBackoff {
         });
     return shards;
   }
-
-  void clear() {
-    rests.clear();
-  }
 }

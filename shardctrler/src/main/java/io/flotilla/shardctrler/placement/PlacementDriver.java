@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.placement;
 
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.move.Decisions;
@@ -29,7 +29,7 @@ public final class PlacementDriver {
   private static final long IDLE_ROUND_NANOS = 5_000_000_000L;
 
   private final NodeAccess node;
-  private final EventLoop loop;
+  private final Scope loop;
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
   private final Cluster cluster;
@@ -40,7 +40,6 @@ public final class PlacementDriver {
   private Optional<Timeout> idle = Optional.empty();
   private List<Replacement> ended;
   private int pendingSteps;
-  private boolean isStopped;
 
   /** The calls to other nodes. Callbacks run on the loop. */
   public interface Cluster {
@@ -58,7 +57,7 @@ public final class PlacementDriver {
       Decisions decisions,
       Cluster cluster) {
     this.node = node;
-    this.loop = node.seams().loop();
+    this.loop = new Scope(node.seams().loop());
     this.state = state;
     this.decisions = decisions;
     this.cluster = cluster;
@@ -81,7 +80,7 @@ public final class PlacementDriver {
 
   /** Starts no further step. */
   public void stop() {
-    isStopped = true;
+    loop.close();
     reportSizeWarnings(0);
   }
 
@@ -115,13 +114,11 @@ public final class PlacementDriver {
 
   private void round() {
     idle = Optional.empty();
-    if (!isStopped) {
-      cluster.survey(this::surveyed);
-    }
+    cluster.survey(this::surveyed);
   }
 
   private void surveyed(Reports reports) {
-    if (isStopped) {
+    if (loop.isClosed()) {
       return;
     }
     Facts surveyed = factsOf(reports);

@@ -1,7 +1,8 @@
 package io.flotilla.shardctrler.placement;
 
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.raft.host.DiskSpace;
@@ -9,9 +10,6 @@ import io.flotilla.raft.host.NodeAccess;
 
 /** Reports this node's settings and free disk space to the controller. Owned by the loop. */
 public final class ProfileService {
-  /** The call that it serves. */
-  public static final String METHOD = "flotilla.internal.v1.Node/Profile";
-
   /** Reported until the first measurement has ended. */
   static final long UNMEASURED = -1;
 
@@ -28,11 +26,11 @@ public final class ProfileService {
   /** Starts to serve. */
   public void bind() {
     new LoopServer(node.seams().loop(), node.seams().server())
-        .bind(METHOD, (call, reply) -> serve(reply));
+        .bind(InternalApi.Node.PROFILE, (request, reply) -> serve(reply));
   }
 
   /** Reports the previous measurement: a busy disk must not make the node look silent. */
-  private void serve(RpcReply reply) {
+  private void serve(Reply<ProfileResponse> reply) {
     reply.answer(
         ProfileResponse.newBuilder()
             .setStore(node.identity().store())
@@ -43,8 +41,7 @@ public final class ProfileService {
             .setPaused(!config.isAuto())
             .setDiskFailed(node.host().isLatched())
             .setFreeBytes(belowQuota())
-            .build()
-            .toByteString());
+            .build());
     if (!isMeasuring) {
       isMeasuring = true;
       node.seams().readLoop().executeUnordered(this::measure);

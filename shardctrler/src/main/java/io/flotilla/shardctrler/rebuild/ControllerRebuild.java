@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.rebuild;
 
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientConfig;
@@ -44,7 +45,7 @@ public final class ControllerRebuild {
    * @param holders the nodes that shall hold the new controller; empty to have them chosen
    */
   public ControllerRebuild(ClientSeams seams, ClientConfig config, List<Integer> holders) {
-    this.calls = new NodeCalls(seams.loop(), seams.rpc(), config.deadline().toNanos());
+    this.calls = new NodeCalls(seams, config.deadline().toNanos());
     this.random = seams.random();
     this.endpoints = config.endpoints();
     this.holders = List.copyOf(holders);
@@ -127,8 +128,7 @@ public final class ControllerRebuild {
   private CompletableFuture<List<SeatsResponse>> tell(
       Stream<NodeAddress> nodes, SeatsRequest seats) {
     return NodeCalls.all(
-        nodes.map(
-            node -> calls.ask(node.client(), SeatMessages.METHOD, seats, SeatsResponse.parser())));
+        nodes.map(node -> calls.ask(node.client(), InternalApi.Node.SEATS, seats)));
   }
 
   private static SeatsRequest.Builder seatsOf(RebuiltState state) {

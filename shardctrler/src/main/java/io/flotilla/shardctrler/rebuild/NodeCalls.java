@@ -1,28 +1,28 @@
 package io.flotilla.shardctrler.rebuild;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Retry;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Idempotent calls to single nodes, retried until a deadline. Futures complete on the loop. */
+/** Idempotent calls to single nodes, retried until a deadline. Owned by the loop. */
 final class NodeCalls {
   private static final long RETRY_NANOS = 250_000_000L;
 
   private final EventLoop loop;
-  private final Rpc rpc;
+  private final Retry retry;
   private final long timeoutNanos;
 
-  NodeCalls(EventLoop loop, Rpc rpc, long timeoutNanos) {
-    this.loop = loop;
-    this.rpc = rpc;
+  NodeCalls(ClientSeams seams, long timeoutNanos) {
+    this.loop = seams.loop();
+    this.retry = new Retry(loop, seams.rpc(), seams.random());
     this.timeoutNanos = timeoutNanos;
   }
 
@@ -33,7 +33,7 @@ final class NodeCalls {
         .thenApply(done -> started.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Completes when the next attempt is due. */
+  /** Completes on the loop, when the next attempt is due. Any thread. */
   CompletableFuture<Boolean> pause() {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     loop.schedule(RETRY_NANOS, () -> over.complete(true));
@@ -50,52 +50,22 @@ final class NodeCalls {
   }
 
   /** Fails with a {@link RebuildFailure} if the node refuses the call or does not answer. */
-  <T> CompletableFuture<T> ask(
-      String address, String method, MessageLite request, Parser<T> parser) {
-    Attempts<T> attempts = new Attempts<>(address, method, request.toByteString(), parser);
-    attempts.send();
-    return attempts.result;
+  <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> ask(
+      String address, Method<Q, R> method, Q request) {
+    // One lost message must not use up the deadline.
+    Retry.Time time = Retry.Time.until(deadline(), timeoutNanos / 2);
+    return retry
+        .ask(new Endpoints(List.of(address)), method, request, time)
+        .thenApply(
+            result ->
+                result
+                    .response()
+                    .orElseThrow(() -> failureOf(address, result.failure().orElseThrow())));
   }
 
-  private final class Attempts<T> {
-    private final CompletableFuture<T> result = new CompletableFuture<>();
-    private final long deadline = deadline();
-    private final String address;
-    private final String method;
-    private final ByteString request;
-    private final Parser<T> parser;
-
-    Attempts(String address, String method, ByteString request, Parser<T> parser) {
-      this.address = address;
-      this.method = method;
-      this.request = request;
-      this.parser = parser;
-    }
-
-    /** One lost message must not use up the deadline. */
-    void send() {
-      rpc.ask(
-          address,
-          method,
-          request,
-          timeoutNanos / 2,
-          Replies.parsing(
-              parser,
-              response -> loop.execute(() -> result.complete(response)),
-              failure -> loop.schedule(RETRY_NANOS, () -> retry(failure))));
-    }
-
-    private void retry(RpcFailure failure) {
-      if (failure.isDenial()) {
-        result.completeExceptionally(FlotillaException.denied(failure));
-      } else if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT
-          || failure.equals(Replies.MALFORMED)
-          || isExceeded(deadline)) {
-        result.completeExceptionally(
-            RebuildFailure.unavailable(address + ": " + failure.message()));
-      } else {
-        send();
-      }
-    }
+  private static RuntimeException failureOf(String address, RpcFailure failure) {
+    return failure.isDenial()
+        ? FlotillaException.denied(failure)
+        : RebuildFailure.unavailable(address + ": " + failure.message());
   }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.rebuild;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ShardMaps;
@@ -23,9 +24,6 @@ import java.util.stream.Stream;
 
 /** Finds the nodes of a cluster without its controller and collects their reports. On the loop. */
 final class NodeSurvey {
-  private static final String HELLO = "flotilla.internal.v1.Node/Hello";
-  private static final String GROUPS = "flotilla.internal.v1.Rebuild/Groups";
-
   private final NodeCalls calls;
   private final TreeSet<String> asked = new TreeSet<>();
   private final TreeMap<Integer, SeatReport> reached = new TreeMap<>();
@@ -59,10 +57,10 @@ final class NodeSurvey {
   /** A node that is silent, or has an empty disk, holds nothing to rebuild from. */
   private CompletableFuture<Boolean> visit(String address) {
     return calls
-        .ask(address, HELLO, HelloRequest.getDefaultInstance(), HelloResponse.parser())
+        .ask(address, InternalApi.Node.HELLO, HelloRequest.getDefaultInstance())
         .exceptionally(
             failure -> {
-              if (failure instanceof FlotillaException denied) {
+              if (failure.getCause() instanceof FlotillaException denied) {
                 throw denied;
               }
               return HelloResponse.getDefaultInstance();
@@ -88,11 +86,7 @@ final class NodeSurvey {
   }
 
   private CompletableFuture<SeatReport> seatAt(String address) {
-    return calls.ask(
-        address,
-        SeatReportService.METHOD,
-        SeatReportRequest.getDefaultInstance(),
-        SeatReport.parser());
+    return calls.ask(address, InternalApi.Rebuild.SEAT, SeatReportRequest.getDefaultInstance());
   }
 
   private void add(SeatReport report) {
@@ -140,9 +134,8 @@ final class NodeSurvey {
             ? CompletableFuture.completedFuture(GroupsReport.getDefaultInstance())
             : calls.ask(
                 seat.getSelf().getNode().getClient(),
-                GROUPS,
-                GroupsReportRequest.newBuilder().setSettle(settle).build(),
-                GroupsReport.parser());
+                InternalApi.Rebuild.GROUPS,
+                GroupsReportRequest.newBuilder().setSettle(settle).build());
     return groups.thenApply(
         report -> new Inventory.NodeReport(seat, mapOf(report), report.getReplicasList()));
   }

@@ -1,8 +1,9 @@
 package io.flotilla.shardctrler.rebuild;
 
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
@@ -15,8 +16,6 @@ import java.util.function.Supplier;
 
 /** Reports what this node knows and holds of the controller. Owned by the loop. */
 public final class SeatReportService {
-  static final String METHOD = "flotilla.internal.v1.Rebuild/Seat";
-
   private final NodeAccess node;
   private final LocalSeat seat;
   private final Supplier<Optional<UserTable>> users;
@@ -33,10 +32,10 @@ public final class SeatReportService {
   /** Answers from now on. */
   public void bind() {
     new LoopServer(node.seams().loop(), node.seams().server())
-        .bind(METHOD, (call, reply) -> serve(reply));
+        .bind(InternalApi.Rebuild.SEAT, (request, reply) -> serve(reply));
   }
 
-  private void serve(RpcReply reply) {
+  private void serve(Reply<SeatReport> reply) {
     if (seat.isBusy() || users.get().isEmpty()) {
       // A replica that is still being opened would count as lost.
       reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "its controller replica is changing"));
@@ -50,6 +49,6 @@ public final class SeatReportService {
             .setSelf(SeatMessages.registration(node));
     node.directory().all().forEach(peer -> report.addPeers(Messages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
-    reply.answer(report.build().toByteString());
+    reply.answer(report.build());
   }
 }

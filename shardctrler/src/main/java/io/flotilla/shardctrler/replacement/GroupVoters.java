@@ -1,7 +1,5 @@
 package io.flotilla.shardctrler.replacement;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.GroupMembersRequest;
@@ -12,15 +10,13 @@ import java.util.List;
 
 /**
  * The voters that a group should have during a replacement, with the request for them and the
- * parsing of its response. Pure.
+ * meaning of its response. Pure.
  *
  * @param voters the complete set
  * @param unless the request has no effect if this replica already votes; 0 for none
  * @param decision increases with each new membership decision
  */
 record GroupVoters(List<Integer> voters, int unless, int decision) {
-  static final String METHOD = "flotilla.internal.v1.Group/ChangeMembers";
-
   /** The response of the group's leader. */
   sealed interface Response {
     /** These voters are committed, and no change is in progress. */
@@ -52,19 +48,17 @@ record GroupVoters(List<Integer> voters, int unless, int decision) {
         2 * ReplicaNumber.admission(replacement.coming()) + (isBack ? 1 : 0));
   }
 
-  ByteString request(GroupMembers group) {
+  GroupMembersRequest request(GroupMembers group) {
     return GroupMembersRequest.newBuilder()
         .setGid(group.gid())
         .setIncarnation(group.incarnation())
         .addAllVoters(voters)
         .setUnless(unless)
         .setDecision(decision)
-        .build()
-        .toByteString();
+        .build();
   }
 
-  static GroupCalls.Heard<Response> read(ByteString bytes) throws InvalidProtocolBufferException {
-    GroupMembersResponse response = GroupMembersResponse.parseFrom(bytes);
+  static GroupCalls.Heard<Response> read(GroupMembersResponse response) {
     return switch (response.getResultCase()) {
       case MEMBERS ->
           GroupCalls.Heard.answer(new Response.Settled(response.getMembers().getVotersList()));
@@ -72,7 +66,7 @@ record GroupVoters(List<Integer> voters, int unless, int decision) {
           GroupCalls.Heard.answer(new Response.UnderWay(response.getUnderWay().getLate()));
       case VOTES -> GroupCalls.Heard.answer(new Response.TooLate());
       case ELSEWHERE -> GroupCalls.Heard.notLeader(response.getElsewhere());
-      case RESULT_NOT_SET -> throw new InvalidProtocolBufferException("no result");
+      case RESULT_NOT_SET -> GroupCalls.Heard.notLeader(0);
     };
   }
 }

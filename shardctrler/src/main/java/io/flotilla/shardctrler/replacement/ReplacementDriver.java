@@ -1,9 +1,9 @@
 package io.flotilla.shardctrler.replacement;
 
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.rebalance.CopyLimits;
@@ -33,14 +33,13 @@ public final class ReplacementDriver {
       Comparator.<Track, Boolean>comparing(track -> !track.isMoving)
           .thenComparingLong(track -> track.turn);
 
-  private final EventLoop loop;
+  private final Scope loop;
   private final GroupCalls calls;
   private final OwnVoters own;
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
   private final TreeMap<Long, Track> tracks = new TreeMap<>();
-  private Optional<Timeout> wake = Optional.empty();
-  private boolean isRunning;
+  private boolean isPolling;
   private long turns;
 
   /** This leader's view of one replacement. */
@@ -59,16 +58,14 @@ public final class ReplacementDriver {
   }
 
   /**
+   * @param loop ends with the leadership. Requests in flight may still take effect, which is
+   *     harmless.
    * @param own the voters of the controller's own group
    * @param state supplies the current applied state
    * @param decisions the controller's log
    */
   public ReplacementDriver(
-      EventLoop loop,
-      Rpc rpc,
-      OwnVoters own,
-      Supplier<ControllerState> state,
-      Decisions decisions) {
+      Scope loop, Rpc rpc, OwnVoters own, Supplier<ControllerState> state, Decisions decisions) {
     this.loop = loop;
     this.own = own;
     this.calls = new GroupCalls(loop, rpc, ASK_NANOS);
@@ -76,26 +73,9 @@ public final class ReplacementDriver {
     this.decisions = decisions;
   }
 
-  /** This node leads, and has applied what was committed before. */
-  public void start() {
-    isRunning = true;
-    onApplied();
-  }
-
-  /**
-   * Called when this node loses leadership. Requests in flight may still take effect, which is
-   * harmless.
-   */
-  public void stop() {
-    isRunning = false;
-    tracks.clear();
-    wake.ifPresent(Timeout::cancel);
-    wake = Optional.empty();
-  }
-
-  /** Called after entries were applied. */
+  /** Called at the start, and after entries were applied. */
   public void onApplied() {
-    if (isRunning && wake.isEmpty() && !live().isEmpty()) {
+    if (!isPolling && !live().isEmpty()) {
       pump();
     }
   }
@@ -110,7 +90,10 @@ public final class ReplacementDriver {
         .limit(CopyLimits.replicas(state.get().nodes().size()))
         .filter(each -> !track(each).isBusy)
         .forEach(each -> ask(each, track(each)));
-    wake = live.isEmpty() ? Optional.empty() : Optional.of(loop.schedule(POLL_NANOS, this::pump));
+    isPolling = !live.isEmpty();
+    if (isPolling) {
+      loop.schedule(POLL_NANOS, this::pump);
+    }
   }
 
   private Track track(Replacement replacement) {
@@ -128,7 +111,7 @@ public final class ReplacementDriver {
     } else {
       calls.ask(
           group,
-          GroupVoters.METHOD,
+          InternalApi.Group.CHANGE_MEMBERS,
           wanted.request(group),
           GroupVoters::read,
           response -> answered(replacement, track, response));
@@ -138,7 +121,7 @@ public final class ReplacementDriver {
   private void answered(Replacement replacement, Track track, Optional<Response> response) {
     track.isBusy = false;
     track.isMoving = response.isPresent() && !isLate(response.get());
-    if (tracks.get(replacement.id()) == track) {
+    if (!loop.isClosed() && tracks.get(replacement.id()) == track) {
       response.ifPresent(latest -> heard(replacement, track, latest));
     }
   }

@@ -1,11 +1,12 @@
 package io.flotilla.shardctrler.seat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -60,6 +61,7 @@ public final class LocalSeat {
   }
 
   private final NodeAccess node;
+  private final Scope life;
   private final Replica replica;
   private final Runnable onChange;
   private final Supplier<Optional<UserTable>> users;
@@ -73,17 +75,21 @@ public final class LocalSeat {
   /** Whether the last update is still being carried out. */
   private boolean isBusy = true;
 
-  private boolean isStopped;
-
   /**
+   * @param life no further work starts after its close
    * @param users empty while the node reads them from its disk
    * @param onChange runs on the loop when the seats or the feature level have changed
    */
   public LocalSeat(
-      NodeAccess node, Replica replica, Supplier<Optional<UserTable>> users, Runnable onChange) {
+      NodeAccess node,
+      Scope life,
+      Replica replica,
+      Supplier<Optional<UserTable>> users,
+      Runnable onChange) {
     this.users = users;
     this.onChange = onChange;
     this.node = node;
+    this.life = life;
     this.replica = replica;
     this.file = new SealedFile(node.seams().disk(), "", FILE);
   }
@@ -91,7 +97,7 @@ public final class LocalSeat {
   /** Loads the stored seats, opens the replica if there is one, and accepts updates. */
   public void start() {
     new LoopServer(node.seams().loop(), node.seams().server())
-        .bind(SeatMessages.METHOD, this::receive);
+        .bind(InternalApi.Node.SEATS, this::receive);
     node.seams().fileLoop().execute(this::load);
   }
 
@@ -108,11 +114,6 @@ public final class LocalSeat {
   /** Whether a replica is being opened or deleted. */
   public boolean isBusy() {
     return isBusy;
-  }
-
-  /** Prevents further work from starting. */
-  public void stop() {
-    isStopped = true;
   }
 
   /**
@@ -179,8 +180,8 @@ public final class LocalSeat {
         node.config().featureLevel());
   }
 
-  private void receive(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    SeatsRequest request = SeatsRequest.parseFrom(call.request());
+  private void receive(SeatsRequest request, Reply<SeatsResponse> reply)
+      throws InvalidProtocolBufferException {
     Seats seats = SeatMessages.decode(request);
     // SAFETY old-seats-are-void: a delayed update would recreate a deleted replica without its
     // votes
@@ -196,8 +197,8 @@ public final class LocalSeat {
       // Two runs with one incarnation would give its replicas different first states.
       reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "another rebuild came first"));
     } else if (!isNewer) {
-      reply.answer(SeatsResponse.getDefaultInstance().toByteString());
-    } else if (isBusy || isStopped) {
+      reply.answer(SeatsResponse.getDefaultInstance());
+    } else if (isBusy || life.isClosed()) {
       reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the previous seats update is in progress"));
     } else if (lacksUsers(request) && users.get().isEmpty()) {
       reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "this node is still reading its users"));
@@ -221,7 +222,7 @@ public final class LocalSeat {
         && ControllerBlob.parseFrom(request.getState()).getUsers().isEmpty();
   }
 
-  private void store(SeatsRequest request, boolean isStaying, RpcReply reply) {
+  private void store(SeatsRequest request, boolean isStaying, Reply<SeatsResponse> reply) {
     try {
       write(request, isStaying);
       node.seams().loop().execute(() -> stored(request, isStaying, reply));
@@ -230,15 +231,15 @@ public final class LocalSeat {
     }
   }
 
-  private void storeFailed(RpcReply reply) {
+  private void storeFailed(Reply<SeatsResponse> reply) {
     isBusy = false;
     reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "cannot write the seats file"));
   }
 
-  private void stored(SeatsRequest request, boolean isStaying, RpcReply reply) {
+  private void stored(SeatsRequest request, boolean isStaying, Reply<SeatsResponse> reply) {
     learn(request);
     onChange.run();
-    reply.answer(SeatsResponse.getDefaultInstance().toByteString());
+    reply.answer(SeatsResponse.getDefaultInstance());
     if (isStaying) {
       isBusy = false;
     } else {
@@ -291,7 +292,7 @@ public final class LocalSeat {
   }
 
   private void forget(List<GroupId> logs) {
-    if (isStopped || node.host().isLatched()) {
+    if (life.isClosed() || node.host().isLatched()) {
       return;
     }
     if (logs.isEmpty()) {
@@ -325,7 +326,7 @@ public final class LocalSeat {
   }
 
   private void open(GroupSpec spec, int shards) {
-    if (!isStopped) {
+    if (!life.isClosed()) {
       held = ReplicaNumber.of(node.identity().node(), spec.admission());
       replica.open(spec, shards, () -> isBusy = false);
       node.introduction().run();
@@ -355,14 +356,6 @@ public final class LocalSeat {
 
   /** Retries, because the disk may recover and waiting loses nothing. */
   private void again(Runnable onFileLoop) {
-    node.seams()
-        .loop()
-        .schedule(
-            RETRY_NANOS,
-            () -> {
-              if (!isStopped) {
-                node.seams().fileLoop().execute(onFileLoop);
-              }
-            });
+    life.schedule(RETRY_NANOS, () -> node.seams().fileLoop().execute(onFileLoop));
   }
 }

@@ -10,12 +10,9 @@ import io.flotilla.shardctrler.state.Seats;
 
 /** Encodes the seats, for the network and the seats file, and a node's registration. Pure. */
 public final class SeatMessages {
-  /** The call that tells a node the seats. */
-  public static final String METHOD = "flotilla.internal.v1.Node/Seats";
-
   private SeatMessages() {}
 
-  /** The request of that call. */
+  /** The request that tells a node the seats. */
   public static SeatsRequest encode(String cluster, int shards, int featureLevel, Seats seats) {
     return SeatsRequest.newBuilder()
         .setCluster(cluster)

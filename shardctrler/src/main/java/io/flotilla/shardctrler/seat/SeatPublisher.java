@@ -1,9 +1,10 @@
 package io.flotilla.shardctrler.seat;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.state.ControllerState;
@@ -23,61 +24,41 @@ public final class SeatPublisher {
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
-  private final Rpc rpc;
+  private final Caller caller;
   private final String cluster;
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
   private final Supplier<CtrlCommand.Found> founders;
   private final TreeMap<Integer, Update> updates = new TreeMap<>();
-  private boolean isRunning;
   private boolean isFounding;
 
-  /**
-   * Increases each time this node becomes leader, which stops the retries of earlier leaderships.
-   */
-  private long generation;
-
   /** The last update sent to a node. */
-  private record Update(NodeAddress node, long version, long generation) {}
+  private record Update(NodeAddress node, long version) {}
 
   /**
+   * @param loop ends with the leadership. Updates already sent stay valid.
    * @param state supplies the current applied state
    * @param decisions the controller's log
    * @param founders the controller's initial voters, proposed if the log has no seats yet
    */
   public SeatPublisher(
-      EventLoop loop,
+      Scope loop,
       Rpc rpc,
       String cluster,
       Supplier<ControllerState> state,
       Decisions decisions,
       Supplier<CtrlCommand.Found> founders) {
     this.loop = loop;
-    this.rpc = rpc;
+    this.caller = Caller.on(loop, rpc);
     this.cluster = cluster;
     this.state = state;
     this.decisions = decisions;
     this.founders = founders;
   }
 
-  /** This node leads, and has applied what was committed before. */
-  public void start() {
-    isRunning = true;
-    generation++;
-    onApplied();
-  }
-
-  /** Called when this node loses leadership. Updates already sent stay valid. */
-  public void stop() {
-    isRunning = false;
-    updates.clear();
-  }
-
-  /** Called after entries were applied. */
+  /** Called at the start, and after entries were applied. */
   public void onApplied() {
-    if (isRunning) {
-      state.get().seats().ifPresentOrElse(this::sendAll, this::found);
-    }
+    state.get().seats().ifPresentOrElse(this::sendAll, this::found);
   }
 
   private void found() {
@@ -95,7 +76,7 @@ public final class SeatPublisher {
   private void sendAll(Seats seats) {
     updates.keySet().retainAll(state.get().nodes().keySet());
     for (NodeAddress node : state.get().nodes().values()) {
-      Update update = new Update(node, seats.version(), generation);
+      Update update = new Update(node, seats.version());
       if (!update.equals(updates.put(node.node(), update))) {
         send(update, seats);
       }
@@ -104,19 +85,16 @@ public final class SeatPublisher {
 
   private void send(Update update, Seats seats) {
     ControllerState now = state.get();
-    ByteString message =
-        SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats)
-            .toByteString();
-    rpc.ask(
+    caller.ask(
         update.node().client(),
-        SeatMessages.METHOD,
-        message,
+        InternalApi.Node.SEATS,
+        SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats),
         ASK_NANOS,
-        Replies.of(
-            response -> {}, failure -> loop.schedule(RETRY_NANOS, () -> resend(update, seats))));
+        response -> {},
+        failure -> loop.schedule(RETRY_NANOS, () -> resend(update, seats)));
   }
 
-  /** Retries unless the update is superseded or leadership was lost. */
+  /** Retries unless the update is superseded. */
   private void resend(Update update, Seats seats) {
     if (update.equals(updates.get(update.node().node()))) {
       send(update, seats);

@@ -1,11 +1,12 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.CtrlCommand.Assign;
 import io.flotilla.shardctrler.state.CtrlCommand.Replace;
+import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.MoveRequest;
 import io.flotilla.v1.ReplaceRequest;
 import java.util.List;
@@ -44,21 +45,18 @@ final class Assignments {
     this.changes = changes;
   }
 
-  /**
-   * @param remainingNanos time until the caller's deadline; the response comes before it
-   */
-  void serve(MoveRequest request, long remainingNanos, RpcReply reply) {
+  /** Moves a shard. The response comes before the caller's deadline. */
+  void move(MoveRequest request, Reply<ChangeResponse> reply) {
     Assign assign = new Assign(request.getShard(), request.getGid());
-    long until = loop.nanoTime() + Math.min(LEADER_WAIT_NANOS, remainingNanos / 2);
+    long until = loop.nanoTime() + Math.min(LEADER_WAIT_NANOS, reply.call().remainingNanos() / 2);
     log.read(reply, () -> assign(assign, until, reply));
   }
 
   /** Moves a replica, unless the node that should take it is above its quota. */
-  void serve(ReplaceRequest request, RpcReply reply) {
+  void replace(ReplaceRequest request, Reply<ChangeResponse> reply) {
     Replace replace = new Replace(request.getGid(), request.getFrom(), request.getTo());
-    survey.ask(
+    survey.replicas(
         Stream.ofNullable(machine.state().nodes().get(request.getTo())).toList(),
-        Methods.REPLICAS,
         replicas -> {
           Optional<String> shortage = Loads.shortage(replicas);
           if (shortage.isEmpty()) {
@@ -75,16 +73,15 @@ final class Assignments {
         && machine.state().map().shard(assign.shard()).owner() == assign.gid();
   }
 
-  private void assign(Assign assign, long untilNanos, RpcReply reply) {
+  private void assign(Assign assign, long untilNanos, Reply<ChangeResponse> reply) {
     Optional<GroupMembers> group =
         Optional.ofNullable(machine.state().map().groups().get(assign.gid()));
     if (group.isEmpty()) {
       changes.change(assign, reply); // The state machine refuses it.
       return;
     }
-    survey.ask(
+    survey.replicas(
         group.get().nodes(),
-        Methods.REPLICAS,
         replicas -> {
           Optional<String> shortage = Loads.shortage(replicas);
           if (shortage.isPresent() && !isOwner(assign)) {

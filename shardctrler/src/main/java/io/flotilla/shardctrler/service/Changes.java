@@ -1,9 +1,6 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
 import io.flotilla.shardctrler.state.CtrlResult.Changed;
@@ -22,46 +19,38 @@ final class Changes {
     this.log = log;
   }
 
-  /** Serves {@code call} if it is one of them; false if not. */
-  boolean serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    ByteString bytes = call.request();
-    switch (call.method()) {
-      case Methods.LEAVE -> {
-        LeaveRequest leave = LeaveRequest.parseFrom(bytes);
-        change(
-            new CtrlCommand.Leave(leave.getGidsList(), leave.getHold(), leave.getForce()), reply);
-      }
-      case Methods.ABANDON -> {
-        AbandonRequest abandon = AbandonRequest.parseFrom(bytes);
-        change(new CtrlCommand.Abandon(abandon.getGid(), abandon.getReason()), reply);
-      }
-      case Methods.CANCEL ->
-          change(new CtrlCommand.Cancel(CancelRequest.parseFrom(bytes).getMove()), reply);
-      case Methods.PIN ->
-          change(new CtrlCommand.Pin(PinRequest.parseFrom(bytes).getShard(), true), reply);
-      case Methods.UNPIN ->
-          change(new CtrlCommand.Pin(PinRequest.parseFrom(bytes).getShard(), false), reply);
+  void leave(LeaveRequest leave, Reply<ChangeResponse> reply) {
+    change(new CtrlCommand.Leave(leave.getGidsList(), leave.getHold(), leave.getForce()), reply);
+  }
 
-      default -> {
-        return false;
-      }
-    }
-    return true;
+  void abandon(AbandonRequest abandon, Reply<ChangeResponse> reply) {
+    change(new CtrlCommand.Abandon(abandon.getGid(), abandon.getReason()), reply);
+  }
+
+  void cancel(CancelRequest cancel, Reply<ChangeResponse> reply) {
+    change(new CtrlCommand.Cancel(cancel.getMove()), reply);
+  }
+
+  void pin(PinRequest pin, Reply<ChangeResponse> reply) {
+    change(new CtrlCommand.Pin(pin.getShard(), true), reply);
+  }
+
+  void unpin(PinRequest pin, Reply<ChangeResponse> reply) {
+    change(new CtrlCommand.Pin(pin.getShard(), false), reply);
   }
 
   /** Proposes {@code command} and responds with the resulting map version. */
-  void change(CtrlCommand command, RpcReply reply) {
+  void change(CtrlCommand command, Reply<ChangeResponse> reply) {
     log.change(
         command,
-        reply,
+        reply::fail,
         result -> {
           Changed changed = (Changed) result;
           reply.answer(
               ChangeResponse.newBuilder()
                   .setVersion(changed.version())
                   .addAllWarnings(changed.warnings())
-                  .build()
-                  .toByteString());
+                  .build());
         });
   }
 

@@ -1,13 +1,13 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.internal.v1.ControllerCall;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class ControllerForwarder {
   private static final long QUERY_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
-  private final Rpc rpc;
+  private final Caller caller;
   private final Supplier<List<String>> controllers;
   private final TreeSet<String> silent = new TreeSet<>();
   private String leader = "";
@@ -34,7 +34,7 @@ final class ControllerForwarder {
    */
   ControllerForwarder(EventLoop loop, Rpc rpc, Supplier<List<String>> controllers) {
     this.loop = loop;
-    this.rpc = rpc;
+    this.caller = Caller.on(loop, rpc);
     this.controllers = controllers;
   }
 
@@ -65,7 +65,8 @@ final class ControllerForwarder {
   private final class Attempt {
     private final Call call;
     private final RpcReply reply;
-    private final ByteString wrapped;
+    private final ControllerCall wrapped;
+    private final boolean isQuery;
     private final long deadline;
     private final List<String> untried;
     private String asked = "";
@@ -79,11 +80,8 @@ final class ControllerForwarder {
       // Leadership may move during the search. After this many tries the caller must retry.
       this.triesLeft = 2 * untried.size() + 2;
       this.wrapped =
-          ControllerCall.newBuilder()
-              .setMethod(call.method())
-              .setRequest(call.request())
-              .build()
-              .toByteString();
+          ControllerCall.newBuilder().setMethod(call.method()).setRequest(call.request()).build();
+      this.isQuery = ControllerService.isQuery(call.method());
       if (!silent.contains(first)) {
         prefer(first);
       }
@@ -97,12 +95,13 @@ final class ControllerForwarder {
         return;
       }
       asked = untried.remove(0);
-      rpc.ask(
+      caller.ask(
           asked,
-          Methods.FORWARD,
+          InternalApi.Forward.CONTROLLER,
           wrapped,
           attemptNanos(remaining),
-          Replies.onLoop(loop, this::answered, this::failed));
+          this::answered,
+          this::failed);
     }
 
     /**
@@ -110,40 +109,36 @@ final class ControllerForwarder {
      * execute it twice. A query leaves half of its time for other nodes.
      */
     private long attemptNanos(long remaining) {
-      if (call.method().equals(Methods.WATCH_AFTER)) {
+      if (call.method().equals(Controller.WATCH_AFTER.name())) {
         return Math.min(remaining, Watchers.HOLD_NANOS_MAX + QUERY_NANOS);
       }
-      if (!Methods.isRetryable(call.method())) {
+      if (!isQuery) {
         return remaining;
       }
       // While any node is off, the leader needs the whole time of a survey for these.
       boolean isSurvey =
-          List.of(Methods.STATUS, Methods.NODES, Methods.PLACEMENT).contains(call.method());
+          List.of(Controller.STATUS.name(), Controller.NODES.name(), Controller.PLACEMENT.name())
+              .contains(call.method());
       long survey = isSurvey ? Math.min(remaining, Survey.TIMEOUT_NANOS) : 0;
       return survey + Math.min((remaining - survey + 1) / 2, 2 * QUERY_NANOS);
     }
 
-    private void answered(ByteString bytes) {
+    private void answered(ControllerAnswer answer) {
       silent.remove(asked);
-      try {
-        ControllerAnswer answer = ControllerAnswer.parseFrom(bytes);
-        switch (answer.getResultCase()) {
-          case ANSWER -> {
-            leader = asked;
-            reply.answer(answer.getAnswer());
-          }
-          case ELSEWHERE -> {
-            prefer(answer.getElsewhere().getAddress());
-            next();
-          }
-          case INVALID -> reply.fail(Failures.invalid(answer.getInvalid()));
-          case BUSY -> reply.fail(Failures.busy(answer.getBusy()));
-          case UNKNOWN -> reply.fail(Failures.unknown(answer.getUnknown()));
-          case UNAVAILABLE -> reply.fail(Failures.unavailable(answer.getUnavailable()));
-          case RESULT_NOT_SET -> lost("the controller's answer is empty");
+      switch (answer.getResultCase()) {
+        case ANSWER -> {
+          leader = asked;
+          reply.answer(answer.getAnswer());
         }
-      } catch (InvalidProtocolBufferException malformed) {
-        lost("the controller's answer is malformed");
+        case ELSEWHERE -> {
+          prefer(answer.getElsewhere().getAddress());
+          next();
+        }
+        case INVALID -> reply.fail(Failures.invalid(answer.getInvalid()));
+        case BUSY -> reply.fail(Failures.busy(answer.getBusy()));
+        case UNKNOWN -> reply.fail(Failures.unknown(answer.getUnknown()));
+        case UNAVAILABLE -> reply.fail(Failures.unavailable(answer.getUnavailable()));
+        case RESULT_NOT_SET -> lost("the controller's answer is empty");
       }
     }
 
@@ -151,7 +146,7 @@ final class ControllerForwarder {
       if (failure.code() == RpcFailure.Code.NO_ANSWER || failure.code() == RpcFailure.Code.UNSENT) {
         silent.add(asked);
       }
-      if (failure.isDefinite() || Methods.isRetryable(call.method())) {
+      if (failure.isDefinite() || isQuery) {
         next();
       } else {
         lost(failure.message());
@@ -159,8 +154,7 @@ final class ControllerForwarder {
     }
 
     private void lost(String why) {
-      reply.fail(
-          Methods.isRetryable(call.method()) ? Failures.unavailable(why) : Failures.unknown(why));
+      reply.fail(isQuery ? Failures.unavailable(why) : Failures.unknown(why));
     }
 
     private void prefer(String address) {

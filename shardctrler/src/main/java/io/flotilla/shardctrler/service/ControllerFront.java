@@ -1,10 +1,15 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LocalCaller;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.request.PublicApi.Controller;
+import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.internal.v1.ControllerCall;
 
 /**
@@ -26,21 +31,25 @@ final class ControllerFront {
 
   /** Binds everything, before the port opens, and begins to follow the map. */
   void bind(RpcServer server) {
-    for (String method : Methods.SERVED) {
+    for (String method : ControllerService.methods()) {
       server.bind(method, (call, reply) -> loop.execute(() -> route(call, reply)));
     }
-    server.bind(Methods.FORWARD, (call, reply) -> loop.execute(() -> serveForwarded(call, reply)));
-    server.bindStream(Methods.WATCH, stream -> new WatchStream(loop, this, stream));
+    new LoopServer(loop, server).bind(InternalApi.Forward.CONTROLLER, this::serveForwarded);
+    server.bindStream(Controller.WATCH.name(), stream -> new WatchStream(loop, caller(), stream));
     relay.start();
   }
 
-  /** Serves a call of a client, or of a role of this node. */
-  void route(Call call, RpcReply reply) {
+  /** How the parts of this node call the controller. */
+  LocalCaller caller() {
+    return new LocalCaller(loop, this::route);
+  }
+
+  private void route(Call call, RpcReply reply) {
     if (backend.leads()) {
       backend.serve(call, reply);
-    } else if (call.method().equals(Methods.WATCH_AFTER)) {
+    } else if (call.method().equals(Controller.WATCH_AFTER.name())) {
       relay.take(call, backend.leaderAddress(), reply);
-    } else if (call.method().equals(Methods.QUERY)) {
+    } else if (call.method().equals(Controller.QUERY.name())) {
       relay.query(call, backend.leaderAddress(), reply);
     } else {
       forwarder.forward(call, backend.leaderAddress(), reply);
@@ -53,19 +62,15 @@ final class ControllerFront {
     return known.isEmpty() ? forwarder.leader() : known;
   }
 
-  private void serveForwarded(Call call, RpcReply reply) {
+  private void serveForwarded(ControllerCall inner, Reply<ControllerAnswer> reply) {
     ForwardedReply wrapping = new ForwardedReply(reply, backend, this::leaderAddress);
-    if (!backend.leads()) {
-      wrapping.elsewhere();
-      return;
-    }
-    try {
-      ControllerCall inner = ControllerCall.parseFrom(call.request());
+    if (backend.leads()) {
+      Call outer = reply.call();
       backend.serve(
-          new Call(inner.getMethod(), inner.getRequest(), call.remainingNanos(), call.caller()),
+          new Call(inner.getMethod(), inner.getRequest(), outer.remainingNanos(), outer.caller()),
           wrapping);
-    } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(Failures.invalid("malformed request"));
+    } else {
+      wrapping.elsewhere();
     }
   }
 }

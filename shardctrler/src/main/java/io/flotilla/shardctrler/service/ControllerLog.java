@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
@@ -45,28 +46,28 @@ final class ControllerLog implements Decisions {
   }
 
   /** Proposes a caller's command; {@code then} turns the result into the response. */
-  void change(CtrlCommand command, RpcReply reply, Consumer<CtrlResult> then) {
+  void change(CtrlCommand command, Consumer<RpcFailure> onFailure, Consumer<CtrlResult> then) {
     group.propose(
         CommandCodec.encode(command),
         outcome -> {
           if (outcome instanceof ProposeResult.Applied<CtrlResult> applied) {
             if (applied.result() instanceof CtrlResult.Refused refused) {
-              reply.fail(Failures.invalid(refused.reason()));
+              onFailure.accept(Failures.invalid(refused.reason()));
             } else {
               then.accept(applied.result());
             }
           } else if (outcome instanceof ProposeResult.NotLeader) {
-            reply.fail(Failures.unavailable(NOT_LEADER));
+            onFailure.accept(Failures.unavailable(NOT_LEADER));
           } else if (outcome instanceof ProposeResult.Busy) {
-            reply.fail(Failures.busy("the controller is overloaded"));
+            onFailure.accept(Failures.busy("the controller is overloaded"));
           } else {
-            reply.fail(Failures.unknown("the controller lost its leader during the call"));
+            onFailure.accept(Failures.unknown("the controller lost its leader during the call"));
           }
         });
   }
 
   /** Runs {@code read} after a read index, so that it is linearizable. */
-  void read(RpcReply reply, Runnable read) {
+  void read(Reply<?> reply, Runnable read) {
     group.readIndex(
         result -> {
           if (result instanceof ReadResult.Ready) {

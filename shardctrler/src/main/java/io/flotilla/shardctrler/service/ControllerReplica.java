@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.RaftGroup;
@@ -20,23 +21,37 @@ import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** An open controller replica and the drivers that run while it leads. Owned by the loop. */
 final class ControllerReplica {
   private static final long RETRY_NANOS = 100_000_000L;
 
   private final NodeAccess node;
-  private final EventLoop loop;
+  private final ControllerConfig config;
   private final ControllerMachine machine;
   private final RaftGroup<CtrlResult> group;
+  private final ControllerLog log;
   private final ControllerService service;
-  private final MoveDriver driver;
-  private final ReplacementDriver replacements;
-  private final SeatPublisher seats;
-  private final SessionExpiry expiry;
-  private final LevelDriver level;
   private final PlacementService placement;
   private long termLed;
+
+  /** The latest leadership, which is open while it lasts. */
+  private Optional<Scope> leadership = Optional.empty();
+
+  private Optional<Drivers> drivers = Optional.empty();
+
+  /**
+   * The drivers of one leadership. The next one starts with new ones, from the replicated state.
+   */
+  record Drivers(
+      MoveDriver moves, ReplacementDriver replacements, SeatPublisher seats, SessionExpiry expiry) {
+    void onApplied() {
+      moves.onApplied();
+      replacements.onApplied();
+      seats.onApplied();
+    }
+  }
 
   ControllerReplica(
       NodeAccess node,
@@ -44,34 +59,18 @@ final class ControllerReplica {
       ControllerMachine machine,
       RaftGroup<CtrlResult> group) {
     this.node = node;
-    this.loop = node.seams().loop();
+    this.config = config;
     this.machine = machine;
     this.group = group;
+    EventLoop loop = node.seams().loop();
     Rpc rpc = node.seams().rpc();
-    ControllerLog log = new ControllerLog(loop, group);
-    this.driver = new MoveDriver(loop, rpc, machine::state, log, config.limits());
     String cluster = node.identity().cluster();
-    this.seats = new SeatPublisher(loop, rpc, cluster, machine::state, log, this::founders);
-    OwnVoters own = new OwnVoters(() -> group.status().membership(), group::changeMembers);
-    this.replacements = new ReplacementDriver(loop, rpc, own, machine::state, log);
-    this.expiry = new SessionExpiry(loop, rpc, machine::state, log, config.blockLifeNanos());
-    Survey survey = new Survey(loop, rpc);
-    this.level =
-        new LevelDriver(
-            loop,
-            machine::state,
-            log,
-            then ->
-                survey.ask(
-                    machine.state().nodes().values(),
-                    Methods.HELLO,
-                    hellos -> then.accept(Views.featureLevels(hellos))),
-            node.config().featureLevel());
+    this.log = new ControllerLog(loop, group);
     LeaderTransfers transfers = new LeaderTransfers(loop, rpc, group, machine::state);
     this.placement = new PlacementService(node, config.placement(), machine::state, log, transfers);
     this.service =
         new ControllerService(
-            loop, rpc, cluster, config, node::find, machine, log, driver, expiry, placement);
+            loop, rpc, cluster, config, node::find, machine, log, () -> drivers, placement);
     learnNodes();
   }
 
@@ -90,7 +89,10 @@ final class ControllerReplica {
     } else if (status.term() != termLed) {
       stepDown();
       termLed = status.term();
-      takeOver(termLed);
+      Scope term = new Scope(node.seams().loop());
+      term.onClose(service.watchers()::dismiss);
+      leadership = Optional.of(term);
+      takeOver(term);
     }
   }
 
@@ -98,47 +100,55 @@ final class ControllerReplica {
   void onApplied() {
     learnNodes();
     service.watchers().offer(state().map());
-    driver.onApplied();
-    replacements.onApplied();
-    seats.onApplied();
+    drivers.ifPresent(Drivers::onApplied);
     placement.onApplied();
   }
 
   /** Stops all work that only a leader does. */
   void stepDown() {
-    if (termLed != 0) {
-      termLed = 0;
-      driver.stop();
-      replacements.stop();
-      seats.stop();
-      expiry.stop();
-      level.stop();
-      placement.stop();
-      service.watchers().dismiss();
-    }
+    termLed = 0;
+    drivers = Optional.empty();
+    leadership.ifPresent(Scope::close);
   }
 
   /**
    * Starts the drivers once all entries of earlier terms are applied. Acting on older state would
    * be safe, but would send obsolete commands to groups.
    */
-  private void takeOver(long term) {
+  private void takeOver(Scope term) {
     group.readIndex(
         result -> {
-          if (term != termLed || result instanceof ReadResult.NotLeader) {
+          if (term.isClosed() || result instanceof ReadResult.NotLeader) {
             return;
           }
           if (result instanceof ReadResult.Ready) {
-            driver.start();
-            replacements.start();
-            seats.start();
-            expiry.start();
-            level.start();
-            placement.start();
+            startDrivers(term);
           } else {
-            loop.schedule(RETRY_NANOS, () -> takeOver(term));
+            term.schedule(RETRY_NANOS, () -> takeOver(term));
           }
         });
+  }
+
+  private void startDrivers(Scope term) {
+    Rpc rpc = node.seams().rpc();
+    OwnVoters own = new OwnVoters(() -> group.status().membership(), group::changeMembers);
+    Drivers started =
+        new Drivers(
+            new MoveDriver(term, rpc, this::state, log, config.limits()),
+            new ReplacementDriver(term, rpc, own, this::state, log),
+            new SeatPublisher(
+                term, rpc, node.identity().cluster(), this::state, log, this::founders),
+            new SessionExpiry(term, rpc, this::state, log, config.blockLifeNanos()));
+    drivers = Optional.of(started);
+    started.onApplied();
+    started.expiry().start();
+    Survey survey = new Survey(term, rpc);
+    LevelDriver.Nodes levels =
+        then ->
+            survey.hellos(
+                state().nodes().values(), hellos -> then.accept(Views.featureLevels(hellos)));
+    new LevelDriver(term, this::state, log, levels, node.config().featureLevel()).start();
+    placement.start(term);
   }
 
   /** Until the log records the seats, the voters are those from bootstrap. */

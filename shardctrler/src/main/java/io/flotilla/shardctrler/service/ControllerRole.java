@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
@@ -33,6 +34,7 @@ public final class ControllerRole implements NodeRole {
   private Optional<HeldController> held = Optional.empty();
   private Optional<LocalSeat> seat = Optional.empty();
   private Optional<Registration> registration = Optional.empty();
+  private Optional<Scope> life = Optional.empty();
   private Runnable observer = () -> {};
 
   /** A role that has not started. */
@@ -53,22 +55,29 @@ public final class ControllerRole implements NodeRole {
 
   @Override
   public void start(NodeAccess node) {
-    HeldController controller = new HeldController(node, config, () -> observer.run());
+    Seams seams = node.seams();
+    Scope scope = new Scope(seams.loop());
+    life = Optional.of(scope);
+    HeldController controller = new HeldController(node, scope, config, () -> observer.run());
     LocalSeat place =
         new LocalSeat(
-            node, controller, this::knownUsers, () -> registration.ifPresent(Registration::repeat));
-    Seams seams = node.seams();
+            node,
+            scope,
+            controller,
+            this::knownUsers,
+            () -> registration.ifPresent(Registration::repeat));
     ControllerForwarder forwarder =
         new ControllerForwarder(seams.loop(), seams.rpc(), place::controllers);
     ControllerFront front = new ControllerFront(seams.loop(), controller, forwarder);
     front.bind(seams.server());
-    Registration registered = new Registration(node, front, config.placement().host());
+    Registration registered =
+        new Registration(node, scope, front.caller(), config.placement().host());
     held = Optional.of(controller);
     seat = Optional.of(place);
     registration = Optional.of(registered);
     registered.start();
     place.start();
-    sync = users.map(local -> new UserSync(node, front::route, local));
+    sync = users.map(local -> new UserSync(node, scope, front.caller(), local));
     sync.ifPresent(UserSync::start);
     new SeatReportService(node, place, this::knownUsers).bind();
     new ProfileService(node, config.placement()).bind();
@@ -80,10 +89,7 @@ public final class ControllerRole implements NodeRole {
 
   @Override
   public void stop() {
-    sync.ifPresent(UserSync::stop);
-    registration.ifPresent(Registration::stop);
-    seat.ifPresent(LocalSeat::stop);
-    held.ifPresent(HeldController::stop);
+    life.ifPresent(Scope::close);
   }
 
   /** Calls {@code observer} after each applied batch of entries. It must not call the host. */

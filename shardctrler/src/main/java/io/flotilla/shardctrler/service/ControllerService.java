@@ -1,9 +1,13 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.InternalApi.Node;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.LoopServer.Handler;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
@@ -11,49 +15,98 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
+import io.flotilla.client.request.PublicApi.Controller;
+import io.flotilla.client.request.PublicApi.Users;
 import io.flotilla.internal.v1.EvacuateRequest;
+import io.flotilla.internal.v1.EvacuateResponse;
+import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.internal.v1.MoveReport;
 import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.RegisterResponse;
+import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ReportResponse;
 import io.flotilla.raft.ReplicaNumber;
-import io.flotilla.shardctrler.move.MoveDriver;
-import io.flotilla.shardctrler.move.SessionExpiry;
+import io.flotilla.shardctrler.move.MoveProgress;
+import io.flotilla.shardctrler.service.ControllerReplica.Drivers;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
-import io.flotilla.v1.MoveRequest;
 import io.flotilla.v1.MovesRequest;
+import io.flotilla.v1.MovesResponse;
+import io.flotilla.v1.NodesRequest;
+import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
-import io.flotilla.v1.RebalanceRequest;
-import io.flotilla.v1.ReplaceRequest;
+import io.flotilla.v1.StatusRequest;
+import io.flotilla.v1.StatusResponse;
 import io.flotilla.v1.WatchRequest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Serves controller calls on the leader. Reads use a read index and are linearizable. Owned by the
  * loop.
  */
 final class ControllerService implements Backend {
+  /** All calls that the controller's leader answers. The other nodes forward them. */
+  private static final SortedMap<String, Row<?, ?>> TABLE =
+      byName(
+          asks(Controller.QUERY, at -> at::query),
+          asks(Controller.WATCH_AFTER, at -> at::watchAfter),
+          asks(Controller.MOVES, at -> at::moves),
+          asks(Controller.NODES, at -> at::nodes),
+          asks(Controller.STATUS, at -> at::status),
+          asks(Controller.PLACEMENT, at -> at.placement::dryRun),
+          asks(Users.LIST, at -> at.users::list),
+          asks(Users.EXPORT, at -> at.users::export),
+          asks(Node.SYNC_USERS, at -> at.users::sync),
+          asks(InternalApi.Group.REPORT, at -> at::report),
+          changes(Controller.JOIN, at -> at.placement::joinWhereThereIsRoom),
+          changes(Controller.LEAVE, at -> at.changes::leave),
+          changes(Controller.ABANDON, at -> at.changes::abandon),
+          changes(Controller.CANCEL, at -> at.changes::cancel),
+          changes(Controller.PIN, at -> at.changes::pin),
+          changes(Controller.UNPIN, at -> at.changes::unpin),
+          changes(Controller.MOVE, at -> at.assignments::move),
+          changes(Controller.REPLACE, at -> at.assignments::replace),
+          changes(Controller.REBALANCE, at -> at.rebalancing::serve),
+          changes(Controller.DRAIN, at -> at.placement::drainToWhereThereIsRoom),
+          changes(Controller.TRANSFER_LEADER, at -> at.placement::transferLeader),
+          changes(Controller.SET_PLACEMENT, at -> at.placement::set),
+          changes(Controller.FORGET_NODE, at -> at.placement::forget),
+          changes(Controller.RAISE_EPOCHS, at -> at.placement::raiseEpochs),
+          changes(Users.CHANGE, at -> at.users::change),
+          changes(Node.REGISTER, at -> at::register),
+          changes(Node.LEASE_BLOCK, at -> at::lease),
+          changes(InternalApi.Recovery.EVACUATE, at -> at::evacuate));
+
+  private record Row<Q extends MessageLite, R extends MessageLite>(
+      Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler, boolean isQuery) {
+    void serve(ControllerService service, Call call, RpcReply reply) {
+      LoopServer.serve(method, handler.apply(service), call, reply);
+    }
+  }
+
   private final String cluster;
   private final ControllerConfig config;
   private final IntFunction<Optional<NodeAddress>> addresses;
   private final ControllerMachine machine;
   private final ControllerLog log;
-  private final MoveDriver driver;
-  private final SessionExpiry expiry;
+  private final Supplier<Optional<Drivers>> drivers;
   private final Watchers watchers;
   private final Survey survey;
   private final DuplicateNodeCheck duplicates;
@@ -74,16 +127,14 @@ final class ControllerService implements Backend {
       IntFunction<Optional<NodeAddress>> addresses,
       ControllerMachine machine,
       ControllerLog log,
-      MoveDriver driver,
-      SessionExpiry expiry,
+      Supplier<Optional<Drivers>> drivers,
       PlacementService placement) {
     this.cluster = cluster;
     this.config = config;
     this.addresses = addresses;
     this.machine = machine;
     this.log = log;
-    this.driver = driver;
-    this.expiry = expiry;
+    this.drivers = drivers;
     this.survey = new Survey(loop, rpc);
     this.duplicates = new DuplicateNodeCheck(survey);
     this.changes = new Changes(log);
@@ -92,6 +143,36 @@ final class ControllerService implements Backend {
     this.placement = placement;
     this.users = new UserService(loop, cluster, machine::state, log, survey);
     this.watchers = new Watchers(loop, new MapFeed(cluster, state().map()));
+  }
+
+  static Set<String> methods() {
+    return TABLE.keySet();
+  }
+
+  /**
+   * Whether the method changes nothing. Only then may a node that forwards it try another node
+   * after a silence, and report a lost answer as a call without effect.
+   */
+  static boolean isQuery(String method) {
+    return TABLE.containsKey(method) && TABLE.get(method).isQuery();
+  }
+
+  private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> asks(
+      Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler) {
+    return new Row<>(method, handler, true);
+  }
+
+  private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> changes(
+      Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler) {
+    return new Row<>(method, handler, false);
+  }
+
+  private static SortedMap<String, Row<?, ?>> byName(Row<?, ?>... rows) {
+    TreeMap<String, Row<?, ?>> table = new TreeMap<>();
+    for (Row<?, ?> row : rows) {
+      table.put(row.method().name(), row);
+    }
+    return table;
   }
 
   /** The long polls for a newer map. The replica notifies them of applied entries. */
@@ -111,60 +192,48 @@ final class ControllerService implements Backend {
 
   @Override
   public void serve(Call call, RpcReply reply) {
-    try {
-      if (!changes.serve(call, reply)
-          && !placement.serve(call, reply)
-          && !users.serve(call, reply)) {
-        dispatch(call, reply);
-      }
-    } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(Failures.invalid("malformed request"));
+    Row<?, ?> row = TABLE.get(call.method());
+    if (row == null) {
+      reply.fail(Failures.invalid("the controller has no " + call.method()));
+    } else {
+      row.serve(this, call, reply);
     }
   }
 
-  private void dispatch(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    ByteString bytes = call.request();
-    switch (call.method()) {
-      case Methods.QUERY -> query(QueryRequest.parseFrom(bytes), reply);
-      case Methods.WATCH_AFTER -> {
-        WatchRequest request = WatchRequest.parseFrom(bytes);
-        log.read(reply, () -> watchers.await(request, call.remainingNanos(), reply));
-      }
-      case Methods.MOVES -> {
-        boolean isFinishedToo = MovesRequest.parseFrom(bytes).getFinished();
-        log.read(
-            reply,
-            () ->
-                reply.answer(Views.moves(state(), isFinishedToo, driver::progress).toByteString()));
-      }
-      case Methods.NODES ->
-          log.read(
-              reply,
-              () ->
-                  survey.askWithLinks(
-                      state().nodes().values(),
-                      Methods.HELLO,
-                      (hellos, links) ->
-                          reply.answer(Views.nodes(state(), hellos, links).toByteString())));
-      case Methods.STATUS -> log.read(reply, () -> status(reply));
-      case Methods.MOVE ->
-          assignments.serve(MoveRequest.parseFrom(bytes), call.remainingNanos(), reply);
-      case Methods.REPLACE -> assignments.serve(ReplaceRequest.parseFrom(bytes), reply);
-      case Methods.EVACUATE ->
-          new EvacuateCall(log, machine, EvacuateRequest.parseFrom(bytes), reply).serve();
-      case Methods.REBALANCE -> rebalancing.serve(RebalanceRequest.parseFrom(bytes), reply);
-
-      case Methods.REGISTER -> register(RegisterRequest.parseFrom(bytes), reply);
-      case Methods.LEASE_BLOCK -> lease(LeaseBlockRequest.parseFrom(bytes), reply);
-      case Methods.REPORT -> {
-        MoveReport.parseFrom(bytes).getStatusList().forEach(driver::onReport);
-        reply.answer(ReportResponse.getDefaultInstance().toByteString());
-      }
-      default -> reply.fail(Failures.invalid("the controller has no " + call.method()));
-    }
+  private void watchAfter(WatchRequest request, Reply<QueryResponse> reply) {
+    log.read(reply, () -> watchers.await(request, reply.call().remainingNanos(), reply.bytes()));
   }
 
-  private void query(QueryRequest request, RpcReply reply) {
+  private void moves(MovesRequest request, Reply<MovesResponse> reply) {
+    log.read(
+        reply, () -> reply.answer(Views.moves(state(), request.getFinished(), this::progress)));
+  }
+
+  private Optional<MoveProgress> progress(long move) {
+    return drivers.get().flatMap(running -> running.moves().progress(move));
+  }
+
+  private void report(MoveReport report, Reply<ReportResponse> reply) {
+    drivers.get().ifPresent(running -> report.getStatusList().forEach(running.moves()::onReport));
+    reply.answer(ReportResponse.getDefaultInstance());
+  }
+
+  private void evacuate(EvacuateRequest request, Reply<EvacuateResponse> reply) {
+    new EvacuateCall(log, machine, request, reply).serve();
+  }
+
+  private void nodes(NodesRequest request, Reply<NodesResponse> reply) {
+    log.read(
+        reply,
+        () -> {
+          Survey.Round round = survey.of(state().nodes().values());
+          SortedMap<Integer, HelloResponse> hellos = round.hellos();
+          DownLinks links = new DownLinks(round.links());
+          round.then(() -> reply.answer(Views.nodes(state(), hellos, links)));
+        });
+  }
+
+  private void query(QueryRequest request, Reply<QueryResponse> reply) {
     long version = request.getVersion();
     if (version < -1) {
       reply.fail(Failures.invalid("there is no version " + version));
@@ -175,8 +244,10 @@ final class ControllerService implements Backend {
         () -> {
           if (version == -1 || version > state().map().version()) {
             watchers.offer(state().map());
-            reply.answer(
-                watchers.feed().since(request.getKnownCluster(), request.getKnownVersion()));
+            reply
+                .bytes()
+                .answer(
+                    watchers.feed().since(request.getKnownCluster(), request.getKnownVersion()));
             return;
           }
           Optional<ShardMap> map = state().map(version);
@@ -194,19 +265,24 @@ final class ControllerService implements Backend {
         });
   }
 
-  private void status(RpcReply reply) {
-    survey.askWithLinks(
-        state().nodes().values(),
-        Methods.REPLICAS,
-        (replicas, links) ->
-            reply.answer(
-                Views.status(cluster, log.leader(), state(), replicas).toBuilder()
-                    .addAllControllers(voting())
-                    .addAllLinksDown(links.all())
-                    .addAllWarnings(Loads.diskWarnings(replicas))
-                    .addAllWarnings(placement.warnings(replicas, links))
-                    .build()
-                    .toByteString()));
+  private void status(StatusRequest request, Reply<StatusResponse> reply) {
+    log.read(
+        reply,
+        () -> {
+          Survey.Round round = survey.of(state().nodes().values());
+          SortedMap<Integer, ReplicasResponse> replicas = round.replicas();
+          DownLinks links = new DownLinks(round.links());
+          round.then(() -> reply.answer(statusOf(replicas, links)));
+        });
+  }
+
+  private StatusResponse statusOf(SortedMap<Integer, ReplicasResponse> replicas, DownLinks links) {
+    return Views.status(cluster, log.leader(), state(), replicas).toBuilder()
+        .addAllControllers(voting())
+        .addAllLinksDown(links.all())
+        .addAllWarnings(Loads.diskWarnings(replicas))
+        .addAllWarnings(placement.warnings(replicas, links))
+        .build();
   }
 
   /** A node that has lost its disk does not count, though its old replica may still be a member. */
@@ -218,7 +294,7 @@ final class ControllerService implements Backend {
   }
 
   /** An uninitialized node learns its cluster here. A node of another cluster is refused. */
-  private void register(RegisterRequest request, RpcReply reply) {
+  private void register(RegisterRequest request, Reply<RegisterResponse> reply) {
     NodeAddress node = Messages.node(request.getNode());
     if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
       reply.fail(Failures.invalid("this is cluster " + cluster));
@@ -233,14 +309,16 @@ final class ControllerService implements Backend {
   }
 
   private void register(
-      CtrlCommand.Register command, Optional<NodeAddress> duplicate, RpcReply reply) {
+      CtrlCommand.Register command,
+      Optional<NodeAddress> duplicate,
+      Reply<RegisterResponse> reply) {
     NodeAddress node = command.node();
     if (duplicate.isPresent()) {
       String where = duplicate.get().client();
       reply.fail(
           Failures.invalid("there is a node " + node.node() + " at " + where + "; ids are unique"));
     } else {
-      log.change(command, reply, result -> reply.answer(registered(node).toByteString()));
+      log.change(command, reply::fail, result -> reply.answer(registered(node)));
     }
   }
 
@@ -279,28 +357,27 @@ final class ControllerService implements Backend {
   }
 
   /** A node repeats its request when the answer is late, and must not fill the log by that. */
-  private void lease(LeaseBlockRequest request, RpcReply reply) {
+  private void lease(LeaseBlockRequest request, Reply<LeaseBlockResponse> reply) {
     int node = request.getNode();
     if (!leasing.add(node)) {
       reply.fail(Failures.busy("a block for this node is on its way"));
       return;
     }
+    // A new leader serves before its drivers run, and has no time to add until then.
+    long elapsedNanos = drivers.get().map(running -> running.expiry().stamp()).orElse(0L);
     log.change(
-        new CtrlCommand.LeaseBlock(node, request.getStore(), expiry.stamp()),
-        Replies.of(
-            reply::answer,
-            failure -> {
-              leasing.remove(node);
-              reply.fail(failure);
-            }),
+        new CtrlCommand.LeaseBlock(node, request.getStore(), elapsedNanos),
+        failure -> {
+          leasing.remove(node);
+          reply.fail(failure);
+        },
         result -> {
           leasing.remove(node);
           reply.answer(
               LeaseBlockResponse.newBuilder()
                   .setBlock(((CtrlResult.Leased) result).block())
                   .setLifeNanos(config.blockLifeNanos())
-                  .build()
-                  .toByteString());
+                  .build());
         });
   }
 
@@ -308,11 +385,7 @@ final class ControllerService implements Backend {
     return machine.state();
   }
 
-  private ByteString answer(ShardMap map) {
-    return QueryResponse.newBuilder()
-        .setMap(ShardMaps.encode(map))
-        .setCluster(cluster)
-        .build()
-        .toByteString();
+  private QueryResponse answer(ShardMap map) {
+    return QueryResponse.newBuilder().setMap(ShardMaps.encode(map)).setCluster(cluster).build();
   }
 }

@@ -1,7 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.v1.DownLink;
 import java.util.ArrayList;
@@ -11,18 +9,12 @@ import java.util.SortedMap;
 /**
  * The links that nodes report as down. Pure.
  *
- * @param answers to {@link #METHOD}, by node; release 0.1.0 gives none
+ * @param answers by node; release 0.1.0 gives none
  */
-record DownLinks(SortedMap<Integer, ByteString> answers) {
-  static final String METHOD = "flotilla.internal.v1.Node/Links";
-
+record DownLinks(SortedMap<Integer, LinksResponse> answers) {
   /** The peers that do not answer {@code node}. */
   List<Integer> of(int node) {
-    try {
-      return LinksResponse.parseFrom(answers.getOrDefault(node, ByteString.EMPTY)).getDownList();
-    } catch (InvalidProtocolBufferException malformed) {
-      return List.of();
-    }
+    return answers.getOrDefault(node, LinksResponse.getDefaultInstance()).getDownList();
   }
 
   List<DownLink> all() {

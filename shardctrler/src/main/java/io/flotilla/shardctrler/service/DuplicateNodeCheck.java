@@ -1,7 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloResponse;
 import java.util.Optional;
@@ -24,22 +22,20 @@ final class DuplicateNodeCheck {
    * second.
    */
   void find(Optional<NodeAddress> known, Consumer<Optional<NodeAddress>> then) {
-    survey.ask(
+    survey.hellos(
         known.stream().toList(),
-        Methods.HELLO,
         hellos ->
             then.accept(
                 known.filter(
-                    node -> isHere(node, hellos.getOrDefault(node.node(), ByteString.EMPTY)))));
+                    node ->
+                        isHere(
+                            node,
+                            hellos.getOrDefault(
+                                node.node(), HelloResponse.getDefaultInstance())))));
   }
 
-  private static boolean isHere(NodeAddress node, ByteString answer) {
-    try {
-      HelloResponse hello = HelloResponse.parseFrom(answer);
-      return node.equals(
-          new NodeAddress(hello.getNode(), hello.getStore(), hello.getClient(), hello.getPeer()));
-    } catch (InvalidProtocolBufferException malformed) {
-      return false;
-    }
+  private static boolean isHere(NodeAddress node, HelloResponse hello) {
+    return node.equals(
+        new NodeAddress(hello.getNode(), hello.getStore(), hello.getClient(), hello.getPeer()));
   }
 }

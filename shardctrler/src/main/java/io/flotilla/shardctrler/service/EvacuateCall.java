@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.EvacuateResponse;
@@ -16,10 +16,13 @@ final class EvacuateCall {
   private final ControllerLog log;
   private final ControllerMachine machine;
   private final EvacuateRequest request;
-  private final RpcReply reply;
+  private final Reply<EvacuateResponse> reply;
 
   EvacuateCall(
-      ControllerLog log, ControllerMachine machine, EvacuateRequest request, RpcReply reply) {
+      ControllerLog log,
+      ControllerMachine machine,
+      EvacuateRequest request,
+      Reply<EvacuateResponse> reply) {
     this.log = log;
     this.machine = machine;
     this.request = request;
@@ -33,7 +36,7 @@ final class EvacuateCall {
   private void take(int step) {
     Evacuation evacuation = new Evacuation(machine.state(), request);
     if (step == Evacuation.STEPS.size()) {
-      reply.answer(response(evacuation).toByteString());
+      reply.answer(response(evacuation));
       return;
     }
     List<CtrlCommand> commands = Evacuation.STEPS.get(step).apply(evacuation);

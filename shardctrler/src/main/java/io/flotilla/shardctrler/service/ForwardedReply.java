@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.service;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.internal.v1.ControllerAnswer;
@@ -8,14 +9,14 @@ import java.util.function.Supplier;
 
 /** Wraps the leader's response or failure, so that the forwarding node can reproduce it exactly. */
 final class ForwardedReply implements RpcReply {
-  private final RpcReply reply;
+  private final Reply<ControllerAnswer> reply;
   private final Backend backend;
   private final Supplier<String> leader;
 
   /**
    * @param leader supplies the client address of the controller's leader, if known
    */
-  ForwardedReply(RpcReply reply, Backend backend, Supplier<String> leader) {
+  ForwardedReply(Reply<ControllerAnswer> reply, Backend backend, Supplier<String> leader) {
     this.reply = reply;
     this.backend = backend;
     this.leader = leader;
@@ -58,6 +59,6 @@ final class ForwardedReply implements RpcReply {
   }
 
   private void send(ControllerAnswer.Builder answer) {
-    reply.answer(answer.build().toByteString());
+    reply.answer(answer.build());
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.host.GroupSpec;
@@ -20,20 +21,17 @@ import java.util.Optional;
 /** Opens and closes this node's controller replica, and passes calls to it. Owned by the loop. */
 final class HeldController implements LocalSeat.Replica, Backend {
   private final NodeAccess node;
+  private final Scope life;
   private final ControllerConfig config;
   private final Runnable onApplied;
   private Optional<ControllerReplica> replica = Optional.empty();
-  private boolean isStopped;
 
-  HeldController(NodeAccess node, ControllerConfig config, Runnable onApplied) {
+  HeldController(NodeAccess node, Scope life, ControllerConfig config, Runnable onApplied) {
     this.node = node;
+    this.life = life;
     this.config = config;
     this.onApplied = onApplied;
-  }
-
-  void stop() {
-    isStopped = true;
-    replica.ifPresent(ControllerReplica::stepDown);
+    life.onClose(() -> replica.ifPresent(ControllerReplica::stepDown));
   }
 
   Optional<ControllerState> state() {
@@ -57,7 +55,7 @@ final class HeldController implements LocalSeat.Replica, Backend {
   /** Treated as a disk failure: without its state the replica must not acknowledge anything. */
   @Override
   public void unreadable(DiskException failure) {
-    if (!isStopped) {
+    if (!life.isClosed()) {
       node.host().latch(failure);
       node.listener().latched("cannot read the controller's state: " + failure.getMessage());
     }
@@ -103,7 +101,7 @@ final class HeldController implements LocalSeat.Replica, Backend {
       ReplicatedController replicated,
       BlobStateMachine<CtrlResult> blobs,
       Runnable then) {
-    if (isStopped || node.host().isLatched()) {
+    if (life.isClosed() || node.host().isLatched()) {
       return;
     }
     if (blobs.lost().isPresent()) {

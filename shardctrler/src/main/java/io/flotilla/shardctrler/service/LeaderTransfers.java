@@ -1,10 +1,10 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.GroupTransferRequest;
@@ -23,8 +23,6 @@ import java.util.function.Supplier;
  * leader for any other. Idempotent. Owned by the loop.
  */
 final class LeaderTransfers {
-  private static final String METHOD = "flotilla.internal.v1.Group/TransferLeader";
-
   /** Longer than any election timeout, so the old leader has given up or is gone by then. */
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
@@ -39,58 +37,57 @@ final class LeaderTransfers {
     this.groups = new GroupCalls(loop, rpc, TIMEOUT_NANOS);
   }
 
-  void serve(TransferLeaderRequest request, RpcReply reply) {
-    int node = request.getNode();
-    if (request.getGid() == controller.id().gid()) {
-      controller.transferLeader(node, result -> answer(result, reply));
+  void serve(TransferLeaderRequest request, Reply<TransferLeaderResponse> reply) {
+    transfer(request.getGid(), request.getNode(), result -> answer(result, reply), reply::fail);
+  }
+
+  /** Calls exactly one of the two callbacks. */
+  void transfer(int gid, int node, Consumer<TransferResult> then, Consumer<RpcFailure> onFailure) {
+    if (gid == controller.id().gid()) {
+      controller.transferLeader(node, then::accept);
       return;
     }
-    Optional<GroupMembers> group =
-        Optional.ofNullable(state.get().map().groups().get(request.getGid()));
+    Optional<GroupMembers> group = Optional.ofNullable(state.get().map().groups().get(gid));
     if (group.isEmpty()) {
-      reply.fail(
-          Failures.invalid("there is no group " + Integer.toUnsignedString(request.getGid())));
+      onFailure.accept(Failures.invalid("there is no group " + Integer.toUnsignedString(gid)));
     } else if (!group.get().isOn(node)) {
-      reply.fail(Failures.invalid("node " + node + " has no replica of group " + request.getGid()));
+      onFailure.accept(Failures.invalid("node " + node + " has no replica of group " + gid));
     } else {
-      ask(group.get(), node, first -> confirm(first, group.get(), node, reply), reply);
+      Consumer<TransferResult> confirm =
+          first -> {
+            if (first instanceof TransferResult.Done done && done.leader() == node) {
+              // The new leader must know that it was chosen, so that it keeps the leadership.
+              ask(group.get(), node, then, onFailure);
+            } else {
+              then.accept(first);
+            }
+          };
+      ask(group.get(), node, confirm, onFailure);
     }
   }
 
-  /**
-   * Repeats the request at the new leader, so that it knows it was chosen and keeps the leadership.
-   */
-  private void confirm(TransferResult first, GroupMembers group, int node, RpcReply reply) {
-    if (first instanceof TransferResult.Done done && done.leader() == node) {
-      ask(group, node, second -> answer(second, reply), reply);
-    } else {
-      answer(first, reply);
-    }
-  }
-
-  private void ask(GroupMembers group, int node, Consumer<TransferResult> then, RpcReply reply) {
+  private void ask(
+      GroupMembers group, int node, Consumer<TransferResult> then, Consumer<RpcFailure> onFailure) {
     groups.ask(
         group,
-        METHOD,
+        InternalApi.Group.TRANSFER_LEADER,
         GroupTransferRequest.newBuilder()
             .setGid(group.gid())
             .setIncarnation(group.incarnation())
             .setNode(node)
-            .build()
-            .toByteString(),
+            .build(),
         LeaderTransfers::read,
         said -> {
           if (said.isPresent()) {
             then.accept(said.get());
           } else {
-            reply.fail(Failures.unavailable("no leader of group " + group.gid() + " answers"));
+            onFailure.accept(
+                Failures.unavailable("no leader of group " + group.gid() + " answers"));
           }
         });
   }
 
-  private static GroupCalls.Heard<TransferResult> read(ByteString bytes)
-      throws InvalidProtocolBufferException {
-    GroupTransferResponse response = GroupTransferResponse.parseFrom(bytes);
+  private static GroupCalls.Heard<TransferResult> read(GroupTransferResponse response) {
     return switch (response.getResultCase()) {
       case LEADER -> GroupCalls.Heard.answer(new TransferResult.Done(response.getLeader()));
       case INVALID -> GroupCalls.Heard.answer(new TransferResult.Invalid(response.getInvalid()));
@@ -101,10 +98,9 @@ final class LeaderTransfers {
     };
   }
 
-  private static void answer(TransferResult result, RpcReply reply) {
+  private static void answer(TransferResult result, Reply<TransferLeaderResponse> reply) {
     if (result instanceof TransferResult.Done done) {
-      reply.answer(
-          TransferLeaderResponse.newBuilder().setLeader(done.leader()).build().toByteString());
+      reply.answer(TransferLeaderResponse.newBuilder().setLeader(done.leader()).build());
     } else if (result instanceof TransferResult.Invalid invalid) {
       reply.fail(Failures.invalid(invalid.why()));
     } else if (result instanceof TransferResult.Busy busy) {

@@ -1,7 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
@@ -42,11 +40,10 @@ final class Loads {
   }
 
   /** From the answers of nodes about their replicas. */
-  static Loads of(ShardMap map, SortedMap<Integer, ByteString> answers) {
+  static Loads of(ShardMap map, SortedMap<Integer, ReplicasResponse> answers) {
     List<Load> byShard = new ArrayList<>(Collections.nCopies(map.shardCount(), Load.NONE));
     TreeSet<Integer> heard = new TreeSet<>();
-    for (ByteString answer : answers.values()) {
-      ReplicasResponse replicas = replicas(answer);
+    for (ReplicasResponse replicas : answers.values()) {
       replicas.getReplicasList().stream()
           .filter(ReplicaStatus::getLeader)
           .forEach(replica -> heard.add(replica.getGid()));
@@ -61,36 +58,27 @@ final class Loads {
     return new Loads(map, byShard, heard);
   }
 
-  /** Parses a node's response. A malformed one counts as empty. */
-  static ReplicasResponse replicas(ByteString answer) {
-    try {
-      return ReplicasResponse.parseFrom(answer);
-    } catch (InvalidProtocolBufferException malformed) {
-      return ReplicasResponse.getDefaultInstance();
-    }
-  }
-
   /** Names the disks that are above their quota or full, by node, from the same answers. */
-  static SortedMap<Integer, String> shortages(SortedMap<Integer, ByteString> answers) {
+  static SortedMap<Integer, String> shortages(SortedMap<Integer, ReplicasResponse> answers) {
     TreeMap<Integer, String> byNode = new TreeMap<>();
-    answers.forEach((node, answer) -> byNode.put(node, replicas(answer).getNoSpace()));
+    answers.forEach((node, answer) -> byNode.put(node, answer.getNoSpace()));
     byNode.values().removeIf(String::isEmpty);
     return byNode;
   }
 
   /** Names the first of those disks. */
-  static Optional<String> shortage(SortedMap<Integer, ByteString> answers) {
+  static Optional<String> shortage(SortedMap<Integer, ReplicasResponse> answers) {
     return shortages(answers).values().stream().findFirst();
   }
 
   /** One warning for each of those disks, and for the first stalled replica of each node. */
-  static List<String> diskWarnings(SortedMap<Integer, ByteString> answers) {
+  static List<String> diskWarnings(SortedMap<Integer, ReplicasResponse> answers) {
     List<String> lines = new ArrayList<>();
     for (String disk : shortages(answers).values()) {
       lines.add(disk + "; delete data, add a node or free space there");
     }
-    for (ByteString answer : answers.values()) {
-      replicas(answer).getReplicasList().stream()
+    for (ReplicasResponse answer : answers.values()) {
+      answer.getReplicasList().stream()
           .map(ReplicaStatus::getStalled)
           .filter(words -> !words.isEmpty())
           .findFirst()

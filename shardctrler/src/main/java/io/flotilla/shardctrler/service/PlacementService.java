@@ -1,10 +1,9 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.runtime.Scope;
+import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.placement.PlacementDriver;
@@ -24,10 +23,12 @@ import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.TransferLeaderRequest;
+import io.flotilla.v1.TransferLeaderResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,14 +67,14 @@ final class PlacementService {
   }
 
   /** This node leads, and has applied all earlier entries. */
-  void start() {
+  void start(Scope leadership) {
     isLeading = true;
     onApplied();
-  }
-
-  void stop() {
-    isLeading = false;
-    onApplied();
+    leadership.onClose(
+        () -> {
+          isLeading = false;
+          onApplied();
+        });
   }
 
   void onApplied() {
@@ -88,52 +89,36 @@ final class PlacementService {
     }
   }
 
-  /** Serves {@code call} if it concerns placement; false if not. */
-  boolean serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    ByteString bytes = call.request();
-    switch (call.method()) {
-      case Methods.PLACEMENT ->
-          log.read(
-              reply, () -> calls.survey(reports -> reply.answer(dryRun(reports).toByteString())));
-      case Methods.SET_PLACEMENT -> {
-        SetPlacementRequest request = SetPlacementRequest.parseFrom(bytes);
-        PlacementCommand command =
-            request.getEnabled()
-                ? new PlacementCommand.Enable(request.getReplicas(), request.getInitial())
-                : new PlacementCommand.Disable();
-        atFeatureLevel(reply, () -> changes.change(command.entry(), reply));
-      }
-      case Methods.FORGET_NODE -> {
-        int id = ForgetNodeRequest.parseFrom(bytes).getNode();
-        atFeatureLevel(reply, () -> forget(id, reply));
-      }
-      case Methods.RAISE_EPOCHS -> {
-        long epoch = RaiseEpochsRequest.parseFrom(bytes).getAbove();
-        log.read(reply, () -> raiseEpochs(epoch, reply));
-      }
-      case Methods.DRAIN ->
-          drainToWhereThereIsRoom(DrainRequest.parseFrom(bytes), survey.before(call), reply);
-      case Methods.JOIN ->
-          joinWhereThereIsRoom(
-              Changes.join(JoinRequest.parseFrom(bytes)), survey.before(call), reply);
-      case Methods.TRANSFER_LEADER -> {
-        TransferLeaderRequest request = TransferLeaderRequest.parseFrom(bytes);
-        log.read(reply, () -> transfer(request, reply));
-      }
-      default -> {
-        return false;
-      }
-    }
-    return true;
+  void dryRun(PlacementRequest request, Reply<PlacementResponse> reply) {
+    log.read(reply, () -> calls.survey(reports -> reply.answer(dryRun(reports))));
+  }
+
+  void set(SetPlacementRequest request, Reply<ChangeResponse> reply) {
+    PlacementCommand command =
+        request.getEnabled()
+            ? new PlacementCommand.Enable(request.getReplicas(), request.getInitial())
+            : new PlacementCommand.Disable();
+    atFeatureLevel(reply, () -> changes.change(command.entry(), reply));
+  }
+
+  void forget(ForgetNodeRequest request, Reply<ChangeResponse> reply) {
+    atFeatureLevel(reply, () -> forget(request.getNode(), reply));
+  }
+
+  void raiseEpochs(RaiseEpochsRequest request, Reply<ChangeResponse> reply) {
+    log.read(reply, () -> raiseEpochs(request.getAbove(), reply));
+  }
+
+  void transferLeader(TransferLeaderRequest request, Reply<TransferLeaderResponse> reply) {
+    log.read(reply, () -> transfer(request, reply));
   }
 
   /** The warnings for a status call, which has surveyed the replicas and links. */
-  List<String> warnings(SortedMap<Integer, ByteString> replicas, DownLinks links) {
+  List<String> warnings(SortedMap<Integer, ReplicasResponse> replicas, DownLinks links) {
     return Warnings.of(
         driver
             .flatMap(PlacementDriver::latestFacts)
-            .orElseGet(
-                () -> preview(PlacementCalls.reports(new TreeMap<>(), replicas, links.answers()))),
+            .orElseGet(() -> preview(new Reports(new TreeMap<>(), replicas, links.answers()))),
         state.get().placement().isEnabled());
   }
 
@@ -151,24 +136,28 @@ final class PlacementService {
   }
 
   /** Creates groups, unless one of their nodes is above its quota. A repeated join creates none. */
-  private void joinWhereThereIsRoom(CtrlCommand.Join join, Survey disks, RpcReply reply) {
+  void joinWhereThereIsRoom(JoinRequest request, Reply<ChangeResponse> reply) {
+    CtrlCommand.Join join = Changes.join(request);
     List<Integer> ids =
         join.groups().stream()
             .filter(group -> !state.get().map().groups().containsKey(group.gid()))
             .flatMap(group -> group.nodes().stream())
             .toList();
-    disks.ask(
-        state.get().nodes().values().stream().filter(each -> ids.contains(each.node())).toList(),
-        Methods.REPLICAS,
-        replicas ->
-            Loads.shortage(replicas)
-                .ifPresentOrElse(
-                    disk -> reply.fail(Failures.invalid(disk + ", so it takes no replica")),
-                    () -> join(join, reply)));
+    survey
+        .before(reply.call())
+        .replicas(
+            state.get().nodes().values().stream()
+                .filter(each -> ids.contains(each.node()))
+                .toList(),
+            replicas ->
+                Loads.shortage(replicas)
+                    .ifPresentOrElse(
+                        disk -> reply.fail(Failures.invalid(disk + ", so it takes no replica")),
+                        () -> join(join, reply)));
   }
 
   /** A script that runs {@code init} and then {@code ctl join} expects only its own groups. */
-  private void join(CtrlCommand.Join join, RpcReply reply) {
+  private void join(CtrlCommand.Join join, Reply<ChangeResponse> reply) {
     if (PlacementRules.hasOnlyAutomaticGroups(state.get())) {
       calls.survey(
           reports ->
@@ -183,48 +172,49 @@ final class PlacementService {
   }
 
   /** With placement on, the planner chooses the targets, and it knows their disks. */
-  private void drainToWhereThereIsRoom(DrainRequest request, Survey disks, RpcReply reply) {
+  void drainToWhereThereIsRoom(DrainRequest request, Reply<ChangeResponse> reply) {
     int id = request.getNode();
     if (request.getUndo() || state.get().placement().isEnabled()) {
       drain(request, reply);
       return;
     }
-    disks.ask(
-        state.get().nodes().values().stream().filter(each -> each.node() != id).toList(),
-        Methods.REPLICAS,
-        replicas -> {
-          DrainPlan plan = new DrainPlan(state.get(), id, Loads.shortages(replicas));
-          if (plan.obstacle().isPresent()) {
-            reply.fail(Failures.invalid(plan.obstacle().get()));
-          } else {
-            // All in one turn, so that no other command comes between them.
-            plan.replacements().forEach(command -> log.propose(command, isApplied -> {}));
-            drain(request, reply);
-          }
-        });
+    survey
+        .before(reply.call())
+        .replicas(
+            state.get().nodes().values().stream().filter(each -> each.node() != id).toList(),
+            replicas -> {
+              DrainPlan plan = new DrainPlan(state.get(), id, Loads.shortages(replicas));
+              if (plan.obstacle().isPresent()) {
+                reply.fail(Failures.invalid(plan.obstacle().get()));
+              } else {
+                // All in one turn, so that no other command comes between them.
+                plan.replacements().forEach(command -> log.propose(command, isApplied -> {}));
+                drain(request, reply);
+              }
+            });
   }
 
   /** The rules accept a drain if another node is registered, but that node may be silent. */
-  private void drain(DrainRequest request, RpcReply reply) {
+  private void drain(DrainRequest request, Reply<ChangeResponse> reply) {
     int id = request.getNode();
     log.change(
         new CtrlCommand.Drain(id, !request.getUndo()),
-        reply,
+        reply::fail,
         result -> {
           ChangeResponse.Builder response =
               ChangeResponse.newBuilder().setVersion(((CtrlResult.Changed) result).version());
           driver
               .flatMap(PlacementDriver::latestFacts)
               .ifPresent(facts -> response.addAllWarnings(Warnings.ofDrain(facts, id)));
-          reply.answer(response.build().toByteString());
+          reply.answer(response.build());
         });
   }
 
-  private void transfer(TransferLeaderRequest request, RpcReply reply) {
+  private void transfer(TransferLeaderRequest request, Reply<TransferLeaderResponse> reply) {
     if (state.get().placement().isEnabled() && request.getGid() != Seats.GID) {
       log.change(
           new PlacementCommand.KeepLeader(request.getGid(), request.getNode()).entry(),
-          reply,
+          reply::fail,
           result -> node.seams().loop().execute(() -> transfers.serve(request, reply)));
     } else {
       transfers.serve(request, reply);
@@ -232,10 +222,9 @@ final class PlacementService {
   }
 
   /** A running node would register again. */
-  private void forget(int id, RpcReply reply) {
-    survey.ask(
+  private void forget(int id, Reply<ChangeResponse> reply) {
+    survey.hellos(
         Stream.ofNullable(state.get().nodes().get(id)).toList(),
-        Methods.HELLO,
         hellos -> {
           if (Views.featureLevels(hellos).containsKey(id)) {
             reply.fail(
@@ -251,7 +240,7 @@ final class PlacementService {
         });
   }
 
-  private void raiseEpochs(long epoch, RpcReply reply) {
+  private void raiseEpochs(long epoch, Reply<ChangeResponse> reply) {
     if (state.get().featureLevel() >= FeatureLevel.FOURTH) {
       changes.change(new CtrlCommand.RaiseEpochs(epoch), reply);
     } else {
@@ -260,23 +249,22 @@ final class PlacementService {
   }
 
   /** Runs {@code then} only if every replica of the controller can apply placement commands. */
-  private void atFeatureLevel(RpcReply reply, Runnable then) {
+  private void atFeatureLevel(Reply<ChangeResponse> reply, Runnable then) {
     log.read(
         reply,
         () -> {
           if (state.get().featureLevel() >= PlacementState.FEATURE_LEVEL) {
             then.run();
           } else {
-            survey.ask(
+            survey.hellos(
                 state.get().nodes().values(),
-                Methods.HELLO,
                 hellos -> raiseLevel(Views.featureLevels(hellos), reply));
           }
         });
   }
 
   /** Spares {@code init} the wait for the periodic check of the level. The caller retries. */
-  private void raiseLevel(SortedMap<Integer, Integer> announced, RpcReply reply) {
+  private void raiseLevel(SortedMap<Integer, Integer> announced, Reply<ChangeResponse> reply) {
     Optional<CtrlCommand.RaiseLevel> raise = LevelRules.next(state.get(), announced);
     raise.ifPresent(command -> log.propose(command, isApplied -> {}));
     Optional<Integer> old =

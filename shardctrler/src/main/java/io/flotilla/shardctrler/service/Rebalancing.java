@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.shardctrler.rebalance.Load;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
@@ -47,18 +47,18 @@ final class Rebalancing {
   }
 
   /** Answers with the plan, and carries it out unless it is a dry run. */
-  void serve(RebalanceRequest request, RpcReply reply) {
+  void serve(RebalanceRequest request, Reply<RebalanceResponse> reply) {
     log.read(
         reply,
         () ->
-            survey.ask(
-                machine.state().nodes().values(),
-                Methods.REPLICAS,
-                replicas -> rebalance(request, replicas, reply)));
+            survey.replicas(
+                machine.state().nodes().values(), replicas -> rebalance(request, replicas, reply)));
   }
 
   private void rebalance(
-      RebalanceRequest request, SortedMap<Integer, ByteString> replicas, RpcReply reply) {
+      RebalanceRequest request,
+      SortedMap<Integer, ReplicasResponse> replicas,
+      Reply<RebalanceResponse> reply) {
     ControllerState state = machine.state();
     boolean isPossible = state.leaving().size() < state.map().groups().size();
     if (!isPossible) {
@@ -81,18 +81,18 @@ final class Rebalancing {
                 : machine.plannedTargets(),
             loads.byShard());
     if (request.getDryRun()) {
-      reply.answer(plan.toByteString());
+      reply.answer(plan);
       return;
     }
     log.change(
         request.getByLoad() ? assigned(plan) : new CtrlCommand.Rebalance(),
-        reply,
+        reply::fail,
         result -> {
           if (request.getByLoad()) {
             plan.getMovesList().forEach(move -> movedAt.put(move.getShard(), loop.nanoTime()));
           }
           long version = ((Changed) result).version();
-          reply.answer(plan.toBuilder().setVersion(version).build().toByteString());
+          reply.answer(plan.toBuilder().setVersion(version).build());
         });
   }
 

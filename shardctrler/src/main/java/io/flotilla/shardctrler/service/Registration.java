@@ -1,16 +1,16 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LocalCaller;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.runtime.Scope;
+import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeListener;
 import io.flotilla.shardctrler.seat.SeatMessages;
-import java.util.Optional;
 
 /**
  * Registers a node's current addresses and store with the controller, and retries until that
@@ -19,41 +19,45 @@ import java.util.Optional;
  * <p>A delayed registration from before a restart can overwrite them with an old address or a lost
  * disk, and peers would then refuse this node. So it registers again at doubling intervals.
  */
-final class Registration implements RpcReply {
+final class Registration {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
   private static final long RETRY_NANOS = 500_000_000L;
 
   private final EventLoop loop;
-  private final ControllerFront front;
+  private final LocalCaller controller;
   private final NodeListener listener;
   private final Meter meter;
-  private final ByteString request;
+  private final RegisterRequest request;
+  private final Alarm next;
   private long pauseNanos = TIMEOUT_NANOS;
-  private Optional<Timeout> pause = Optional.empty();
-  private boolean isStopped;
+  private boolean isResting;
 
-  Registration(NodeAccess node, ControllerFront front, String host) {
-    this.loop = node.seams().loop();
-    this.front = front;
+  /** Works until {@code loop} is closed. */
+  Registration(NodeAccess node, Scope loop, LocalCaller controller, String host) {
+    this.loop = loop;
+    this.controller = controller;
     this.listener = node.listener();
     this.meter = node.seams().meter();
-    this.request = SeatMessages.registration(node).toBuilder().setHost(host).build().toByteString();
+    this.request = SeatMessages.registration(node).toBuilder().setHost(host).build();
+    this.next = new Alarm(loop, this::start);
   }
 
   /** The controller may have taken this node for outdated, or may need it for a seat. */
   void repeat() {
     pauseNanos = TIMEOUT_NANOS;
-    if (pause.isPresent()) {
-      pause.get().cancel();
-      start();
+    if (isResting) {
+      next.ringWithin(0);
     }
   }
 
   void start() {
-    pause = Optional.empty();
-    if (!isStopped) {
-      front.route(new Call(Methods.REGISTER, request, TIMEOUT_NANOS, "self"), this);
-    }
+    isResting = false;
+    controller.ask(
+        InternalApi.Node.REGISTER,
+        request,
+        TIMEOUT_NANOS,
+        response -> rest(),
+        failure -> loop.schedule(RETRY_NANOS, () -> again(failure)));
   }
 
   private void again(RpcFailure failure) {
@@ -64,22 +68,9 @@ final class Registration implements RpcReply {
     start();
   }
 
-  void stop() {
-    isStopped = true;
-  }
-
-  @Override
-  public void answer(ByteString response) {
-    loop.execute(this::rest);
-  }
-
   private void rest() {
-    pause = Optional.of(loop.schedule(pauseNanos, this::start));
+    isResting = true;
+    next.ringWithin(pauseNanos);
     pauseNanos *= 2;
-  }
-
-  @Override
-  public void fail(RpcFailure failure) {
-    loop.schedule(RETRY_NANOS, () -> again(failure));
   }
 }

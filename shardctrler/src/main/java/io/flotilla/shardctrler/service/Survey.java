@@ -1,16 +1,25 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Node;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.HelloRequest;
+import io.flotilla.internal.v1.HelloResponse;
+import io.flotilla.internal.v1.LinksRequest;
+import io.flotilla.internal.v1.LinksResponse;
+import io.flotilla.internal.v1.ProfileRequest;
+import io.flotilla.internal.v1.ProfileResponse;
+import io.flotilla.internal.v1.ReplicasRequest;
+import io.flotilla.internal.v1.ReplicasResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Sends the same request to all nodes in parallel. Owned by the loop. */
@@ -18,84 +27,95 @@ final class Survey {
   /** A node that has not answered by then counts as not reachable. */
   static final long TIMEOUT_NANOS = 1_000_000_000L;
 
-  private final EventLoop loop;
-  private final Rpc rpc;
+  private final Caller caller;
   private final long timeoutNanos;
 
   Survey(EventLoop loop, Rpc rpc) {
-    this(loop, rpc, TIMEOUT_NANOS);
+    this(Caller.on(loop, rpc), TIMEOUT_NANOS);
   }
 
-  private Survey(EventLoop loop, Rpc rpc, long timeoutNanos) {
-    this.loop = loop;
-    this.rpc = rpc;
+  private Survey(Caller caller, long timeoutNanos) {
+    this.caller = caller;
     this.timeoutNanos = timeoutNanos;
   }
 
   /** A survey before a change. A silent node takes only an eighth of the caller's time. */
   Survey before(Call change) {
-    return new Survey(loop, rpc, Math.min(TIMEOUT_NANOS, change.remainingNanos() / 8));
+    return new Survey(caller, Math.min(TIMEOUT_NANOS, change.remainingNanos() / 8));
   }
 
-  /** Calls {@code then} with the responses by node id. Nodes that did not respond are absent. */
-  void ask(
-      Collection<NodeAddress> nodes, String method, Consumer<SortedMap<Integer, ByteString>> then) {
-    List<NodeAddress> asked = List.copyOf(nodes);
-    if (asked.isEmpty()) {
-      then.accept(new TreeMap<>());
-    }
-    Answers answers = new Answers(asked.size(), then);
-    for (NodeAddress node : asked) {
-      rpc.ask(
-          node.client(),
-          method,
-          ByteString.EMPTY,
-          timeoutNanos,
-          Replies.onLoop(
-              loop,
-              response -> {
-                answers.byNode.put(node.node(), response);
-                answers.count();
-              },
-              failure -> answers.count()));
-    }
+  void hellos(Collection<NodeAddress> nodes, Consumer<SortedMap<Integer, HelloResponse>> then) {
+    Round round = of(nodes);
+    SortedMap<Integer, HelloResponse> hellos = round.hellos();
+    round.then(() -> then.accept(hellos));
   }
 
-  /** The same, with the nodes' links. Both are asked at once: a silent node costs one timeout. */
-  void askWithLinks(
-      Collection<NodeAddress> nodes,
-      String method,
-      BiConsumer<SortedMap<Integer, ByteString>, DownLinks> then) {
-    TreeMap<String, SortedMap<Integer, ByteString>> byMethod = new TreeMap<>();
-    for (String each : List.of(method, DownLinks.METHOD)) {
-      ask(
-          nodes,
-          each,
-          answers -> {
-            byMethod.put(each, answers);
-            SortedMap<Integer, ByteString> asked = byMethod.get(method);
-            SortedMap<Integer, ByteString> links = byMethod.get(DownLinks.METHOD);
-            if (asked != null && links != null) {
-              then.accept(asked, new DownLinks(links));
-            }
-          });
-    }
+  void replicas(
+      Collection<NodeAddress> nodes, Consumer<SortedMap<Integer, ReplicasResponse>> then) {
+    Round round = of(nodes);
+    SortedMap<Integer, ReplicasResponse> replicas = round.replicas();
+    round.then(() -> then.accept(replicas));
   }
 
-  private static final class Answers {
-    private final TreeMap<Integer, ByteString> byNode = new TreeMap<>();
-    private final Consumer<SortedMap<Integer, ByteString>> then;
+  Round of(Collection<NodeAddress> nodes) {
+    return new Round(nodes);
+  }
+
+  /**
+   * Several requests at once, so that a silent node costs one timeout. Each returns the responses
+   * by node id, which are complete when {@link #then} runs. Nodes that did not respond are absent.
+   */
+  final class Round {
+    private final List<NodeAddress> nodes;
+    private Runnable onComplete = () -> {};
     private int open;
 
-    Answers(int open, Consumer<SortedMap<Integer, ByteString>> then) {
-      this.open = open;
-      this.then = then;
+    private Round(Collection<NodeAddress> nodes) {
+      this.nodes = List.copyOf(nodes);
     }
 
-    void count() {
-      open--;
+    SortedMap<Integer, HelloResponse> hellos() {
+      return ask(Node.HELLO, HelloRequest.getDefaultInstance());
+    }
+
+    SortedMap<Integer, ReplicasResponse> replicas() {
+      return ask(Node.REPLICAS, ReplicasRequest.getDefaultInstance());
+    }
+
+    SortedMap<Integer, ProfileResponse> profiles() {
+      return ask(Node.PROFILE, ProfileRequest.getDefaultInstance());
+    }
+
+    SortedMap<Integer, LinksResponse> links() {
+      return ask(Node.LINKS, LinksRequest.getDefaultInstance());
+    }
+
+    /** Runs {@code task} when all requests have ended. Called in the same task as they are. */
+    void then(Runnable task) {
+      onComplete = task;
       if (open == 0) {
-        then.accept(byNode);
+        task.run();
+      }
+    }
+
+    private <Q extends MessageLite, R extends MessageLite> SortedMap<Integer, R> ask(
+        Method<Q, R> method, Q request) {
+      TreeMap<Integer, R> byNode = new TreeMap<>();
+      for (NodeAddress node : nodes) {
+        open++;
+        Consumer<R> answered =
+            response -> {
+              byNode.put(node.node(), response);
+              ended();
+            };
+        caller.ask(node.client(), method, request, timeoutNanos, answered, failure -> ended());
+      }
+      return byNode;
+    }
+
+    private void ended() {
+      if (--open == 0) {
+        onComplete.run();
       }
     }
   }

@@ -1,9 +1,8 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
@@ -12,11 +11,12 @@ import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
 import io.flotilla.shardctrler.state.LevelRules;
 import io.flotilla.shardctrler.users.UserRules;
-import io.flotilla.shardctrler.users.UserSync;
 import io.flotilla.shardctrler.users.UserTable;
 import io.flotilla.shardctrler.users.Witnesses;
 import io.flotilla.v1.ChangeResponse;
+import io.flotilla.v1.ListUsersRequest;
 import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -69,30 +69,24 @@ final class UserService {
     this.relistNanos = loop.nanoTime();
   }
 
-  /** Serves {@code call} if it concerns users; false if not. */
-  boolean serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    switch (call.method()) {
-      case Methods.CHANGE_USER -> {
-        UserChange change = UserChange.parseFrom(call.request());
-        long nowNanos = loop.nanoTime();
-        log.read(reply, () -> change(change, waitOf(change, nowNanos, call), reply));
-      }
-      case Methods.LIST_USERS ->
-          log.read(reply, () -> reply.answer(state.get().users().listing().toByteString()));
-      case Methods.EXPORT_USERS ->
-          log.read(reply, () -> reply.answer(state.get().users().encode()));
-      case UserSync.METHOD -> {
-        SyncUsersRequest request = SyncUsersRequest.parseFrom(call.request());
-        log.read(reply, () -> sync(request, reply));
-      }
-      default -> {
-        return false;
-      }
-    }
-    return true;
+  void change(UserChange change, Reply<ChangeResponse> reply) {
+    long nowNanos = loop.nanoTime();
+    log.read(reply, () -> change(change, waitOf(change, nowNanos, reply.call()), reply));
   }
 
-  private void sync(SyncUsersRequest request, RpcReply reply) {
+  void list(ListUsersRequest request, Reply<UserList> reply) {
+    log.read(reply, () -> reply.answer(state.get().users().listing()));
+  }
+
+  void export(ListUsersRequest request, Reply<UserList> reply) {
+    log.read(reply, () -> reply.bytes().answer(state.get().users().encode()));
+  }
+
+  void sync(SyncUsersRequest request, Reply<SyncUsersResponse> reply) {
+    log.read(reply, () -> answerPoll(request, reply));
+  }
+
+  private void answerPoll(SyncUsersRequest request, Reply<SyncUsersResponse> reply) {
     if (!request.getCluster().equals(cluster)) {
       reply.fail(Failures.unavailable("this is cluster " + cluster));
       return;
@@ -110,7 +104,7 @@ final class UserService {
     if (listed.fingerprint() != request.getWitnesses()) {
       response.setWitnesses(listed.list());
     }
-    reply.answer(response.build().toByteString());
+    reply.answer(response.build());
   }
 
   /** A leader of release 0.4.0 would acknowledge a change that no majority has stored. */
@@ -127,7 +121,7 @@ final class UserService {
             : OptionalLong.empty());
   }
 
-  private void change(UserChange change, Wait wait, RpcReply reply) {
+  private void change(UserChange change, Wait wait, Reply<ChangeResponse> reply) {
     List<Integer> outdated =
         state.get().nodes().keySet().stream().filter(state.get()::isOutdated).toList();
     boolean isFourth = UserRules.needsFourthLevel(change);
@@ -135,10 +129,8 @@ final class UserService {
     if (change.getSerializedSize() > bytesMax) {
       reply.fail(Failures.invalid("the change is above " + (bytesMax >> 10) + " KiB"));
     } else if (state.get().featureLevel() < FeatureLevel.THIRD) {
-      survey.ask(
-          state.get().nodes().values(),
-          Methods.HELLO,
-          hellos -> raiseLevel(Views.featureLevels(hellos), reply));
+      survey.hellos(
+          state.get().nodes().values(), hellos -> raiseLevel(Views.featureLevels(hellos), reply));
     } else if (isFourth && state.get().featureLevel() < FeatureLevel.FOURTH) {
       reply.fail(
           Failures.invalid(
@@ -155,13 +147,13 @@ final class UserService {
     } else {
       log.change(
           new CtrlCommand.ChangeUser(change, isFourth),
-          reply,
+          reply::fail,
           result -> awaitNodes(((CtrlResult.Changed) result).version(), wait, reply));
     }
   }
 
   /** Spares {@code init} the wait for the periodic check of the level. The caller retries. */
-  private void raiseLevel(SortedMap<Integer, Integer> announced, RpcReply reply) {
+  private void raiseLevel(SortedMap<Integer, Integer> announced, Reply<ChangeResponse> reply) {
     LevelRules.next(state.get(), announced).ifPresent(raise -> log.propose(raise, isApplied -> {}));
     reply.fail(
         announced.entrySet().stream()
@@ -178,7 +170,7 @@ final class UserService {
                     "users need feature level 3, which waits for every node that has a replica")));
   }
 
-  private void awaitNodes(long version, Wait wait, RpcReply reply) {
+  private void awaitNodes(long version, Wait wait, Reply<ChangeResponse> reply) {
     List<Integer> behind =
         state.get().nodes().keySet().stream()
             .filter(node -> stored.getOrDefault(node, 0L) < version)
@@ -206,6 +198,6 @@ final class UserService {
               + behind
               + " have not confirmed the change; they apply it when they reach the controller over TLS");
     }
-    reply.answer(response.build().toByteString());
+    reply.answer(response.build());
   }
 }

@@ -1,7 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -10,6 +8,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.shardctrler.move.MoveProgress;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
@@ -60,7 +59,7 @@ final class Views {
   }
 
   static NodesResponse nodes(
-      ControllerState state, SortedMap<Integer, ByteString> hellos, DownLinks links) {
+      ControllerState state, SortedMap<Integer, HelloResponse> hellos, DownLinks links) {
     NodesResponse.Builder response = NodesResponse.newBuilder();
     SortedMap<Integer, Integer> announced = featureLevels(hellos);
     Map<Integer, List<Integer>> groups = groupsByNode(state.map());
@@ -82,31 +81,29 @@ final class Views {
   }
 
   /** The feature level of each node that responded to {@code Hello}. */
-  static SortedMap<Integer, Integer> featureLevels(SortedMap<Integer, ByteString> hellos) {
+  static SortedMap<Integer, Integer> featureLevels(SortedMap<Integer, HelloResponse> hellos) {
     TreeMap<Integer, Integer> levels = new TreeMap<>();
     hellos.forEach(
-        (node, bytes) -> {
-          try {
-            HelloResponse hello = HelloResponse.parseFrom(bytes);
-            // Another node may answer at an address that this one has left.
-            if (hello.getNode() == node) {
-              levels.put(node, FeatureLevel.of(hello.getFeatureLevel()));
-            }
-          } catch (InvalidProtocolBufferException malformed) {
-            levels.put(node, FeatureLevel.FIRST);
+        (node, hello) -> {
+          // Another node may answer at an address that this one has left.
+          if (hello.getNode() == node) {
+            levels.put(node, FeatureLevel.of(hello.getFeatureLevel()));
           }
         });
     return levels;
   }
 
   static StatusResponse status(
-      String cluster, int leader, ControllerState state, SortedMap<Integer, ByteString> replicas) {
+      String cluster,
+      int leader,
+      ControllerState state,
+      SortedMap<Integer, ReplicasResponse> replicas) {
     TreeMap<Integer, ReplicaStatus> furthest = new TreeMap<>();
     TreeMap<Integer, Integer> leaders = new TreeMap<>();
     TreeMap<Integer, TreeSet<Integer>> diverged = new TreeMap<>();
     replicas.forEach(
-        (node, bytes) -> {
-          for (ReplicaStatus replica : Loads.replicas(bytes).getReplicasList()) {
+        (node, answer) -> {
+          for (ReplicaStatus replica : answer.getReplicasList()) {
             diverged
                 .computeIfAbsent(replica.getGid(), gid -> new TreeSet<>())
                 .addAll(replica.getDivergedList());

@@ -1,13 +1,15 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.LocalCaller;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
@@ -22,7 +24,6 @@ import java.util.Optional;
  * map while the controller has no leader. Owned by the loop.
  */
 final class WatchRelay {
-  private static final String CALLER = "watch relay";
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   /** Cached queries make this node ask the leader at most this often. */
@@ -61,35 +62,41 @@ final class WatchRelay {
       // Without a map this node cannot tell that nothing has changed.
       forwarder.forward(call, hint, reply);
     } else {
-      try {
-        watchers.get().await(WatchRequest.parseFrom(call.request()), call.remainingNanos(), reply);
-      } catch (InvalidProtocolBufferException malformed) {
-        reply.fail(Failures.invalid("malformed request"));
-        return;
-      }
+      Watchers held = watchers.get();
+      LoopServer.serve(
+          Controller.WATCH_AFTER,
+          (request, typed) -> held.await(request, call.remainingNanos(), reply),
+          call,
+          reply);
     }
     poll(hint);
   }
 
   /** Answers a query from this node's map if the caller allows it, and forwards it otherwise. */
   void query(Call call, String hint, RpcReply reply) {
-    try {
-      QueryRequest request = QueryRequest.parseFrom(call.request());
-      if (!request.getCached() || request.getVersion() != -1 || watchers.isEmpty()) {
-        forwarder.forward(call, hint, reply);
-        return;
-      }
-      if (isConnected) {
-        reply.answer(
-            watchers.get().feed().since(request.getKnownCluster(), request.getKnownVersion()));
-      } else {
-        // The caller tries another node. Forwarding would send every client to a struggling leader.
-        reply.fail(Failures.unavailable("no node leads the controller at the moment"));
-      }
-      check(hint);
-    } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(Failures.invalid("malformed request"));
+    LoopServer.serve(
+        Controller.QUERY, (request, typed) -> query(request, hint, typed), call, reply);
+  }
+
+  private void query(QueryRequest request, String hint, Reply<QueryResponse> reply) {
+    if (!request.getCached() || request.getVersion() != -1 || watchers.isEmpty()) {
+      forwarder.forward(reply.call(), hint, reply.bytes());
+      return;
     }
+    if (isConnected) {
+      reply
+          .bytes()
+          .answer(
+              watchers.get().feed().since(request.getKnownCluster(), request.getKnownVersion()));
+    } else {
+      // The caller tries another node. Forwarding would send every client to a struggling leader.
+      reply.fail(Failures.unavailable("no node leads the controller at the moment"));
+    }
+    check(hint);
+  }
+
+  private LocalCaller leader(String hint) {
+    return new LocalCaller(loop, (call, reply) -> forwarder.forward(call, hint, reply));
   }
 
   /** A client may be misrouted because the response to the shared poll was lost. */
@@ -105,11 +112,13 @@ final class WatchRelay {
             .setKnownCluster(knownCluster())
             .setKnownVersion(version())
             .build();
-    forwarder.forward(
-        new Call(Methods.QUERY, request.toByteString(), CHECK_NANOS, CALLER),
-        hint,
-        Replies.onLoop(
-            loop, response -> isConnected = adopt(response), failure -> isConnected = false));
+    leader(hint)
+        .ask(
+            Controller.QUERY,
+            request,
+            CHECK_NANOS,
+            response -> isConnected = adopt(response),
+            failure -> isConnected = false);
   }
 
   private void poll(String hint) {
@@ -122,13 +131,16 @@ final class WatchRelay {
             .setAfterVersion(version())
             .setKnownCluster(knownCluster())
             .build();
-    forwarder.forward(
-        new Call(Methods.WATCH_AFTER, request.toByteString(), 2 * Watchers.HOLD_NANOS_MAX, CALLER),
-        hint,
-        Replies.onLoop(loop, this::answered, failure -> failed()));
+    leader(hint)
+        .ask(
+            Controller.WATCH_AFTER,
+            request,
+            2 * Watchers.HOLD_NANOS_MAX,
+            this::answered,
+            failure -> failed());
   }
 
-  private void answered(ByteString response) {
+  private void answered(QueryResponse response) {
     long before = version();
     isConnected = adopt(response);
     if (!isConnected) {
@@ -144,10 +156,9 @@ final class WatchRelay {
         });
   }
 
-  /** Returns false for a malformed response. */
-  private boolean adopt(ByteString bytes) {
+  /** Returns false for a malformed map. */
+  private boolean adopt(QueryResponse response) {
     try {
-      QueryResponse response = QueryResponse.parseFrom(bytes);
       if (response.getMap().getVersion() > version()) {
         offer(response.getCluster(), ShardMaps.decode(response.getMap()));
       } else if (response.getChanges().getVersion() > version()) {

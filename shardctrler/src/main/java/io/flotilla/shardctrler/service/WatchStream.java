@@ -1,12 +1,11 @@
 package io.flotilla.shardctrler.service;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.LocalCaller;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 
@@ -18,16 +17,16 @@ final class WatchStream implements RpcStream.Listener {
   private static final long RETRY_NANOS = 200_000_000L;
 
   private final EventLoop loop;
-  private final ControllerFront front;
+  private final LocalCaller controller;
   private final RpcStream stream;
   private long after;
   private boolean isAsked;
   private boolean isAwaitingReady;
   private boolean isClosed;
 
-  WatchStream(EventLoop loop, ControllerFront front, RpcStream stream) {
+  WatchStream(EventLoop loop, LocalCaller controller, RpcStream stream) {
     this.loop = loop;
-    this.front = front;
+    this.controller = controller;
     this.stream = stream;
   }
 
@@ -57,19 +56,15 @@ final class WatchStream implements RpcStream.Listener {
   }
 
   private void asked(ByteString frame) {
-    try {
-      WatchRequest request = WatchRequest.parseFrom(frame);
-      if (!isAsked && request.getAfterVersion() >= 0) {
-        isAsked = true;
-        after = request.getAfterVersion();
-        poll();
-        return;
-      }
-    } catch (InvalidProtocolBufferException malformed) {
-      // Closed below, like any other frame that is not the one request.
+    long version = Controller.WATCH.requestIn(frame).map(WatchRequest::getAfterVersion).orElse(-1L);
+    if (!isAsked && version >= 0) {
+      isAsked = true;
+      after = version;
+      poll();
+    } else {
+      isClosed = true;
+      stream.fail(Failures.invalid("Watch takes one request, with after_version below 2^63"));
     }
-    isClosed = true;
-    stream.fail(Failures.invalid("Watch takes one request, with after_version below 2^63"));
   }
 
   private void poll() {
@@ -80,24 +75,19 @@ final class WatchStream implements RpcStream.Listener {
       isAwaitingReady = true;
       return;
     }
-    ByteString request = WatchRequest.newBuilder().setAfterVersion(after).build().toByteString();
-    front.route(
-        new Call(Methods.WATCH_AFTER, request, 2 * Watchers.HOLD_NANOS_MAX, "watch"),
-        Replies.of(
-            response -> loop.execute(() -> answered(response)),
-            failure -> loop.schedule(RETRY_NANOS, this::poll)));
+    controller.ask(
+        Controller.WATCH_AFTER,
+        WatchRequest.newBuilder().setAfterVersion(after).build(),
+        2 * Watchers.HOLD_NANOS_MAX,
+        this::answered,
+        failure -> loop.schedule(RETRY_NANOS, this::poll));
   }
 
-  private void answered(ByteString response) {
-    try {
-      QueryResponse answer = QueryResponse.parseFrom(response);
-      if (answer.hasMap() && answer.getMap().getVersion() > after && !isClosed) {
-        after = answer.getMap().getVersion();
-        stream.send(response);
-      }
-      poll();
-    } catch (InvalidProtocolBufferException malformed) {
-      loop.schedule(RETRY_NANOS, this::poll);
+  private void answered(QueryResponse answer) {
+    if (answer.hasMap() && answer.getMap().getVersion() > after && !isClosed) {
+      after = answer.getMap().getVersion();
+      stream.send(answer.toByteString());
     }
+    poll();
   }
 }

@@ -5,13 +5,13 @@
  * <pre>
  * ControllerRole, ControllerConfig           every node's part; its settings
  * ├ Registration                             registers this node with the controller
- * ├ ControllerFront, Methods                 serves or forwards each call; their names
+ * ├ ControllerFront                          serves or forwards each call
  * │ ├ ControllerForwarder, ForwardedReply    one hop to the leader, and back
  * │ └ WatchRelay, WatchStream                share one long poll; stream maps to a client
  * └ HeldController, Backend                  the local replica, if there is one
  *   └ ControllerReplica                      an open replica and its work as leader
  *     ├ ReplicatedController, ControllerLog  its state machine; access to its log
- *     └ ControllerService                    serves calls at the leader
+ *     └ ControllerService                    the table of the leader's calls
  *       ├ Changes                            administrative changes
  *       ├ Assignments, Rebalancing           assign single shards; spread all
  *       ├ LeaderTransfers                    makes a named node lead a group

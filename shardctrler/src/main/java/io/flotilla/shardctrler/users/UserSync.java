@@ -1,16 +1,14 @@
 package io.flotilla.shardctrler.users;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LocalCaller;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcHandler;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.DiskException;
-import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
@@ -28,9 +26,6 @@ import java.util.function.Consumer;
  * <p>While the controller is silent, a majority of the {@link Witnesses} confirms the users.
  */
 public final class UserSync {
-  /** The call that the controller's leader answers. */
-  public static final String METHOD = "flotilla.internal.v1.Node/SyncUsers";
-
   private static final long POLL_NANOS = 250_000_000L;
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
@@ -38,8 +33,8 @@ public final class UserSync {
   private static final long ROUND_NANOS_PER_NODE = 10_000_000L;
 
   private final NodeAccess node;
-  private final EventLoop loop;
-  private final RpcHandler controller;
+  private final Scope loop;
+  private final LocalCaller controller;
   private final LocalUsers users;
   private final SealedFile file;
   private final SealedFile witnessFile;
@@ -54,14 +49,13 @@ public final class UserSync {
 
   private boolean isLoaded;
   private boolean isStoring;
-  private boolean isStopped;
 
   /**
-   * @param controller routes a call to the controller's leader
+   * @param loop the polls end at its close
    */
-  public UserSync(NodeAccess node, RpcHandler controller, LocalUsers users) {
+  public UserSync(NodeAccess node, Scope loop, LocalCaller controller, LocalUsers users) {
     this.node = node;
-    this.loop = node.seams().loop();
+    this.loop = loop;
     this.controller = controller;
     this.users = users;
     this.file = new SealedFile(node.seams().disk(), "", "users");
@@ -71,7 +65,7 @@ public final class UserSync {
   /** Loads the file, then polls. */
   public void start() {
     users.restore(UserTable.EMPTY);
-    new LoopServer(loop, node.seams().server()).bind(WitnessRound.METHOD, this::testify);
+    new LoopServer(loop, node.seams().server()).bind(InternalApi.Node.COMPARE_USERS, this::testify);
     node.seams()
         .fileLoop()
         .execute(
@@ -80,11 +74,6 @@ public final class UserSync {
               Witnesses listed = readWitnesses();
               loop.execute(() -> loaded(found, listed));
             });
-  }
-
-  /** Ends the polls. */
-  public void stop() {
-    isStopped = true;
   }
 
   /** The newest table on this node; empty while the file is being read. */
@@ -123,19 +112,17 @@ public final class UserSync {
       loop.schedule(TIMEOUT_NANOS, users::assumeNoUsers);
     }
     tick();
+    loop.every(POLL_NANOS, this::tick);
   }
 
   private void tick() {
-    if (!isStopped) {
-      poll();
-      if (!users.table().isEmpty() && users.isAging() && loop.nanoTime() - nextRoundNanos >= 0) {
-        askWitnesses();
-      }
-      node.seams().meter().gauge("flotilla_users_unconfirmed", isUnconfirmed() ? 1 : 0);
-      node.seams().meter().gauge("flotilla_users_stale", users.checkCurrent().isPresent() ? 1 : 0);
-      node.seams().meter().gauge("flotilla_users_known", users.table().list().getUsersCount());
-      loop.schedule(POLL_NANOS, this::tick);
+    poll();
+    if (!users.table().isEmpty() && users.isAging() && loop.nanoTime() - nextRoundNanos >= 0) {
+      askWitnesses();
     }
+    node.seams().meter().gauge("flotilla_users_unconfirmed", isUnconfirmed() ? 1 : 0);
+    node.seams().meter().gauge("flotilla_users_stale", users.checkCurrent().isPresent() ? 1 : 0);
+    node.seams().meter().gauge("flotilla_users_known", users.table().list().getUsersCount());
   }
 
   private boolean isUnconfirmed() {
@@ -143,38 +130,39 @@ public final class UserSync {
         && (isWitnessed || loop.nanoTime() - controllerHeardNanos > users.renewAfterNanos());
   }
 
-  private ByteString request() {
+  private SyncUsersRequest request() {
     return SyncUsersRequest.newBuilder()
         .setCluster(node.identity().cluster())
         .setNode(node.identity().node())
         .setKnown(users.table().version())
         .setStored(stored)
         .setWitnesses(witnesses.fingerprint())
-        .build()
-        .toByteString();
+        .build();
   }
 
   private void poll() {
+    if (loop.isClosed()) {
+      return;
+    }
     long asked = loop.nanoTime();
     UserTable known = users.table();
-    controller.handle(
-        new Call(METHOD, request(), TIMEOUT_NANOS, "users"),
-        Replies.parsing(
-            SyncUsersResponse.parser(),
-            response -> {
-              if (response.hasWitnesses()) {
-                witnesses = new Witnesses(response.getWitnesses());
-              }
-              confirmed(response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked);
-            },
-            failure -> {
-              // A leader of release 0.2.0 does not know the call, and its cluster cannot have
-              // users.
-              if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT
-                  && node.level().value() < FeatureLevel.THIRD) {
-                confirmed(UserTable.EMPTY, asked);
-              }
-            }));
+    controller.ask(
+        InternalApi.Node.SYNC_USERS,
+        request(),
+        TIMEOUT_NANOS,
+        response -> {
+          if (response.hasWitnesses()) {
+            witnesses = new Witnesses(response.getWitnesses());
+          }
+          confirmed(response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked);
+        },
+        failure -> {
+          // A leader of release 0.2.0 does not know the call, and its cluster cannot have users.
+          if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT
+              && node.level().value() < FeatureLevel.THIRD) {
+            confirmed(UserTable.EMPTY, asked);
+          }
+        });
   }
 
   private void confirmed(UserTable latest, long asked) {
@@ -208,8 +196,7 @@ public final class UserSync {
   }
 
   /** A node without its file may have lost a change that the controller has counted on. */
-  private void testify(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    SyncUsersRequest request = SyncUsersRequest.parseFrom(call.request());
+  private void testify(SyncUsersRequest request, Reply<SyncUsersResponse> reply) {
     if (!request.getCluster().equals(node.identity().cluster()) || stored < 0) {
       reply.fail(
           new RpcFailure(RpcFailure.Code.UNAVAILABLE, "this node has no copy of your users"));
@@ -220,14 +207,14 @@ public final class UserSync {
     if (users.table().version() > request.getKnown()) {
       response.setUsers(users.table().encode());
     }
-    reply.answer(response.build().toByteString());
+    reply.answer(response.build());
   }
 
   private void storeChanges() {
     UserTable table = users.table();
     Witnesses listed = witnesses;
     boolean areWitnessesNew = listed.fingerprint() != storedWitnesses;
-    if ((table.version() > stored || areWitnessesNew) && !isStoring && !isStopped) {
+    if ((table.version() > stored || areWitnessesNew) && !isStoring && !loop.isClosed()) {
       isStoring = true;
       node.seams()
           .fileLoop()
@@ -247,9 +234,7 @@ public final class UserSync {
             isStoring = false;
             stored = table.version();
             listed.ifPresent(written -> storedWitnesses = written.fingerprint());
-            if (!isStopped) {
-              poll();
-            }
+            poll();
           });
     } catch (DiskException retriedAfterNextPoll) {
       loop.execute(() -> isStoring = false);

@@ -1,8 +1,9 @@
 package io.flotilla.shardctrler.users;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
 import io.flotilla.raft.host.NodeAccess;
 import java.util.TreeSet;
@@ -10,8 +11,6 @@ import java.util.function.Consumer;
 
 /** Asks all {@link Witnesses} once for users that are newer than this node's. Owned by the loop. */
 final class WitnessRound {
-  static final String METHOD = "flotilla.internal.v1.Node/CompareUsers";
-
   private final NodeAccess node;
   private final Witnesses witnesses;
   private final Consumer<UserTable> onNewer;
@@ -31,19 +30,17 @@ final class WitnessRound {
     this.onMajority = onMajority;
   }
 
-  void start(ByteString request, long timeoutNanos) {
+  void start(SyncUsersRequest request, long timeoutNanos) {
+    Caller caller = Caller.on(node.seams().loop(), node.seams().rpc());
     for (NodeAddress listed : witnesses.nodes()) {
-      node.seams()
-          .rpc()
-          .ask(
-              node.find(listed.node()).orElse(listed).client(),
-              METHOD,
-              request,
-              timeoutNanos,
-              Replies.parsing(
-                  SyncUsersResponse.parser(),
-                  response -> node.seams().loop().execute(() -> heard(response)),
-                  failure -> {}));
+      String address = node.find(listed.node()).orElse(listed).client();
+      caller.ask(
+          address,
+          InternalApi.Node.COMPARE_USERS,
+          request,
+          timeoutNanos,
+          this::heard,
+          failure -> {});
     }
   }
 

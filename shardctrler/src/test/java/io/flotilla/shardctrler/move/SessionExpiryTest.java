@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -13,12 +14,11 @@ final class SessionExpiryTest {
 
   private final Simulation simulation = new Simulation(5);
   private final ControllerMachine machine = new ControllerMachine("", 16);
-  private final SessionExpiry expiry = expiry();
 
   private SessionExpiry expiry() {
     SimNode node = simulation.node("controller");
     return new SessionExpiry(
-        node.loop("main"),
+        new Scope(node.loop("main")),
         simulation.network().rpc(node),
         machine::state,
         (command, onOver) -> onOver.accept(true),
@@ -28,16 +28,11 @@ final class SessionExpiryTest {
   @Test
   void stampCoversOnlyUnstampedTimeAsLeader() {
     simulation.runFor(1_000 * SECOND);
-    assertThat(expiry.stamp()).isZero();
+    SessionExpiry expiry = expiry();
     expiry.start();
     simulation.runFor(5 * SECOND);
     assertThat(expiry.stamp()).isEqualTo(5 * SECOND);
     assertThat(expiry.stamp()).isZero();
-    simulation.runFor(2 * SECOND);
-    expiry.stop();
-    simulation.runFor(1_000 * SECOND);
-    assertThat(expiry.stamp()).isZero();
-    expiry.start();
     simulation.runFor(3 * SECOND);
     assertThat(expiry.stamp()).isEqualTo(3 * SECOND);
   }

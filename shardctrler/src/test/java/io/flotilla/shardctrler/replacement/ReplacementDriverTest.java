@@ -2,7 +2,9 @@ package io.flotilla.shardctrler.replacement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.GroupMembersRequest;
 import io.flotilla.internal.v1.GroupMembersResponse;
@@ -28,6 +30,8 @@ final class ReplacementDriverTest {
 
   private final Simulation simulation = new Simulation(3);
   private final ControllerMachine machine = new ControllerMachine("", 16);
+  private final SimNode controller = simulation.node("controller");
+  private final Scope leadership = new Scope(controller.loop("main"));
   private final ReplacementDriver driver = driver();
 
   ReplacementDriverTest() {
@@ -49,7 +53,7 @@ final class ReplacementDriverTest {
         GroupMembersResponse.newBuilder()
             .setMembers(Members.newBuilder().addVoters(newcomer))
             .build());
-    driver.start();
+    driver.onApplied();
     simulation.runFor(5 * SECOND);
     assertThat(machine.state().replacements().live()).hasSize(GROUPS - 1).doesNotContainKey(GROUPS);
     assertThat(machine.state().map().groups().get(GROUPS).replicas()).containsExactly(newcomer);
@@ -60,12 +64,28 @@ final class ReplacementDriverTest {
     says(
         1,
         GroupMembersResponse.newBuilder().setUnderWay(UnderWay.newBuilder().setLate(true)).build());
-    driver.start();
+    driver.onApplied();
     simulation.runFor(5 * SECOND);
     Replacement late = machine.state().replacements().live().get(1);
     assertThat(late.isGivenUp()).isTrue();
     assertThat(late.reason()).contains("node 9 did not catch up");
     assertThat(machine.state().replacements().live().get(2).isGivenUp()).isFalse();
+  }
+
+  @Test
+  void responseAfterTheLeadershipHasEndedDecidesNothing() {
+    bind(
+        1,
+        request -> {
+          leadership.close();
+          return GroupMembersResponse.newBuilder()
+              .setUnderWay(UnderWay.newBuilder().setLate(true))
+              .build();
+        });
+    driver.onApplied();
+    simulation.runFor(5 * SECOND);
+    assertThat(leadership.isClosed()).isTrue();
+    assertThat(machine.state().replacements().live().get(1).isGivenUp()).isFalse();
   }
 
   @Test
@@ -81,17 +101,16 @@ final class ReplacementDriverTest {
                   .build();
         });
     apply(new CtrlCommand.Drain(1, true));
-    driver.start();
+    driver.onApplied();
     simulation.runFor(600 * SECOND);
     int admissions = ReplicaNumber.admission(machine.state().replacements().live().get(1).coming());
     assertThat(admissions).isBetween(2 * SPARE, 300);
   }
 
   private ReplacementDriver driver() {
-    SimNode node = simulation.node("controller");
     return new ReplacementDriver(
-        node.loop("main"),
-        simulation.network().rpc(node),
+        leadership,
+        simulation.network().rpc(controller),
         new OwnVoters(() -> Membership.NONE, (members, callback) -> {}),
         machine::state,
         (command, onOver) -> {
@@ -106,19 +125,9 @@ final class ReplacementDriverTest {
   }
 
   private void bind(int gid, Function<GroupMembersRequest, GroupMembersResponse> leader) {
-    simulation
-        .network()
-        .server(simulation.node("node" + gid), "node" + gid + ":1")
-        .bind(
-            GroupVoters.METHOD,
-            (call, reply) -> {
-              try {
-                GroupMembersRequest request = GroupMembersRequest.parseFrom(call.request());
-                reply.answer(leader.apply(request).toByteString());
-              } catch (InvalidProtocolBufferException malformed) {
-                throw new AssertionError(malformed);
-              }
-            });
+    SimNode node = simulation.node("node" + gid);
+    new LoopServer(node.loop("main"), simulation.network().server(node, "node" + gid + ":1"))
+        .answer(InternalApi.Group.CHANGE_MEMBERS, leader);
   }
 
   private void apply(CtrlCommand command) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcStream;
@@ -14,6 +15,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.internal.v1.RegisterRequest;
@@ -71,7 +73,10 @@ final class ControllerClusterTest {
       for (long version : new long[] {-1, map.version(), map.version() + 9}) {
         Outcome outcome =
             cluster.ask(
-                node, Methods.QUERY, QueryRequest.newBuilder().setVersion(version).build(), SECOND);
+                node,
+                Controller.QUERY,
+                QueryRequest.newBuilder().setVersion(version).build(),
+                SECOND);
         assertThat(SimControllers.decode(outcome.answer().orElseThrow())).isEqualTo(map);
       }
     }
@@ -88,7 +93,7 @@ final class ControllerClusterTest {
     assertThat(cluster.groups.serving(new GroupId(2, 1), SHARDS)).isEqualTo(8);
     MovesResponse moves =
         MovesResponse.parseFrom(
-            cluster.insist(Methods.MOVES, MovesRequest.newBuilder().setFinished(true).build()));
+            cluster.insist(Controller.MOVES, MovesRequest.newBuilder().setFinished(true).build()));
     assertThat(moves.getMovesList()).hasSize(24).allMatch(move -> move.getPhase().equals("DONE"));
   }
 
@@ -100,11 +105,12 @@ final class ControllerClusterTest {
     cluster.await(cluster::isSettled, 5 * SECOND);
     cluster.join(2);
     MovesResponse moves =
-        MovesResponse.parseFrom(cluster.insist(Methods.MOVES, MovesRequest.getDefaultInstance()));
+        MovesResponse.parseFrom(
+            cluster.insist(Controller.MOVES, MovesRequest.getDefaultInstance()));
     assertThat(moves.getMovesList()).hasSize(8).anyMatch(move -> move.getPhase().equals("WAITING"));
     StatusResponse status =
         StatusResponse.parseFrom(
-            cluster.insist(Methods.STATUS, StatusRequest.getDefaultInstance()));
+            cluster.insist(Controller.STATUS, StatusRequest.getDefaultInstance()));
     assertThat(status.getLiveMoves()).isEqualTo(8);
   }
 
@@ -122,7 +128,7 @@ final class ControllerClusterTest {
     SimControllers cluster = new SimControllers(5);
     cluster.join(1, 2);
     cluster.await(cluster::isSettled, 5 * SECOND);
-    cluster.insist(Methods.LEAVE, LeaveRequest.newBuilder().addGids(1).build());
+    cluster.insist(Controller.LEAVE, LeaveRequest.newBuilder().addGids(1).build());
     cluster.await(() -> !cluster.map(-1).groups().containsKey(1), 20 * SECOND);
     assertThat(cluster.groups.serving(new GroupId(2, 1), SHARDS)).isEqualTo(SHARDS);
     for (int shard = 0; shard < SHARDS; shard++) {
@@ -138,7 +144,7 @@ final class ControllerClusterTest {
     cluster.await(cluster::isSettled, 5 * SECOND);
     cluster.groups.leaders.put(1, 0);
     cluster.join(3);
-    cluster.insist(Methods.LEAVE, LeaveRequest.newBuilder().addGids(1).addGids(2).build());
+    cluster.insist(Controller.LEAVE, LeaveRequest.newBuilder().addGids(1).addGids(2).build());
     cluster.await(() -> !cluster.map(-1).groups().containsKey(2), 5 * SECOND);
     assertThat(cluster.map(-1).groups()).containsKey(1);
     cluster.groups.leaders.put(1, 2);
@@ -158,7 +164,7 @@ final class ControllerClusterTest {
     cluster.groups.leaders.put(2, 0);
     for (int node = 1; node <= 4; node++) {
       RpcFailure refusal =
-          cluster.ask(node, Methods.MOVE, move, 10 * SECOND).failure().orElseThrow();
+          cluster.ask(node, Controller.MOVE, move, 10 * SECOND).failure().orElseThrow();
       assertThat(refusal.code()).isEqualTo(Code.INVALID_ARGUMENT);
       assertThat(refusal.message())
           .startsWith("group 2 has no leader that answers, and cannot take shard " + shard);
@@ -167,7 +173,7 @@ final class ControllerClusterTest {
 
     // A group in an election is not dead.
     cluster.simulation.at(SECOND, "elected", () -> cluster.groups.leaders.put(2, 4));
-    assertThat(cluster.ask(1, Methods.MOVE, move, 10 * SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(1, Controller.MOVE, move, 10 * SECOND).failure()).isEmpty();
   }
 
   @Test
@@ -243,7 +249,7 @@ final class ControllerClusterTest {
     RpcStream stream =
         cluster.open(
             4,
-            Methods.WATCH,
+            Controller.WATCH.name(),
             new RpcStream.Listener() {
               @Override
               public void onFrame(ByteString frame, Runnable taken) {
@@ -287,7 +293,7 @@ final class ControllerClusterTest {
 
     // The node is unreachable, so the old registration is accepted.
     cluster.simulation.network().partition(others(cluster, node), List.of(node.process()));
-    cluster.insist(Methods.REGISTER, register(old));
+    cluster.insist(InternalApi.Node.REGISTER, register(old));
     cluster.simulation.network().heal();
     cluster.await(() -> registered(cluster, id).equals(Optional.of(present)), 60 * SECOND);
     cluster.join(1);
@@ -307,7 +313,7 @@ final class ControllerClusterTest {
     NodeAddress second = new NodeAddress(4, first.store() + 1, "elsewhere:1", "elsewhere:2");
 
     for (int node = 1; node <= 4; node++) {
-      assertThat(cluster.ask(node, Methods.REGISTER, register(second), SECOND).failure())
+      assertThat(cluster.ask(node, InternalApi.Node.REGISTER, register(second), SECOND).failure())
           .hasValueSatisfying(
               failure ->
                   assertThat(failure.message())
@@ -316,7 +322,7 @@ final class ControllerClusterTest {
     assertThat(registered(cluster, 4)).contains(first);
 
     cluster.servers.get(3).process().crash(false);
-    cluster.insist(Methods.REGISTER, register(second));
+    cluster.insist(InternalApi.Node.REGISTER, register(second));
     assertThat(registered(cluster, 4)).contains(second);
   }
 
@@ -374,12 +380,12 @@ final class ControllerClusterTest {
     SimControllers cluster = new SimControllers(9);
     ShardMap map = cluster.map(-1);
     WatchRequest watch = WatchRequest.newBuilder().setAfterVersion(map.version()).build();
-    Outcome quiet = cluster.ask(4, Methods.WATCH_AFTER, watch, 4 * SECOND);
+    Outcome quiet = cluster.ask(4, Controller.WATCH_AFTER, watch, 4 * SECOND);
     assertThat(QueryResponse.parseFrom(quiet.answer().orElseThrow()).hasMap()).isFalse();
     cluster.simulation.at(
-        SECOND / 2, "join", () -> cluster.send(2, Methods.JOIN, cluster.joinRequest(1)));
+        SECOND / 2, "join", () -> cluster.send(2, Controller.JOIN, cluster.joinRequest(1)));
     long before = cluster.simulation.now();
-    Outcome changed = cluster.ask(4, Methods.WATCH_AFTER, watch, 30 * SECOND);
+    Outcome changed = cluster.ask(4, Controller.WATCH_AFTER, watch, 30 * SECOND);
     assertThat(SimControllers.decode(changed.answer().orElseThrow()).version())
         .isGreaterThan(map.version());
     assertThat(cluster.simulation.now() - before).isLessThan(SECOND);
@@ -391,11 +397,11 @@ final class ControllerClusterTest {
     cluster.join(1);
     for (int node = 1; node <= 4; node++) {
       MoveRequest move = MoveRequest.newBuilder().setShard(3).setGid(7).build();
-      Outcome outcome = cluster.ask(node, Methods.MOVE, move, SECOND);
+      Outcome outcome = cluster.ask(node, Controller.MOVE, move, SECOND);
       assertThat(outcome.failure().orElseThrow().code()).isEqualTo(Code.INVALID_ARGUMENT);
       assertThat(outcome.failure().orElseThrow().message()).contains("no group 7");
       QueryRequest query = QueryRequest.newBuilder().setVersion(Long.MIN_VALUE).build();
-      assertThat(cluster.ask(node, Methods.QUERY, query, SECOND).failure().orElseThrow().code())
+      assertThat(cluster.ask(node, Controller.QUERY, query, SECOND).failure().orElseThrow().code())
           .isEqualTo(Code.INVALID_ARGUMENT);
     }
   }
@@ -408,7 +414,7 @@ final class ControllerClusterTest {
     cluster.simulation.runFor(5 * SECOND);
     QueryRequest query = QueryRequest.newBuilder().setVersion(-1).build();
     for (int node = 3; node <= 4; node++) {
-      assertThat(cluster.ask(node, Methods.QUERY, query, SECOND).answer()).isEmpty();
+      assertThat(cluster.ask(node, Controller.QUERY, query, SECOND).answer()).isEmpty();
     }
   }
 
@@ -419,20 +425,21 @@ final class ControllerClusterTest {
     cluster.await(cluster::isSettled, 5 * SECOND);
     StatusResponse status =
         StatusResponse.parseFrom(
-            cluster.insist(Methods.STATUS, StatusRequest.getDefaultInstance()));
+            cluster.insist(Controller.STATUS, StatusRequest.getDefaultInstance()));
     assertThat(status.getCluster()).isEqualTo("test");
     assertThat(status.getControllerLeader()).isBetween(1, 3);
     assertThat(status.getGroupsList()).hasSize(2).allMatch(group -> group.getShards() == 8);
     assertThat(status.getGroups(0).getLeader()).isEqualTo(4);
     cluster.servers.get(3).process().crash(false);
     NodesResponse nodes =
-        NodesResponse.parseFrom(cluster.insist(Methods.NODES, NodesRequest.getDefaultInstance()));
+        NodesResponse.parseFrom(
+            cluster.insist(Controller.NODES, NodesRequest.getDefaultInstance()));
     assertThat(nodes.getNodesList()).hasSize(4);
     assertThat(nodes.getNodes(0).getController()).isTrue();
     assertThat(nodes.getNodes(0).getReachable()).isTrue();
     assertThat(nodes.getNodes(3).getReachable()).isFalse();
     long version = cluster.map(-1).version();
-    cluster.insist(Methods.REBALANCE, RebalanceRequest.newBuilder().setDryRun(true).build());
+    cluster.insist(Controller.REBALANCE, RebalanceRequest.newBuilder().setDryRun(true).build());
     assertThat(cluster.map(-1).version()).isEqualTo(version);
   }
 
@@ -450,15 +457,15 @@ final class ControllerClusterTest {
               .setBytes(5_000_000)
               .build());
     }
-    cluster.insist(Methods.JOIN, cluster.joinRequest(2).toBuilder().setHold(true).build());
+    cluster.insist(Controller.JOIN, cluster.joinRequest(2).toBuilder().setHold(true).build());
 
     StatusResponse status =
         StatusResponse.parseFrom(
-            cluster.insist(Methods.STATUS, StatusRequest.getDefaultInstance()));
+            cluster.insist(Controller.STATUS, StatusRequest.getDefaultInstance()));
     RebalanceResponse plan =
         RebalanceResponse.parseFrom(
             cluster.insist(
-                Methods.REBALANCE, RebalanceRequest.newBuilder().setDryRun(true).build()));
+                Controller.REBALANCE, RebalanceRequest.newBuilder().setDryRun(true).build()));
 
     // All four nodes report the same load, and the reports are summed.
     assertThat(status.getHotShardsList())
@@ -488,7 +495,7 @@ final class ControllerClusterTest {
     List<Long> blocks = new ArrayList<>();
     for (int leases = 0; leases < 3; leases++) {
       LeaseBlockResponse lease =
-          LeaseBlockResponse.parseFrom(cluster.insist(Methods.LEASE_BLOCK, request));
+          LeaseBlockResponse.parseFrom(cluster.insist(InternalApi.Node.LEASE_BLOCK, request));
       blocks.add(lease.getBlock());
       assertThat(lease.getLifeNanos()).isEqualTo(60 * SECOND);
     }
@@ -509,16 +516,18 @@ final class ControllerClusterTest {
     LeaseBlockRequest request =
         LeaseBlockRequest.newBuilder().setNode(4).setStore(state.nodes().get(4).store()).build();
     long first =
-        LeaseBlockResponse.parseFrom(cluster.insist(Methods.LEASE_BLOCK, request)).getBlock();
+        LeaseBlockResponse.parseFrom(cluster.insist(InternalApi.Node.LEASE_BLOCK, request))
+            .getBlock();
     cluster.servers.forEach(server -> server.process().disk().slow(1_000));
 
     for (int i = 0; i < 5; i++) {
-      cluster.ask(1, Methods.LEASE_BLOCK, request, SECOND / 200);
+      cluster.ask(1, InternalApi.Node.LEASE_BLOCK, request, SECOND / 200);
     }
     cluster.simulation.runFor(5 * SECOND);
 
     assertThat(
-            LeaseBlockResponse.parseFrom(cluster.insist(Methods.LEASE_BLOCK, request)).getBlock())
+            LeaseBlockResponse.parseFrom(cluster.insist(InternalApi.Node.LEASE_BLOCK, request))
+                .getBlock())
         .isEqualTo(first + 2);
   }
 
@@ -530,7 +539,7 @@ final class ControllerClusterTest {
     ControllerState state =
         cluster.servers.get(0).controller().flatMap(ControllerRole::state).orElseThrow();
     cluster.insist(
-        Methods.LEASE_BLOCK,
+        InternalApi.Node.LEASE_BLOCK,
         LeaseBlockRequest.newBuilder().setNode(4).setStore(state.nodes().get(4).store()).build());
     cluster.groups.sweeps = 4;
     cluster.simulation.runFor(130 * SECOND);
@@ -542,12 +551,13 @@ final class ControllerClusterTest {
     SimControllers cluster = new SimControllers(17);
     cluster.join(1);
     QueryRequest query = QueryRequest.newBuilder().setVersion(-1).build();
-    assertThat(cluster.ask(4, Methods.QUERY, query, SECOND).answer()).isPresent();
+    assertThat(cluster.ask(4, Controller.QUERY, query, SECOND).answer()).isPresent();
     cluster.leader().orElseThrow().process().pause(3_600 * SECOND);
     cluster.simulation.runFor(5 * SECOND);
-    assertThat(cluster.ask(4, Methods.QUERY, query, SECOND).answer()).isPresent();
+    assertThat(cluster.ask(4, Controller.QUERY, query, SECOND).answer()).isPresent();
     long before = cluster.simulation.now();
-    assertThat(cluster.ask(4, Methods.JOIN, cluster.joinRequest(2), SECOND).answer()).isPresent();
+    assertThat(cluster.ask(4, Controller.JOIN, cluster.joinRequest(2), SECOND).answer())
+        .isPresent();
     assertThat(cluster.simulation.now() - before).isLessThan(SECOND / 5);
   }
 
@@ -556,13 +566,14 @@ final class ControllerClusterTest {
     SimControllers cluster = new SimControllers(18);
     cluster.join(1);
     QueryRequest query = QueryRequest.newBuilder().setVersion(-1).build();
-    assertThat(cluster.ask(4, Methods.QUERY, query, SECOND).answer()).isPresent();
+    assertThat(cluster.ask(4, Controller.QUERY, query, SECOND).answer()).isPresent();
     cluster.leader().orElseThrow().process().pause(3_600 * SECOND);
-    Outcome lost = cluster.ask(4, Methods.JOIN, cluster.joinRequest(2), 2 * SECOND);
+    Outcome lost = cluster.ask(4, Controller.JOIN, cluster.joinRequest(2), 2 * SECOND);
     assertThat(lost.failure().map(RpcFailure::isDefinite)).contains(false);
     // The caller's deadline passes just before that of the forwarding node.
     cluster.simulation.runFor(SECOND / 10);
-    assertThat(cluster.ask(4, Methods.JOIN, cluster.joinRequest(3), SECOND).answer()).isPresent();
+    assertThat(cluster.ask(4, Controller.JOIN, cluster.joinRequest(3), SECOND).answer())
+        .isPresent();
   }
 
   @Test

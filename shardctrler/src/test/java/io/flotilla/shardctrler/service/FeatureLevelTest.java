@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.request.PublicApi;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.v1.Grant;
@@ -25,7 +27,7 @@ final class FeatureLevelTest {
     add.getAddBuilder().addGrantsBuilder().setRole(Grant.Role.ADMIN);
     assertThat(
             cluster
-                .ask(1, Methods.CHANGE_USER, add.build(), SECOND)
+                .ask(1, PublicApi.Users.CHANGE, add.build(), SECOND)
                 .failure()
                 .orElseThrow()
                 .message())
@@ -33,13 +35,13 @@ final class FeatureLevelTest {
     upgrade(cluster.servers.subList(0, 3));
     assertThat(
             cluster
-                .ask(1, Methods.CHANGE_USER, add.build(), SECOND)
+                .ask(1, PublicApi.Users.CHANGE, add.build(), SECOND)
                 .failure()
                 .orElseThrow()
                 .message())
         .contains("[4] may be too old");
     upgrade(cluster.servers.subList(3, 4));
-    assertThat(cluster.ask(1, Methods.CHANGE_USER, add.build(), SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(1, PublicApi.Users.CHANGE, add.build(), SECOND).failure()).isEmpty();
   }
 
   @Test
@@ -49,12 +51,13 @@ final class FeatureLevelTest {
     UserChange right = UserChange.newBuilder().setName("ada").setMayBackUp(true).build();
     cluster.servers.forEach(server -> server.install(FeatureLevel.THIRD));
     cluster.simulation.runFor(40 * SECOND);
-    assertThat(cluster.ask(1, Methods.CHANGE_USER, add.build(), SECOND).failure()).isEmpty();
-    assertThat(cluster.ask(1, Methods.CHANGE_USER, right, SECOND).failure().orElseThrow().message())
+    assertThat(cluster.ask(1, PublicApi.Users.CHANGE, add.build(), SECOND).failure()).isEmpty();
+    assertThat(
+            cluster.ask(1, PublicApi.Users.CHANGE, right, SECOND).failure().orElseThrow().message())
         .contains("feature level 4");
 
     upgrade(cluster.servers);
-    assertThat(cluster.ask(1, Methods.CHANGE_USER, right, SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(1, PublicApi.Users.CHANGE, right, SECOND).failure()).isEmpty();
   }
 
   @Test
@@ -92,7 +95,7 @@ final class FeatureLevelTest {
         JoinRequest.newBuilder().addGroups(JoinGroup.newBuilder().setGid(1).addNodes(4)).build();
 
     String tooOld = "node 4 runs a release that is too old for this cluster";
-    RpcFailure refusal = cluster.ask(1, Methods.JOIN, join, SECOND).failure().orElseThrow();
+    RpcFailure refusal = cluster.ask(1, Controller.JOIN, join, SECOND).failure().orElseThrow();
     assertThat(refusal.message()).isEqualTo(tooOld);
     idle.install(FeatureLevel.FIRST);
     cluster.simulation.runFor(20 * SECOND);
@@ -116,7 +119,7 @@ final class FeatureLevelTest {
 
     JoinRequest join =
         JoinRequest.newBuilder().addGroups(JoinGroup.newBuilder().setGid(1).addNodes(4)).build();
-    assertThat(cluster.ask(1, Methods.JOIN, join, SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(1, Controller.JOIN, join, SECOND).failure()).isEmpty();
   }
 
   @Test // it could not apply the newer log entries

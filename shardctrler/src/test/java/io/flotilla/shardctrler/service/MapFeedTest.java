@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -17,6 +18,7 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.client.KnownMap;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.ShardMaps;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.internal.v1.ControllerCall;
 import io.flotilla.sim.SimNode;
@@ -103,9 +105,9 @@ final class MapFeedTest {
     relay.start();
     ShardMap third = undo();
     relay.take(
-        new Call(Methods.WATCH_AFTER, ByteString.EMPTY, SECOND, "test"),
+        new Call(PublicApi.Controller.WATCH_AFTER.name(), ByteString.EMPTY, SECOND, "test"),
         "",
-        Replies.of(seen::add, failure -> {}));
+        RpcReply.of(seen::add, failure -> {}));
     assertThat(seen).map(SimControllers::decode).containsExactly(third);
   }
 
@@ -121,10 +123,13 @@ final class MapFeedTest {
     SimNode node = simulation.node("leader");
     LoopServer server =
         new LoopServer(node.loop("main"), simulation.network().server(node, "leader:1"));
-    server.bind(Methods.QUERY, (call, reply) -> reply.answer(feed.since("", 0)));
-    server.bind(Methods.WATCH_AFTER, (call, reply) -> reply.answer(poll(call.request())));
     server.bind(
-        Methods.FORWARD,
+        PublicApi.Controller.QUERY.name(), (call, reply) -> reply.answer(feed.since("", 0)));
+    server.bind(
+        PublicApi.Controller.WATCH_AFTER.name(),
+        (call, reply) -> reply.answer(poll(call.request())));
+    server.bind(
+        InternalApi.Forward.CONTROLLER.name(),
         (call, reply) -> {
           ByteString answer = poll(ControllerCall.parseFrom(call.request()).getRequest());
           reply.answer(ControllerAnswer.newBuilder().setAnswer(answer).build().toByteString());

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.host.NodeAccess;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,9 @@ final class RegistrationTest {
     ControllerForwarder none =
         new ControllerForwarder(node.seams().loop(), node.seams().rpc(), List::of);
     ControllerFront front = new ControllerFront(node.seams().loop(), new Controller(), none);
-    node.seams().loop().execute(new Registration(node, front, "")::start);
+    node.seams()
+        .loop()
+        .execute(new Registration(node, new Scope(node.seams().loop()), front.caller(), "")::start);
   }
 
   @Test

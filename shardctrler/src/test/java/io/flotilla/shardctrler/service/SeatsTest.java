@@ -4,6 +4,8 @@ import static io.flotilla.shardctrler.service.SimControllers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Messages;
@@ -19,7 +21,6 @@ import org.junit.jupiter.api.Test;
 
 /** Controller seats move between nodes, and only a node with a seat holds a replica. */
 final class SeatsTest {
-  private static final String SEATS = "flotilla.internal.v1.Node/Seats";
 
   private final SimControllers cluster = new SimControllers(21);
 
@@ -44,7 +45,7 @@ final class SeatsTest {
     replace(3, 4);
     cluster.await(() -> isEmpty(old), 20 * SECOND);
 
-    assertThat(cluster.ask(3, SEATS, word(first), SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(3, InternalApi.Node.SEATS, word(first), SECOND).failure()).isEmpty();
     old.process().crash(false);
     old.restart();
     cluster.simulation.runFor(5 * SECOND);
@@ -63,7 +64,7 @@ final class SeatsTest {
     List<SimNode> others = cluster.servers.stream().map(SimServer::process).limit(2).toList();
     cluster.simulation.network().partition(others, List.of(node.process()));
 
-    assertThat(cluster.ask(3, SEATS, word(before), SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(3, InternalApi.Node.SEATS, word(before), SECOND).failure()).isEmpty();
 
     cluster.simulation.runFor(SECOND);
     assertThat(stateOf(node)).isPresent();
@@ -91,7 +92,7 @@ final class SeatsTest {
             .setVersion(Seats.firstNumber(Seats.INCARNATION + 1))
             .build();
 
-    assertThat(cluster.ask(3, SEATS, rebuilt, SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(3, InternalApi.Node.SEATS, rebuilt, SECOND).failure()).isEmpty();
 
     cluster.simulation.runFor(SECOND);
     assertThat(stateOf(node).flatMap(ControllerState::seats)).isEmpty();
@@ -120,13 +121,14 @@ final class SeatsTest {
 
   private void replace(int from, int to) {
     cluster.await(() -> cluster.leader().isPresent() && state().seats().isPresent(), 20 * SECOND);
-    cluster.insist(Methods.REPLACE, ReplaceRequest.newBuilder().setFrom(from).setTo(to).build());
+    cluster.insist(Controller.REPLACE, ReplaceRequest.newBuilder().setFrom(from).setTo(to).build());
     cluster.await(
         () -> cluster.leader().isPresent() && state().replacements().live().isEmpty(), 60 * SECOND);
   }
 
   private List<Integer> holders() throws InvalidProtocolBufferException {
-    return NodesResponse.parseFrom(cluster.insist(Methods.NODES, NodesRequest.getDefaultInstance()))
+    return NodesResponse.parseFrom(
+            cluster.insist(Controller.NODES, NodesRequest.getDefaultInstance()))
         .getNodesList()
         .stream()
         .filter(NodeStatus::getController)

@@ -6,12 +6,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
+import io.flotilla.client.request.PublicApi.Controller;
+import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.Voter;
@@ -59,11 +63,11 @@ final class SimControllers {
   }
 
   /** Calls one node and waits for the outcome. */
-  Outcome ask(int node, String method, MessageLite request, long timeoutNanos) {
+  Outcome ask(int node, Method<?, ?> method, MessageLite request, long timeoutNanos) {
     List<Outcome> outcomes = new ArrayList<>();
     rpc.ask(
         SimServer.address(node),
-        method,
+        method.name(),
         request.toByteString(),
         timeoutNanos,
         new RpcReply() {
@@ -82,7 +86,7 @@ final class SimControllers {
   }
 
   /** Asks node after node until one answers. */
-  ByteString insist(String method, MessageLite request) {
+  ByteString insist(Method<?, ?> method, MessageLite request) {
     for (int attempt = 0; attempt < 100; attempt++) {
       Outcome outcome = ask(1 + attempt % 4, method, request, SECOND);
       if (outcome.answer().isPresent()) {
@@ -97,10 +101,10 @@ final class SimControllers {
   }
 
   /** Asks one node and does not wait. */
-  void send(int node, String method, MessageLite request) {
+  void send(int node, Method<?, ?> method, MessageLite request) {
     rpc.ask(
         SimServer.address(node),
-        method,
+        method.name(),
         request.toByteString(),
         SECOND,
         new RpcReply() {
@@ -128,14 +132,14 @@ final class SimControllers {
 
   long join(int... gids) {
     try {
-      return ChangeResponse.parseFrom(insist(Methods.JOIN, joinRequest(gids))).getVersion();
+      return ChangeResponse.parseFrom(insist(Controller.JOIN, joinRequest(gids))).getVersion();
     } catch (InvalidProtocolBufferException malformed) {
       throw new AssertionError(malformed);
     }
   }
 
   ShardMap map(long version) {
-    return decode(insist(Methods.QUERY, QueryRequest.newBuilder().setVersion(version).build()));
+    return decode(insist(Controller.QUERY, QueryRequest.newBuilder().setVersion(version).build()));
   }
 
   /** Whether every shard is where it should be and no move is under way anywhere. */
@@ -175,11 +179,11 @@ final class SimControllers {
     InitRequest.Builder init =
         InitRequest.newBuilder().setCluster("test").setShards(SHARDS).setReplicas(3);
     for (int id = 1; id <= 3; id++) {
-      init.addControllers(voter(ask(id, Methods.HELLO, InitRequest.getDefaultInstance(), SECOND)));
+      init.addControllers(
+          voter(ask(id, InternalApi.Node.HELLO, HelloRequest.getDefaultInstance(), SECOND)));
     }
     for (int id = 1; id <= 3; id++) {
-      assertThat(ask(id, "flotilla.internal.v1.Node/Init", init.build(), SECOND).failure())
-          .isEmpty();
+      assertThat(ask(id, InternalApi.Node.INIT, init.build(), SECOND).failure()).isEmpty();
     }
     await(() -> servers.stream().allMatch(SimServer::isStarted), 10 * SECOND);
     await(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
@@ -13,6 +12,7 @@ import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.QueryRequest;
@@ -75,7 +75,7 @@ final class WatchRelayTest {
       loop.execute(
           () ->
               relay.take(
-                  new Call(Methods.WATCH_AFTER, request, 7 * SECOND, "test"),
+                  new Call(PublicApi.Controller.WATCH_AFTER.name(), request, 7 * SECOND, "test"),
                   "",
                   new RpcReply() {
                     @Override
@@ -95,9 +95,12 @@ final class WatchRelayTest {
   private void query(boolean isCached, int times) {
     ByteString request =
         QueryRequest.newBuilder().setVersion(-1).setCached(isCached).build().toByteString();
-    RpcReply reply = Replies.of(answers::add, failure -> failures.add(failure.code()));
+    RpcReply reply = RpcReply.of(answers::add, failure -> failures.add(failure.code()));
     for (int i = 0; i < times; i++) {
-      loop.execute(() -> relay.query(new Call(Methods.QUERY, request, SECOND, "test"), "", reply));
+      loop.execute(
+          () ->
+              relay.query(
+                  new Call(PublicApi.Controller.QUERY.name(), request, SECOND, "test"), "", reply));
     }
     simulation.runFor(SECOND / 10);
   }

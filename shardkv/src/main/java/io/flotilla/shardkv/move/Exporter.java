@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.move;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.base.shard.GroupMembers;
@@ -39,7 +39,6 @@ import java.util.function.IntSupplier;
  * cursor. It never unfreezes a shard.
  */
 final class Exporter {
-  private static final String PIECE = "flotilla.internal.v1.Group/Piece";
   private static final long RETRY_NANOS = 50_000_000;
   private static final long COPY_BYTES_PER_SECOND = 48 << 20;
 
@@ -305,18 +304,16 @@ final class Exporter {
           }
           answered(export, move, piece, answer);
         };
-    ByteString request = PackedPieces.pack(piece, level.getAsInt());
-    meter.count("flotilla_move_packed_bytes_total", request.size());
+    PieceRequest request = PackedPieces.pack(piece, level.getAsInt());
+    meter.count("flotilla_move_packed_bytes_total", request.getSerializedSize());
     if (isFrozen(export.place)) {
-      calls.askUrgently(to, PIECE, request, Exporter::read, heard);
+      calls.askUrgently(to, InternalApi.Group.PIECE, request, Exporter::read, heard);
     } else {
-      calls.ask(to, PIECE, request, Exporter::read, heard);
+      calls.ask(to, InternalApi.Group.PIECE, request, Exporter::read, heard);
     }
   }
 
-  private static GroupCalls.Heard<PieceResponse> read(ByteString bytes)
-      throws InvalidProtocolBufferException {
-    PieceResponse response = PieceResponse.parseFrom(bytes);
+  private static GroupCalls.Heard<PieceResponse> read(PieceResponse response) {
     return response.hasNotLeader()
         ? GroupCalls.Heard.notLeader(response.getNotLeader().getLeader())
         : GroupCalls.Heard.answer(response);

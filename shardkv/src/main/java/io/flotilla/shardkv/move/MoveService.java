@@ -2,14 +2,16 @@ package io.flotilla.shardkv.move;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.Applied;
@@ -42,7 +44,6 @@ import java.util.function.LongConsumer;
  * exports, and reports arrivals. Owned by the loop.
  */
 public final class MoveService {
-  private static final String SERVICE = "flotilla.internal.v1.Group/";
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final long REPORT_NANOS = 1_000_000_000L;
 
@@ -55,19 +56,16 @@ public final class MoveService {
   private static final int REPORTED_MAX = 1_000;
 
   private final EventLoop loop;
-  private final Rpc rpc;
+  private final Caller caller;
   private final Operations operations;
   private final Meter meter;
   private final Exporter exporter;
   private final PauseClock pauses;
-  private final List<String> controllers;
+  private final Endpoints controllers;
   private final ClusterLevel level;
 
   /** The next report to the controller. */
   private MoveReport.Builder nextReport = MoveReport.newBuilder();
-
-  /** The index of the controller node to try first. */
-  private int preferredController;
 
   /**
    * @param controllers client addresses of nodes that pass reports on to the controller
@@ -83,7 +81,7 @@ public final class MoveService {
       Runnable onOldMap) {
     this.level = level;
     this.loop = loop;
-    this.rpc = rpc;
+    this.caller = Caller.on(loop, rpc);
     this.operations = operations;
     this.meter = meter;
     this.exporter =
@@ -96,14 +94,14 @@ public final class MoveService {
             onOldMap,
             stuck -> report(MoveMessages.toProto(stuck)));
     this.pauses = new PauseClock(loop, meter);
-    this.controllers = List.copyOf(controllers);
+    this.controllers = new Endpoints(List.copyOf(controllers));
   }
 
   /** Binds what the controller and other groups call. */
   public void bind(RpcServer server) {
     LoopServer calls = new LoopServer(loop, server);
-    calls.bind(SERVICE + "Command", this::command);
-    calls.bind(SERVICE + "Piece", this::piece);
+    calls.bind(InternalApi.Group.COMMAND, this::command);
+    calls.bind(InternalApi.Group.PIECE, this::piece);
   }
 
   /** A replica was opened here. */
@@ -189,9 +187,9 @@ public final class MoveService {
 
   private void flushReport() {
     if (nextReport.getStatusCount() > 0) {
-      ByteString report = nextReport.build().toByteString();
+      MoveReport report = nextReport.build();
       nextReport = MoveReport.newBuilder();
-      report(report, controllers.size());
+      report(report, controllers.count());
     }
   }
 
@@ -199,36 +197,30 @@ public final class MoveService {
    * Best effort. The controller also polls, but rarely, and an arrived shard is paused until then.
    * A failed report therefore moves on to the next controller node, and later reports start there.
    */
-  private void report(ByteString report, int triesLeft) {
+  private void report(MoveReport report, int triesLeft) {
     if (triesLeft == 0) {
       return;
     }
-    int tried = preferredController;
-    rpc.ask(
-        controllers.get(tried),
-        SERVICE + "Report",
-        report,
-        REPORT_NANOS,
-        Replies.of(
-            response -> {},
-            failure -> loop.execute(() -> reportFailed(tried, report, triesLeft - 1))));
+    String address = controllers.current();
+    Consumer<RpcFailure> tryNext =
+        failure -> {
+          controllers.leave(address);
+          report(report, triesLeft - 1);
+        };
+    caller.ask(address, InternalApi.Group.REPORT, report, REPORT_NANOS, response -> {}, tryNext);
   }
 
-  private void reportFailed(int tried, ByteString report, int triesLeft) {
-    if (preferredController == tried) {
-      preferredController = (tried + 1) % controllers.size();
-    }
-    report(report, triesLeft);
-  }
-
-  private void command(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    GroupCommandRequest request = GroupCommandRequest.parseFrom(call.request());
+  private void command(GroupCommandRequest request, Reply<GroupCommandResponse> reply)
+      throws InvalidProtocolBufferException {
     KvCommand command = MoveMessages.command(request).orElseThrow(MoveService::unreadable);
-    command(request, command, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);
+    command(request, command, Math.min(ASK_NANOS, reply.call().remainingNanos() / 2), reply);
   }
 
   private void command(
-      GroupCommandRequest request, KvCommand command, long leftNanos, RpcReply reply) {
+      GroupCommandRequest request,
+      KvCommand command,
+      long leftNanos,
+      Reply<GroupCommandResponse> reply) {
     // SAFETY replaced-controllers-are-fenced: its successor may have decided a move the other way
     if (request.getControllerRebuilds() < level.controllerRebuilds()) {
       reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "this controller was replaced"));
@@ -241,17 +233,17 @@ public final class MoveService {
         KvCommandCodec.encode(command),
         reply,
         () -> retryWhenFree(leftNanos, reply, left -> command(request, command, left, reply)),
-        result -> reply.answer(standing(result).toByteString()),
+        result -> reply.answer(standing(result)),
         leader ->
             GroupCommandResponse.newBuilder()
                 .setNotLeader(NotLeader.newBuilder().setLeader(leader))
-                .build()
-                .toByteString());
+                .build());
   }
 
-  private void piece(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    ByteString bytes = call.request();
-    PieceRequest request = PieceRequest.parseFrom(bytes);
+  private void piece(PieceRequest received, Reply<PieceResponse> reply)
+      throws InvalidProtocolBufferException {
+    ByteString bytes = reply.call().request();
+    PieceRequest request = received;
     if (!request.getPacked().isEmpty()) {
       bytes = PackedPieces.unpack(request);
       request = PieceRequest.parseFrom(bytes);
@@ -265,25 +257,28 @@ public final class MoveService {
     }
     // The log stores the request as it was built, which saves encoding and checksumming it again.
     ByteString command = KvCommandCodec.encodePiece(bytes);
-    piece(piece.stamp().group(), command, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);
+    piece(
+        piece.stamp().group(),
+        command,
+        Math.min(ASK_NANOS, reply.call().remainingNanos() / 2),
+        reply);
   }
 
-  private void piece(GroupId id, ByteString command, long leftNanos, RpcReply reply) {
+  private void piece(GroupId id, ByteString command, long leftNanos, Reply<PieceResponse> reply) {
     propose(
         id,
         command,
         reply,
         () -> retryWhenFree(leftNanos, reply, left -> piece(id, command, left, reply)),
-        result -> reply.answer(received(result).toByteString()),
+        result -> reply.answer(received(result)),
         leader ->
             PieceResponse.newBuilder()
                 .setNotLeader(NotLeader.newBuilder().setLeader(leader))
-                .build()
-                .toByteString());
+                .build());
   }
 
   /** Tries again soon, as long as time is left. */
-  private void retryWhenFree(long leftNanos, RpcReply reply, LongConsumer again) {
+  private void retryWhenFree(long leftNanos, Reply<?> reply, LongConsumer again) {
     if (leftNanos < FULL_LOG_RETRY_NANOS) {
       reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the log is full; retry"));
     } else {
@@ -292,13 +287,13 @@ public final class MoveService {
   }
 
   /** Proposes a command, if this node leads that incarnation of the group. */
-  private void propose(
+  private <R extends MessageLite> void propose(
       GroupId id,
       ByteString command,
-      RpcReply reply,
+      Reply<R> reply,
       Runnable onBusy,
       Consumer<KvResult> onApplied,
-      IntFunction<ByteString> notLeader) {
+      IntFunction<R> notLeader) {
     Optional<OpenGroup> group = operations.group(id);
     if (group.isEmpty()) {
       reply.answer(notLeader.apply(0));

@@ -17,19 +17,16 @@ final class PackedPieces {
   private PackedPieces() {}
 
   /** The request as it is sent: packed if the cluster's level allows it and it gets smaller. */
-  static ByteString pack(PieceRequest piece, int level) {
-    byte[] plain = piece.toByteArray();
+  static PieceRequest pack(PieceRequest piece, int level) {
     // SAFETY packed-pieces-need-their-level: an older destination could never read the piece
     if (level < FeatureLevel.FOURTH) {
-      return UnsafeByteOperations.unsafeWrap(plain);
+      return piece;
     }
+    byte[] plain = piece.toByteArray();
     ByteBuffer packed = Packing.pack(plain, TableFormat.COMPRESSED);
     return packed.remaining() < plain.length
-        ? PieceRequest.newBuilder()
-            .setPacked(UnsafeByteOperations.unsafeWrap(packed))
-            .build()
-            .toByteString()
-        : UnsafeByteOperations.unsafeWrap(plain);
+        ? PieceRequest.newBuilder().setPacked(UnsafeByteOperations.unsafeWrap(packed)).build()
+        : piece;
   }
 
   /** The request that a {@link PieceRequest#getPacked packed} one holds. */

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.recovery;
 
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
@@ -125,10 +126,9 @@ final class Evacuator {
       follow(
           calls.ask(
               nodes.get(failures % nodes.size()),
-              "Recovery/Evacuate",
+              InternalApi.Recovery.EVACUATE,
               request(),
-              RecoveryCalls.CALL_NANOS,
-              EvacuateResponse.parser()));
+              RecoveryCalls.CALL_NANOS));
       return true;
     } catch (RecoveryCalls.Unanswered failure) {
       failures++;

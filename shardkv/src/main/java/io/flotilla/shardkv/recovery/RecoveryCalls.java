@@ -1,12 +1,10 @@
 package io.flotilla.shardkv.recovery;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
@@ -30,7 +28,6 @@ final class RecoveryCalls {
 
   static final long RETRY_NANOS = 200_000_000L;
 
-  private static final String PACKAGE = "flotilla.internal.v1.";
   private static final long PIECE_NANOS = 3_000_000_000L;
 
   private final RecoverySeams seams;
@@ -107,16 +104,10 @@ final class RecoveryCalls {
   }
 
   /** Asks one node once. */
-  <T> T ask(NodeAddress node, String method, MessageLite request, long nanos, Parser<T> parser)
-      throws Unanswered {
-    Rpc rpc = seams.network().rpc();
-    Replies.Result<T> reply =
-        await(
-            Replies.future(
-                parser,
-                receiver ->
-                    rpc.ask(
-                        node.client(), PACKAGE + method, request.toByteString(), nanos, receiver)));
+  <Q extends MessageLite, R extends MessageLite> R ask(
+      NodeAddress node, Method<Q, R> method, Q request, long nanos) throws Unanswered {
+    Caller.Result<R> reply =
+        await(Caller.direct(seams.network().rpc()).ask(node.client(), method, request, nanos));
     if (reply.failure().isPresent()) {
       throw new Unanswered(node, reply.failure().get().code(), reply.failure().get().message());
     }
@@ -126,17 +117,14 @@ final class RecoveryCalls {
   /** Sends a piece to the leader of {@code group}; empty if no leader answers. */
   CompletableFuture<Optional<PieceResponse>> send(GroupMembers group, PieceRequest piece) {
     CompletableFuture<Optional<PieceResponse>> answer = new CompletableFuture<>();
-    ByteString request = piece.toByteString();
     loop.execute(
         () ->
             groups.ask(
-                group, PACKAGE + "Group/Piece", request, RecoveryCalls::read, answer::complete));
+                group, InternalApi.Group.PIECE, piece, RecoveryCalls::read, answer::complete));
     return answer;
   }
 
-  private static GroupCalls.Heard<PieceResponse> read(ByteString answer)
-      throws InvalidProtocolBufferException {
-    PieceResponse response = PieceResponse.parseFrom(answer);
+  private static GroupCalls.Heard<PieceResponse> read(PieceResponse response) {
     return response.hasStatus()
         ? GroupCalls.Heard.answer(response)
         : GroupCalls.Heard.notLeader(response.getNotLeader().getLeader());

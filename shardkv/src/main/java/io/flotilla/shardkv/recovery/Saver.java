@@ -1,11 +1,11 @@
 package io.flotilla.shardkv.recovery;
 
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.InternalApi.Backup;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.BackupCloseRequest;
-import io.flotilla.internal.v1.BackupCloseResponse;
 import io.flotilla.internal.v1.BackupOpenRequest;
 import io.flotilla.internal.v1.BackupOpenResponse;
 import io.flotilla.internal.v1.BackupRows;
@@ -64,7 +64,7 @@ final class Saver {
             .setIncarnation(group.incarnation())
             .setAlone(true)
             .build();
-    BackupOpenResponse opened = ask(node, "Open", open, OPEN_NANOS, BackupOpenResponse.parser());
+    BackupOpenResponse opened = ask(node, Backup.OPEN, open, OPEN_NANOS);
     if (opened.hasNotLeader()) {
       throw new RecoveryException(
           Kind.UNAVAILABLE,
@@ -81,7 +81,7 @@ final class Saver {
     }
     BackupCloseRequest close =
         BackupCloseRequest.newBuilder().setBackup(opened.getBackup()).build();
-    ask(node, "Close", close, RecoveryCalls.CALL_NANOS, BackupCloseResponse.parser());
+    ask(node, Backup.CLOSE, close, RecoveryCalls.CALL_NANOS);
     return LostGroup.newBuilder()
         .setGid(group.gid())
         .setIncarnation(group.incarnation())
@@ -128,7 +128,7 @@ final class Saver {
       throws IOException {
     BackupRows page;
     do {
-      page = ask(node, "Rows", request.build(), RecoveryCalls.CALL_NANOS, BackupRows.parser());
+      page = ask(node, Backup.ROWS, request.build(), RecoveryCalls.CALL_NANOS);
       if (page.getRowsCount() > 0) {
         savedShards.append(page);
         page.getRowsList().forEach(row -> count(row, counts));
@@ -154,11 +154,11 @@ final class Saver {
   }
 
   /** Repeats the call until it is answered or refused, or the watch ends the recovery. */
-  private <T> T ask(
-      NodeAddress node, String method, MessageLite request, long nanos, Parser<T> parser) {
+  private <Q extends MessageLite, R extends MessageLite> R ask(
+      NodeAddress node, Method<Q, R> method, Q request, long nanos) {
     while (true) {
       try {
-        return calls.ask(node, "Backup/" + method, request, nanos, parser);
+        return calls.ask(node, method, request, nanos);
       } catch (RecoveryCalls.Unanswered failure) {
         switch (failure.code()) {
           case INVALID_ARGUMENT ->

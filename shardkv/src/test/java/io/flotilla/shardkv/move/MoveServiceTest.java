@@ -131,13 +131,13 @@ class MoveServiceTest {
   void aPieceTravelsPackedFromItsLevelOnAndIsLoggedUnpacked() {
     KvCommand.Piece piece = pieceWith(ByteString.copyFromUtf8("{\"quantity\":1},".repeat(4_000)));
     PieceRequest request = MoveMessages.toProto(piece);
-    ByteString packed = PackedPieces.pack(request, FeatureLevel.FOURTH);
+    ByteString packed = PackedPieces.pack(request, FeatureLevel.FOURTH).toByteString();
 
     ask("Piece", packed);
 
     assertThat(packed.size()).isLessThan(request.getSerializedSize() / 10);
     assertThat(group.uncommitted()).containsExactly(KvCommandCodec.encode(piece));
-    assertThat(PackedPieces.pack(request, FeatureLevel.THIRD)).isEqualTo(request.toByteString());
+    assertThat(PackedPieces.pack(request, FeatureLevel.THIRD)).isEqualTo(request);
   }
 
   @Test
@@ -146,16 +146,13 @@ class MoveServiceTest {
     new SplittableRandom(1).nextBytes(noise);
     PieceRequest request = MoveMessages.toProto(pieceWith(ByteString.copyFrom(noise)));
 
-    assertThat(PackedPieces.pack(request, FeatureLevel.FOURTH)).isEqualTo(request.toByteString());
+    assertThat(PackedPieces.pack(request, FeatureLevel.FOURTH)).isEqualTo(request);
   }
 
   @Test
-  void aPackedPieceThatLiesAboutItsSizeIsRefused() throws Exception {
+  void aPackedPieceThatLiesAboutItsSizeIsRefused() {
     PieceRequest request = MoveMessages.toProto(pieceWith(ByteString.copyFrom(new byte[50_000])));
-    byte[] packed =
-        PieceRequest.parseFrom(PackedPieces.pack(request, FeatureLevel.FOURTH))
-            .getPacked()
-            .toByteArray();
+    byte[] packed = PackedPieces.pack(request, FeatureLevel.FOURTH).getPacked().toByteArray();
 
     for (int length : new int[] {Integer.MAX_VALUE - 16, -1, 1_000, 60_000}) {
       ByteString lie = ByteString.copyFrom(ByteBuffer.wrap(packed).putInt(0, length));

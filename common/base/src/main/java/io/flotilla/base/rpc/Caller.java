@@ -59,14 +59,7 @@ public final class Caller {
       long timeoutNanos,
       Consumer<R> onResponse,
       Consumer<RpcFailure> onFailure) {
-    Consumer<ByteString> parse =
-        bytes -> {
-          try {
-            onResponse.accept(method.responses().parseFrom(bytes));
-          } catch (InvalidProtocolBufferException malformed) {
-            onFailure.accept(MALFORMED);
-          }
-        };
+    Consumer<ByteString> parse = parsing(method, onResponse, onFailure);
     send(address, method.name(), request.toByteString(), timeoutNanos, parse, onFailure);
   }
 
@@ -87,6 +80,17 @@ public final class Caller {
   /** Passes a call that this node has received on to another, and reads neither message. */
   public void passOn(String address, Call call, RpcReply reply) {
     send(address, call.method(), call.request(), call.remainingNanos(), reply::answer, reply::fail);
+  }
+
+  static <R extends MessageLite> Consumer<ByteString> parsing(
+      Method<?, R> method, Consumer<R> onResponse, Consumer<RpcFailure> onFailure) {
+    return bytes -> {
+      try {
+        onResponse.accept(method.responses().parseFrom(bytes));
+      } catch (InvalidProtocolBufferException malformed) {
+        onFailure.accept(MALFORMED);
+      }
+    };
   }
 
   private void send(

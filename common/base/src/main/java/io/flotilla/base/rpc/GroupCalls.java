@@ -1,7 +1,7 @@
 package io.flotilla.base.rpc;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -11,10 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Finds the leader of a group and calls it. Tries the last known leader, then the hinted one, then
- * the other members, each once. Only for idempotent requests: a member that did not respond may
+ * the other members, each once. Only for repeatable methods: a member that did not respond may
  * still have acted. Owned by the loop.
  */
 public final class GroupCalls {
@@ -22,7 +23,7 @@ public final class GroupCalls {
   private static final int TIMEOUTS_MAX = 8;
 
   private final EventLoop loop;
-  private final Rpc rpc;
+  private final Caller caller;
   private final long timeoutNanos;
   private final Leaders leaders = new Leaders();
 
@@ -34,17 +35,8 @@ public final class GroupCalls {
    */
   public GroupCalls(EventLoop loop, Rpc rpc, long timeoutNanos) {
     this.loop = loop;
-    this.rpc = rpc;
+    this.caller = Caller.on(loop, rpc);
     this.timeoutNanos = timeoutNanos;
-  }
-
-  /** Parses a member's response. */
-  public interface Reader<T> {
-    /** Interprets {@code answer}. */
-    Heard<T> read(ByteString answer) throws InvalidProtocolBufferException;
-
-    /** Called when the request to member {@code node} fails. */
-    default void failed(int node, RpcFailure failure) {}
   }
 
   /**
@@ -66,12 +58,13 @@ public final class GroupCalls {
   }
 
   /** Calls {@code then} on the loop with the leader's response; empty if no leader responded. */
-  public <T> void ask(
+  public <Q extends MessageLite, R extends MessageLite, T> void ask(
       GroupMembers group,
-      String method,
-      ByteString request,
-      Reader<T> reader,
+      Method<Q, R> method,
+      Q request,
+      Function<R, Heard<T>> reader,
       Consumer<Optional<T>> then) {
+    Check.that(method.isRepeatable(), "%s must not reach several members", method);
     new Attempt<>(group, method, request, reader, then).next();
   }
 
@@ -80,11 +73,11 @@ public final class GroupCalls {
    * have grown, and a lost message must not cost that much. So the request is repeated until the
    * first one ends or any is answered.
    */
-  public <T> void askUrgently(
+  public <Q extends MessageLite, R extends MessageLite, T> void askUrgently(
       GroupMembers group,
-      String method,
-      ByteString request,
-      Reader<T> reader,
+      Method<Q, R> method,
+      Q request,
+      Function<R, Heard<T>> reader,
       Consumer<Optional<T>> then) {
     new Repeated<T>(heard -> ask(group, method, request, reader, heard), then).start();
   }
@@ -125,11 +118,11 @@ public final class GroupCalls {
   }
 
   /** One request, tried on the members in turn. */
-  private final class Attempt<T> {
+  private final class Attempt<Q extends MessageLite, R extends MessageLite, T> {
     private final GroupMembers group;
-    private final String method;
-    private final ByteString request;
-    private final Reader<T> reader;
+    private final Method<Q, R> method;
+    private final Q request;
+    private final Function<R, Heard<T>> reader;
     private final Consumer<Optional<T>> then;
     private final ArrayDeque<NodeAddress> untried;
     private final int first;
@@ -140,9 +133,9 @@ public final class GroupCalls {
 
     Attempt(
         GroupMembers group,
-        String method,
-        ByteString request,
-        Reader<T> reader,
+        Method<Q, R> method,
+        Q request,
+        Function<R, Heard<T>> reader,
         Consumer<Optional<T>> then) {
       this.group = group;
       this.method = method;
@@ -164,16 +157,10 @@ public final class GroupCalls {
       }
       asked = member.node();
       askedNanos = loop.nanoTime();
-      rpc.ask(
-          member.client(),
-          method,
-          request,
-          allowedNanos,
-          Replies.onLoop(loop, this::answered, this::failed));
+      caller.ask(member.client(), method, request, allowedNanos, this::answered, this::failed);
     }
 
     private void failed(RpcFailure failure) {
-      reader.failed(asked, failure);
       if (failure.code() == RpcFailure.Code.NO_ANSWER) {
         late.add(asked);
       }
@@ -190,22 +177,18 @@ public final class GroupCalls {
       }
     }
 
-    private void answered(ByteString bytes) {
-      try {
-        Heard<T> heard = reader.read(bytes);
-        if (heard.answer().isPresent()) {
-          leaders.led(group, asked);
-          if (loop.nanoTime() - askedNanos < timeoutNanos / 2) {
-            extended.remove(group.gid());
-          }
-          then.accept(heard.answer());
-          return;
+    private void answered(R response) {
+      Heard<T> heard = reader.apply(response);
+      if (heard.answer().isPresent()) {
+        leaders.led(group, asked);
+        if (loop.nanoTime() - askedNanos < timeoutNanos / 2) {
+          extended.remove(group.gid());
         }
-        extendIfLate(heard.leader());
-        prefer(heard.leader());
-      } catch (InvalidProtocolBufferException malformed) {
-        // A malformed response counts as no response.
+        then.accept(heard.answer());
+        return;
       }
+      extendIfLate(heard.leader());
+      prefer(heard.leader());
       next();
     }
 

@@ -1,9 +1,12 @@
 package io.flotilla.base.rpc;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.flotilla.base.check.Check;
 import java.lang.reflect.Field;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -31,6 +34,15 @@ public record Method<Q extends MessageLite, R extends MessageLite>(
   /** This method for a request that changes nothing. */
   public Method<Q, R> asRepeatable() {
     return repeatable(name, requests, responses, right);
+  }
+
+  /** The request in {@code bytes}, for code that looks at it on its way; empty if malformed. */
+  public Optional<Q> requestIn(ByteString bytes) {
+    try {
+      return Optional.of(requests.parseFrom(bytes));
+    } catch (InvalidProtocolBufferException malformed) {
+      return Optional.empty();
+    }
   }
 
   /** By name, the constants of the interfaces inside {@code apis}. */

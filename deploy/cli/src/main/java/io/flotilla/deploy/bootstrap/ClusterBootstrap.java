@@ -2,10 +2,11 @@ package io.flotilla.deploy.bootstrap;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.Replies.Result;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.Caller.Result;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Printable;
@@ -37,20 +38,18 @@ import java.util.random.RandomGenerator;
  * {@code init} is refused if a node already has an identity. One thread.
  */
 public final class ClusterBootstrap {
-  private static final String HELLO = "flotilla.internal.v1.Node/Hello";
-  private static final String INIT = "flotilla.internal.v1.Node/Init";
   private static final int SUFFIX_BITS = 24;
   private static final String DEFAULT_NAME = "flotilla";
 
   /** With its suffix, the longest id that a node takes. */
   private static final int NAME_CHARS_MAX = 112;
 
-  private final Rpc rpc;
+  private final Caller caller;
   private final long timeoutNanos;
   private final RandomGenerator random;
 
   public ClusterBootstrap(Rpc rpc, RandomGenerator random, long timeoutNanos) {
-    this.rpc = rpc;
+    this.caller = Caller.direct(rpc).whenConnected();
     this.timeoutNanos = timeoutNanos;
     this.random = random;
   }
@@ -104,30 +103,24 @@ public final class ClusterBootstrap {
             .setShards(plan.shards())
             .setReplicas(plan.replicas())
             .build();
-    Map<Integer, CompletableFuture<Result<InitResponse>>> answers = new TreeMap<>();
-    plan.controllers()
-        .forEach(
-            (id, address) -> answers.put(id, ask(address, INIT, request, InitResponse.parser())));
-    answers.forEach((id, answer) -> requireInit(id, answer.join(), cluster));
+    askAll(plan, InternalApi.Node.INIT, request)
+        .forEach((id, answer) -> requireInit(id, answer.join(), cluster));
     return Printable.of(cluster);
   }
 
-  private <T> CompletableFuture<Result<T>> ask(
-      String address, String method, MessageLite request, Parser<T> parser) {
-    return Replies.future(
-        parser,
-        reply ->
-            rpc.askWhenConnected(address, method, request.toByteString(), timeoutNanos, reply));
+  private <Q extends MessageLite, R extends MessageLite>
+      Map<Integer, CompletableFuture<Result<R>>> askAll(Plan plan, Method<Q, R> method, Q request) {
+    Map<Integer, CompletableFuture<Result<R>>> answers = new TreeMap<>();
+    plan.controllers()
+        .forEach(
+            (id, address) -> answers.put(id, caller.ask(address, method, request, timeoutNanos)));
+    return answers;
   }
 
   private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
-    Map<Integer, CompletableFuture<Result<HelloResponse>>> answers = new TreeMap<>();
-    HelloRequest request = HelloRequest.getDefaultInstance();
-    plan.controllers()
-        .forEach(
-            (id, address) -> answers.put(id, ask(address, HELLO, request, HelloResponse.parser())));
     SortedMap<Integer, HelloResponse> hellos = new TreeMap<>();
-    answers.forEach((id, answer) -> hellos.put(id, requireHello(id, plan, answer.join())));
+    askAll(plan, InternalApi.Node.HELLO, HelloRequest.getDefaultInstance())
+        .forEach((id, answer) -> hellos.put(id, requireHello(id, plan, answer.join())));
     return hellos;
   }
 

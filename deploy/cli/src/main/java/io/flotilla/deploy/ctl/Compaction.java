@@ -1,13 +1,13 @@
 package io.flotilla.deploy.ctl;
 
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.internal.v1.CompactRequest;
 import io.flotilla.internal.v1.CompactResponse;
-import io.flotilla.raft.host.CompactService;
 import io.flotilla.v1.NodeMessage;
 import java.time.Duration;
 import java.util.Locale;
@@ -36,15 +36,9 @@ final class Compaction {
   /** The first call starts the work, and later ones ask how it goes. */
   CompletableFuture<Void> ask(Rpc rpc, Duration timeout) {
     CompactRequest request = CompactRequest.newBuilder().setStart(state == State.NEW).build();
-    return Replies.future(
-            CompactResponse.parser(),
-            reply ->
-                rpc.askWhenConnected(
-                    node.getClient(),
-                    CompactService.METHOD,
-                    request.toByteString(),
-                    timeout.toNanos(),
-                    reply))
+    return Caller.direct(rpc)
+        .whenConnected()
+        .ask(node.getClient(), InternalApi.Node.COMPACT, request, timeout.toNanos())
         .thenAccept(
             answer -> {
               answer.response().ifPresent(this::answered);

@@ -1,13 +1,14 @@
 package io.flotilla.deploy.doctor;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.internal.v1.HelloRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,13 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The measurements. Each blocks for about a second. */
 final class Measure {
-  private static final String HELLO = "flotilla.internal.v1.Node/Hello";
   private static final int SYNCS = 64;
   private static final int BLOCK_BYTES = 4 << 10;
   private static final int WARM_UPS = 50;
@@ -85,25 +84,20 @@ final class Measure {
   /** Round-trip times within this process, the lower bound here; empty if a call times out. */
   static Optional<Samples> loopback() throws IOException {
     try (GrpcServerHost echo = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT)) {
-      echo.bind(HELLO, (call, reply) -> reply.answer(call.request()));
+      echo.bind(InternalApi.Node.HELLO.name(), (call, reply) -> reply.answer(call.request()));
       echo.open();
       return roundTrip(echo.address(), Tls.NONE, failure -> {});
     }
   }
 
   private static boolean ask(Rpc rpc, String address, Consumer<RpcFailure> onFailure) {
-    CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    rpc.askWhenConnected(
-        address,
-        HELLO,
-        ByteString.EMPTY,
-        ASK_NANOS,
-        Replies.of(
-            response -> answered.complete(true),
-            failure -> {
-              onFailure.accept(failure);
-              answered.complete(false);
-            }));
-    return answered.join();
+    Optional<RpcFailure> failure =
+        Caller.direct(rpc)
+            .whenConnected()
+            .ask(address, InternalApi.Node.HELLO, HelloRequest.getDefaultInstance(), ASK_NANOS)
+            .join()
+            .failure();
+    failure.ifPresent(onFailure);
+    return failure.isEmpty();
   }
 }

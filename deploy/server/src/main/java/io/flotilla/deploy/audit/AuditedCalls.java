@@ -8,15 +8,20 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.tls.CertificateNames;
-import io.flotilla.internal.v1.SeatsRequest;
+import io.flotilla.client.request.PublicApi.Controller;
+import io.flotilla.client.request.PublicApi.Users;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Records the calls that change the cluster or its users, at the node that the caller has asked.
@@ -26,10 +31,18 @@ public final class AuditedCalls {
   private static final Set<String> SERVICES = Set.of("Controller", "Users", "Recovery");
 
   private static final Set<String> READS =
-      Set.of("Query", "WatchAfter", "Moves", "Nodes", "Status", "Placement", "List", "Self");
+      namesOf(
+          Controller.QUERY,
+          Controller.WATCH_AFTER,
+          Controller.MOVES,
+          Controller.NODES,
+          Controller.STATUS,
+          Controller.PLACEMENT,
+          Users.LIST,
+          Users.SELF);
 
   /** A backup changes nothing, but copies all data. */
-  private static final Set<String> OTHERS = Set.of("Node/Init", "Backup/Open");
+  private static final Set<String> OTHERS = namesOf(InternalApi.Node.INIT, InternalApi.Backup.OPEN);
 
   /** The state of a rebuilt controller holds the hashes of all users. */
   private static final Set<String> SECRET_FIELDS = Set.of("hash", "salt", "old_salt", "state");
@@ -53,13 +66,13 @@ public final class AuditedCalls {
     if (!SERVICES.contains(service) && method.getFile().getPackage().equals("flotilla.v1")) {
       return handler;
     }
-    if (actionOf(method).equals("Node/Seats")) {
+    String name = method.getService().getFullName() + "/" + method.getName();
+    if (name.equals(InternalApi.Node.SEATS.name())) {
       return (call, reply) ->
           handler.handle(call, new Recording(method, isFromOperator(call), call, reply));
     }
     boolean isChange =
-        (SERVICES.contains(service) && !READS.contains(method.getName()))
-            || OTHERS.contains(actionOf(method));
+        (SERVICES.contains(service) && !READS.contains(name)) || OTHERS.contains(name);
     return (call, reply) -> handler.handle(call, new Recording(method, isChange, call, reply));
   }
 
@@ -72,12 +85,14 @@ public final class AuditedCalls {
     if (!caller.isEmpty() && !CertificateNames.isNode(caller)) {
       return true;
     }
-    try {
-      SeatsRequest request = SeatsRequest.parseFrom(seats.request());
-      return request.getRebuild() != 0 || !request.getState().isEmpty();
-    } catch (InvalidProtocolBufferException malformed) {
-      return true;
-    }
+    return InternalApi.Node.SEATS
+        .requestIn(seats.request())
+        .map(request -> request.getRebuild() != 0 || !request.getState().isEmpty())
+        .orElse(true);
+  }
+
+  private static Set<String> namesOf(Method<?, ?>... methods) {
+    return Stream.of(methods).map(Method::name).collect(Collectors.toUnmodifiableSet());
   }
 
   private static String actionOf(MethodDescriptor method) {

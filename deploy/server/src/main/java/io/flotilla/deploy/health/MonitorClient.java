@@ -1,16 +1,17 @@
 package io.flotilla.deploy.health;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Parser;
-import io.flotilla.base.rpc.Replies;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Monitor;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.deploy.events.Timeline;
 import io.flotilla.internal.v1.BackupTakenRequest;
-import io.flotilla.internal.v1.BackupTakenResponse;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
-import io.flotilla.internal.v1.EventsResponse;
+import io.flotilla.internal.v1.EventsRequest;
 import io.flotilla.internal.v1.HealthRequest;
 import io.flotilla.internal.v1.NodeHealth;
 import java.time.Duration;
@@ -27,20 +28,15 @@ import java.util.stream.Stream;
 
 /** Calls the Monitor service of the nodes. Any thread. */
 public final class MonitorClient {
-  public static final String HEALTH = "flotilla.internal.v1.Monitor/Health";
-  public static final String EVENTS = "flotilla.internal.v1.Monitor/Events";
-  public static final String BUNDLE_FILE = "flotilla.internal.v1.Monitor/BundleFile";
-  public static final String BACKUP_TAKEN = "flotilla.internal.v1.Monitor/BackupTaken";
-
   /** How long a node waits for the answer of another. */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private final Rpc rpc;
+  private final Caller caller;
   private final Duration timeout;
   private volatile Optional<RpcFailure> denial = Optional.empty();
 
   public MonitorClient(Rpc rpc, Duration timeout) {
-    this.rpc = rpc;
+    this.caller = Caller.direct(rpc).whenConnected();
     this.timeout = timeout;
   }
 
@@ -56,7 +52,7 @@ public final class MonitorClient {
     return all(reports.byAddress().entrySet().stream()
             .map(
                 node ->
-                    ask(node.getKey(), EVENTS, ByteString.EMPTY, EventsResponse.parser())
+                    ask(node.getKey(), Monitor.EVENTS, EventsRequest.getDefaultInstance())
                         .thenAccept(
                             answer ->
                                 answer
@@ -76,14 +72,13 @@ public final class MonitorClient {
 
   /** One file for a bundle; empty if the node does not deliver it. */
   public CompletableFuture<Optional<ByteString>> file(String address, String name) {
-    ByteString request = BundleFileRequest.newBuilder().setName(name).build().toByteString();
-    return ask(address, BUNDLE_FILE, request, BundleFileResponse.parser())
+    return ask(address, Monitor.BUNDLE_FILE, BundleFileRequest.newBuilder().setName(name).build())
         .thenApply(answer -> answer.response().map(BundleFileResponse::getContent));
   }
 
   /** Reports a whole backup or an archived cut, and returns whether the node has noted it. */
   public CompletableFuture<Boolean> backupTaken(String address, BackupTakenRequest report) {
-    return ask(address, BACKUP_TAKEN, report.toByteString(), BackupTakenResponse.parser())
+    return ask(address, Monitor.BACKUP_TAKEN, report)
         .thenApply(answer -> answer.response().isPresent());
   }
 
@@ -91,11 +86,10 @@ public final class MonitorClient {
     return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
   }
 
-  private <M> CompletableFuture<Replies.Result<M>> ask(
-      String address, String method, ByteString request, Parser<M> parser) {
-    return Replies.future(
-            parser,
-            reply -> rpc.askWhenConnected(address, method, request, timeout.toNanos(), reply))
+  private <Q extends MessageLite, R extends MessageLite> CompletableFuture<Caller.Result<R>> ask(
+      String address, Method<Q, R> method, Q request) {
+    return caller
+        .ask(address, method, request, timeout.toNanos())
         .thenApply(
             answer -> {
               answer
@@ -120,17 +114,16 @@ public final class MonitorClient {
               .filter(asked::add)
               .map(
                   address ->
-                      ask(address, HEALTH, request(), NodeHealth.parser())
+                      ask(address, Monitor.HEALTH, request())
                           .thenCompose(answer -> askAll(take(address, answer)))));
     }
 
-    private synchronized ByteString request() {
-      return HealthRequest.newBuilder().setKnownMapVersion(mapVersion).build().toByteString();
+    private synchronized HealthRequest request() {
+      return HealthRequest.newBuilder().setKnownMapVersion(mapVersion).build();
     }
 
     /** Returns the addresses that the answer names. */
-    private synchronized Collection<String> take(
-        String address, Replies.Result<NodeHealth> answer) {
+    private synchronized Collection<String> take(String address, Caller.Result<NodeHealth> answer) {
       if (answer
           .failure()
           .filter(failure -> failure.code() == RpcFailure.Code.UNIMPLEMENTED)

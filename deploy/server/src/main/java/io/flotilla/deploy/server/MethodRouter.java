@@ -13,6 +13,7 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.internal.v1.AuditOuterClass;
 import io.flotilla.internal.v1.BackupOuterClass;
@@ -69,7 +70,7 @@ final class MethodRouter implements RpcServer {
           RebuildOuterClass.getDescriptor());
 
   /** Unary calls that one node forwards to another, as raw bytes. */
-  private static final String PASSED_ON = "flotilla.internal.v1.Kv/Execute";
+  private static final String PASSED_ON = PublicApi.Kv.FORWARDED.name();
 
   /** Reflection lists only the services of this package. */
   private static final String PUBLIC_PACKAGE = "flotilla.v1";
@@ -145,7 +146,8 @@ final class MethodRouter implements RpcServer {
 
   private RpcFailure notServed(String method) {
     // Every initialized node serves the controller's calls.
-    String hint = serves("flotilla.v1.Controller") ? "" : "; a new cluster needs 'flotilla init'";
+    boolean isInitialized = handlers.containsKey(PublicApi.Controller.QUERY.name());
+    String hint = isInitialized ? "" : "; a new cluster needs 'flotilla init'";
     return new RpcFailure(
         RpcFailure.Code.UNAVAILABLE, "this node does not serve " + method + " now" + hint);
   }

@@ -1,9 +1,8 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.SenderCheck;
-import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.raft.detour.Relay;
 import java.util.Map;
 
@@ -13,9 +12,9 @@ final class NodeCalls {
 
   static Map<String, SenderCheck> reserved() {
     return Map.of(
-        "flotilla.internal.v1.Node/Register",
+        InternalApi.Node.REGISTER.name(),
         NodeCalls::registersItself,
-        "flotilla.internal.v1.Forward/Controller",
+        InternalApi.Forward.CONTROLLER.name(),
         SenderCheck.ANY_NODE,
         Relay.CALL,
         SenderCheck.ANY_NODE,
@@ -24,10 +23,9 @@ final class NodeCalls {
   }
 
   private static boolean registersItself(ByteString request, int node) {
-    try {
-      return RegisterRequest.parseFrom(request).getNode().getNode() == node;
-    } catch (InvalidProtocolBufferException malformed) {
-      return false;
-    }
+    return InternalApi.Node.REGISTER
+        .requestIn(request)
+        .filter(read -> read.getNode().getNode() == node)
+        .isPresent();
   }
 }

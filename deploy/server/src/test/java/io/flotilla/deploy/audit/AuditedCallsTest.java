@@ -8,13 +8,12 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.SeatsRequest;
-import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.users.UserRules;
 import io.flotilla.shardctrler.users.UserTable;
 import io.flotilla.v1.Grant;
@@ -101,7 +100,7 @@ final class AuditedCallsTest {
         .around(method, (call, reply) -> ending.accept(reply))
         .handle(
             new Call("flotilla.v1.Users/Change", change.build().toByteString(), 1, "host:1"),
-            Replies.of(response -> {}, failure -> {}));
+            RpcReply.of(response -> {}, failure -> {}));
     return lines.remove(0);
   }
 
@@ -110,11 +109,11 @@ final class AuditedCallsTest {
         .around(SEATS, (call, reply) -> reply.answer(ByteString.EMPTY))
         .handle(
             new Call(
-                SeatMessages.METHOD,
+                InternalApi.Node.SEATS.name(),
                 request.build().toByteString(),
                 1,
                 "host:1",
                 new Access.Unrestricted(caller)),
-            Replies.of(response -> {}, failure -> {}));
+            RpcReply.of(response -> {}, failure -> {}));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
@@ -23,7 +24,6 @@ import io.flotilla.shardctrler.move.GroupCommands;
 import io.flotilla.shardctrler.move.Step;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.rebuild.RebuildPlan;
-import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.MoveTally;
@@ -225,9 +225,9 @@ final class LostControllerTest {
     new GroupCalls(sender.loop("main"), scene.simulation().network().rpc(sender), SECOND)
         .ask(
             state().group(4).orElseThrow(),
-            "flotilla.internal.v1.Group/Command",
-            GroupCommands.of(Step.BEGIN_EXPORT, List.of(late)).toByteString(),
-            bytes -> GroupCalls.Heard.<ByteString>notLeader(0),
+            InternalApi.Group.COMMAND,
+            GroupCommands.of(Step.BEGIN_EXPORT, List.of(late)),
+            response -> GroupCalls.Heard.<ByteString>notLeader(0),
             answer::complete);
     scene.await(answer);
 
@@ -424,7 +424,7 @@ final class LostControllerTest {
     @Override
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-      isCounting |= method.equals(SeatMessages.METHOD);
+      isCounting |= method.equals(InternalApi.Node.SEATS.name());
       if (!isCut()) {
         left -= isCounting ? 1 : 0;
         rpc.ask(address, method, request, timeoutNanos, reply);
