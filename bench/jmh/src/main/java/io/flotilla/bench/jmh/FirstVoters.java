@@ -7,9 +7,6 @@ import java.util.List;
 
 /** Builds the request that initializes a cluster. */
 final class FirstVoters {
-  static final String HELLO = "flotilla.internal.v1.Node/Hello";
-  static final String INIT = "flotilla.internal.v1.Node/Init";
-
   private FirstVoters() {}
 
   /** The Init request for the nodes that returned {@code hellos}. */

@@ -8,6 +8,7 @@ import io.flotilla.base.grpc.GrpcWire;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.WireLimits;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.bench.simulation.cluster.FailFastListener;
@@ -88,12 +89,12 @@ final class RealNode implements AutoCloseable {
   }
 
   ByteString hello() throws Exception {
-    return handlers.ask(FirstVoters.HELLO, ByteString.EMPTY);
+    return handlers.ask(InternalApi.Node.HELLO.name(), ByteString.EMPTY);
   }
 
   /** Initializes the node and opens its client port. */
   void bootstrap(ByteString init) throws Exception {
-    handlers.ask(FirstVoters.INIT, init);
+    handlers.ask(InternalApi.Node.INIT.name(), init);
     await(started);
     handlers.connect(port);
     port.open();

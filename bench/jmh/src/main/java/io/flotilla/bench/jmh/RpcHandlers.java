@@ -3,8 +3,8 @@ package io.flotilla.bench.jmh;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import java.util.Map;
@@ -46,7 +46,7 @@ final class RpcHandlers implements RpcServer {
     Objects.requireNonNull(handlers.get(method), method)
         .handle(
             new Call(method, request, TimeUnit.SECONDS.toNanos(ASK_SECONDS), "here"),
-            Replies.of(
+            RpcReply.of(
                 answer::complete,
                 failure ->
                     answer.completeExceptionally(new IllegalStateException(failure.toString()))));

@@ -2,7 +2,8 @@ package io.flotilla.bench.drill;
 
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasRequest;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Asks the groups' leaders which shards they serve. Any thread; blocks. */
 final class Owners {
-  private static final String REPLICAS = "flotilla.internal.v1.Node/Replicas";
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private Owners() {}
@@ -40,15 +40,8 @@ final class Owners {
   }
 
   private static CompletableFuture<Optional<ReplicasResponse>> ask(GrpcRpc rpc, String address) {
-    return Replies.future(
-            ReplicasResponse.parser(),
-            reply ->
-                rpc.ask(
-                    address,
-                    REPLICAS,
-                    ReplicasRequest.getDefaultInstance().toByteString(),
-                    ASK_NANOS,
-                    reply))
-        .thenApply(Replies.Result::response);
+    return Caller.direct(rpc)
+        .ask(address, InternalApi.Node.REPLICAS, ReplicasRequest.getDefaultInstance(), ASK_NANOS)
+        .thenApply(Caller.Result::response);
   }
 }

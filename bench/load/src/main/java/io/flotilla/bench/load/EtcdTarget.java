@@ -5,6 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Right;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.v1.Compare;
@@ -20,7 +22,7 @@ import java.util.stream.Stream;
  * {@code rpc.proto} and {@code kv.proto}; reads are linearizable unless they ask for less.
  */
 record EtcdTarget(UnaryCalls calls) implements Target {
-  private static final Parser<UnknownFieldSet> ANSWER =
+  private static final Parser<UnknownFieldSet> MESSAGES =
       UnknownFieldSet.getDefaultInstance().getParserForType();
 
   private static final int KEY = 1;
@@ -50,7 +52,7 @@ record EtcdTarget(UnaryCalls calls) implements Target {
   @Override
   public CompletableFuture<Void> put(ByteString key, ByteString value) {
 
-    return calls.ask("etcdserverpb.KV/Put", putRequest(key, value), ANSWER, done -> null);
+    return calls.ask(method("Put"), putRequest(key, value), done -> null);
   }
 
   @Override
@@ -88,15 +90,16 @@ record EtcdTarget(UnaryCalls calls) implements Target {
             .addField(TXN_COMPARES, compares.build())
             .addField(TXN_THEN, then.build())
             .build();
-    return calls.ask("etcdserverpb.KV/Txn", txn, ANSWER, EtcdTarget::result);
+    return calls.ask(method("Txn"), txn, EtcdTarget::result);
   }
 
   private CompletableFuture<List<ByteString>> range(UnknownFieldSet request) {
     return calls.ask(
-        "etcdserverpb.KV/Range",
-        request,
-        ANSWER,
-        answer -> answer.getField(RANGE_ROWS).getLengthDelimitedList());
+        method("Range"), request, answer -> answer.getField(RANGE_ROWS).getLengthDelimitedList());
+  }
+
+  private static Method<UnknownFieldSet, UnknownFieldSet> method(String name) {
+    return Method.once("etcdserverpb.KV/" + name, MESSAGES, MESSAGES, Right.LOGIN);
   }
 
   private static TransactionResult result(UnknownFieldSet answer) {

@@ -4,13 +4,11 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.GetRequest;
-import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.PutRequest;
-import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
-import io.flotilla.v1.TransactResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -20,37 +18,30 @@ record UnaryTarget(UnaryCalls calls) implements Target {
   @Override
   public CompletableFuture<Optional<ByteString>> get(ByteString key) {
     return calls.ask(
-        "flotilla.v1.Kv/Get",
+        PublicApi.Kv.GET,
         GetRequest.newBuilder().setKey(key).build(),
-        GetResponse.parser(),
         got -> got.getFound() ? Optional.of(got.getValue()) : Optional.empty());
   }
 
   @Override
   public CompletableFuture<Void> put(ByteString key, ByteString value) {
     return calls.ask(
-        "flotilla.v1.Kv/Put",
+        PublicApi.Kv.PUT,
         PutRequest.newBuilder().setKey(key).setValue(value).build(),
-        PutResponse.parser(),
         done -> null);
   }
 
   @Override
   public CompletableFuture<Integer> scan(ByteString prefix, int limit) {
     return calls.ask(
-        "flotilla.v1.Kv/Scan",
+        PublicApi.Kv.SCAN,
         ScanRequest.newBuilder().setPrefix(prefix).setLimit(limit).build(),
-        ScanResponse.parser(),
         ScanResponse::getRowsCount);
   }
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return calls.ask(
-        "flotilla.v1.Kv/Transact",
-        transaction.request(),
-        TransactResponse.parser(),
-        TransactionResult::of);
+    return calls.ask(PublicApi.Kv.TRANSACT, transaction.request(), TransactionResult::of);
   }
 
   @Override

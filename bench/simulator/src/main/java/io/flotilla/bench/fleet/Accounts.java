@@ -1,7 +1,6 @@
 package io.flotilla.bench.fleet;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
@@ -54,7 +53,7 @@ final class Accounts {
             method,
             request,
             timeoutNanos,
-            Replies.of(
+            RpcReply.of(
                 response -> {
                   ends.forEach(end -> of(end).callBytes += response.size());
                   reply.answer(response);

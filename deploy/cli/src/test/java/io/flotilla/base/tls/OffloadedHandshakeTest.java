@@ -9,7 +9,7 @@ import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.HostPort;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -123,7 +123,7 @@ final class OffloadedHandshakeTest {
         ECHO,
         ByteString.copyFromUtf8("echo"),
         TimeUnit.MINUTES.toNanos(1),
-        Replies.of(
+        RpcReply.of(
             response -> result.complete(response.toStringUtf8()),
             failure -> result.complete(failure.toString())));
     return result;

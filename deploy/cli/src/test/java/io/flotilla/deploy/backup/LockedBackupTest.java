@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
@@ -25,7 +25,6 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,17 +108,14 @@ final class LockedBackupTest {
         .setHoldMillis(TransactionLimits.HOLD_MILLIS_MAX)
         .setTransaction(
             OpId.newBuilder().setSession(Long.MAX_VALUE).setSeq(1).setFirstIncomplete(1));
-    ByteString request = operation.build().toByteString();
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
-      Consumer<RpcReply> call =
-          reply ->
-              rpc.askWhenConnected(
-                  node.endpoint(),
-                  "flotilla.internal.v1.Kv/Execute",
-                  request,
-                  TIMEOUT_NANOS,
-                  reply);
-      Outcome outcome = Replies.future(Outcome.parser(), call).join().response().orElseThrow();
+      Outcome outcome =
+          Caller.direct(rpc)
+              .whenConnected()
+              .ask(node.endpoint(), PublicApi.Kv.FORWARDED, operation.build(), TIMEOUT_NANOS)
+              .join()
+              .response()
+              .orElseThrow();
       assertThat(outcome.getPrepare().hasVote()).as("%s", outcome).isTrue();
     }
   }

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
@@ -112,7 +112,7 @@ final class JdkProviderTest {
           ECHO,
           ByteString.copyFromUtf8("echo"),
           Duration.ofMinutes(1).toNanos(),
-          Replies.of(
+          RpcReply.of(
               response -> result.complete(response.toStringUtf8()),
               failure -> result.complete(failure.toString())));
       return result.join();

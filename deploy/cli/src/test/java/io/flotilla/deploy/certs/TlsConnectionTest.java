@@ -12,7 +12,7 @@ import io.flotilla.base.port.LoginLimits;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.Rejection;
 import io.flotilla.base.rpc.HostPort;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Expiry;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
@@ -274,7 +274,7 @@ final class TlsConnectionTest {
         method,
         ByteString.copyFromUtf8("1"),
         WAIT.toNanos(),
-        Replies.of(
+        RpcReply.of(
             response -> result.complete(response.toStringUtf8()),
             failure -> result.complete(failure.toString())));
     return result.join();

@@ -2,15 +2,16 @@ package io.flotilla.deploy.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Right;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.server.ServerNode;
+import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -206,15 +206,19 @@ final class MonitoringTest {
   }
 
   private ServingStatus grpcHealth(GrpcRpc rpc, int node) {
-    Consumer<RpcReply> check =
-        reply ->
-            rpc.askWhenConnected(
-                cluster.endpoints().get(node - 1),
-                "grpc.health.v1.Health/Check",
-                ByteString.EMPTY,
-                TimeUnit.MINUTES.toNanos(1),
-                reply);
-    return Replies.future(HealthCheckResponse.parser(), check)
+    var check =
+        Method.repeatable(
+            "grpc.health.v1.Health/Check",
+            HealthCheckRequest.parser(),
+            HealthCheckResponse.parser(),
+            Right.LOGIN);
+    return Caller.direct(rpc)
+        .whenConnected()
+        .ask(
+            cluster.endpoints().get(node - 1),
+            check,
+            HealthCheckRequest.getDefaultInstance(),
+            TimeUnit.MINUTES.toNanos(1))
         .join()
         .response()
         .orElseThrow()

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
@@ -15,7 +15,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.PutResult;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.VersionedValue;
-import io.flotilla.v1.TransactResponse;
+import io.flotilla.client.request.PublicApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -158,11 +158,9 @@ final class LabProcessesTest {
   }
 
   private static boolean transacts(GrpcRpc rpc, String node, Transaction transaction) {
-    ByteString request = transaction.request().toByteString();
     long nanos = TimeUnit.SECONDS.toNanos(10);
-    return Replies.future(
-            TransactResponse.parser(),
-            reply -> rpc.ask(node, "flotilla.v1.Kv/Transact", request, nanos, reply))
+    return Caller.direct(rpc)
+        .ask(node, PublicApi.Kv.TRANSACT, transaction.request(), nanos)
         .join()
         .response()
         .isPresent();

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.client.ClientConfig;
@@ -13,7 +15,6 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.internal.v1.RegisterRequest;
-import io.flotilla.internal.v1.RegisterResponse;
 import io.flotilla.raft.transport.Frame;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import java.io.ByteArrayOutputStream;
@@ -167,15 +168,13 @@ final class SecurePlaygroundTest {
 
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, Tls.forClient(certificates.ofNode(3)))) {
       var result =
-          Replies.future(
-              RegisterResponse.parser(),
-              reply ->
-                  rpc.askWhenConnected(
-                      layout.endpoints().get(0),
-                      "flotilla.internal.v1.Node/Register",
-                      register.build().toByteString(),
-                      TimeUnit.MINUTES.toNanos(1),
-                      reply));
+          Caller.direct(rpc)
+              .whenConnected()
+              .ask(
+                  layout.endpoints().get(0),
+                  InternalApi.Node.REGISTER,
+                  register.build(),
+                  TimeUnit.MINUTES.toNanos(1));
       assertThat(result.join().failure().orElseThrow().message()).contains("this is cluster");
     }
   }
@@ -208,7 +207,7 @@ final class SecurePlaygroundTest {
                     "flotilla.internal.v1." + method,
                     message,
                     TimeUnit.MINUTES.toNanos(1),
-                    Replies.of(
+                    RpcReply.of(
                         response -> result.complete("accepted"),
                         failure -> result.complete(failure.message())));
                 assertThat(result.join()).contains(reason);

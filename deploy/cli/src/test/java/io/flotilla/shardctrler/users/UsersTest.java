@@ -8,8 +8,8 @@ import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.tls.TlsFiles;
@@ -471,7 +471,7 @@ final class UsersTest {
         method,
         request,
         MINUTE,
-        Replies.of(result::complete, failure -> result.complete(failure.code())));
+        RpcReply.of(result::complete, failure -> result.complete(failure.code())));
     return result.join();
   }
 

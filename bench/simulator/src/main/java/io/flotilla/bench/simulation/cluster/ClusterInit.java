@@ -3,8 +3,10 @@ package io.flotilla.bench.simulation.cluster;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.internal.v1.HelloResponse;
@@ -23,7 +25,6 @@ public final class ClusterInit {
   /** The workers of a node's read loop. A server has more, but a few reach the same states. */
   public static final int READERS = 3;
 
-  private static final String NODE = "flotilla.internal.v1.Node/";
   private static final long SECOND = 1_000_000_000L;
   private static final long HELLO_NANOS_MAX = 30 * SECOND;
 
@@ -62,7 +63,7 @@ public final class ClusterInit {
     for (String node : nodes) {
       ask(
           node,
-          "Hello",
+          InternalApi.Node.HELLO,
           ByteString.EMPTY,
           hello -> {
             Voter voter = voter(hello);
@@ -78,7 +79,7 @@ public final class ClusterInit {
             .build()
             .toByteString();
     for (String node : nodes.subList(0, controllers)) {
-      ask(node, "Init", init, answer -> {});
+      ask(node, InternalApi.Node.INIT, init, answer -> {});
     }
   }
 
@@ -97,13 +98,14 @@ public final class ClusterInit {
     }
   }
 
-  private void ask(String node, String method, ByteString request, Consumer<ByteString> then) {
+  private void ask(
+      String node, Method<?, ?> method, ByteString request, Consumer<ByteString> then) {
     rpc.ask(
         node,
-        NODE + method,
+        method.name(),
         request,
         SECOND,
-        Replies.of(
+        RpcReply.of(
             then,
             failure ->
                 simulation.at(SECOND / 10, "birth again", () -> ask(node, method, request, then))));

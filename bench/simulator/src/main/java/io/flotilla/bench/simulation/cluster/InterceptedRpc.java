@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.ForwardingRpc;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.Operation;
 import java.util.function.Consumer;
@@ -19,7 +20,7 @@ public record InterceptedRpc(Rpc inner, Interceptor interceptor) implements Forw
   @Override
   public RpcStream open(String address, String method, RpcStream.Listener listener) {
     RpcStream stream = inner.open(address, method, listener);
-    return method.equals("flotilla.v1.Kv/Batch") ? new Batches(stream, interceptor) : stream;
+    return method.equals(PublicApi.Kv.BATCH.name()) ? new Batches(stream, interceptor) : stream;
   }
 
   private record Batches(RpcStream stream, Interceptor interceptor) implements RpcStream {

@@ -3,8 +3,9 @@ package io.flotilla.bench.simulation.fault;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -16,6 +17,7 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -235,13 +237,14 @@ public final class Demands {
 
   private void requireUnaryCalls(ClusterNode node) {
     for (ByteString key : keys) {
-      requireUnary(node, "Put", 0, PutRequest.newBuilder().setKey(key).build());
-      requireUnary(node, "Get", 0, GetRequest.newBuilder().setKey(key).build());
+      requireUnary(node, PublicApi.Kv.PUT, 0, PutRequest.newBuilder().setKey(key).build());
+      requireUnary(node, PublicApi.Kv.GET, 0, GetRequest.newBuilder().setKey(key).build());
     }
-    requireUnary(node, "Transact", LOCK_NANOS, writeAll().request());
+    requireUnary(node, PublicApi.Kv.TRANSACT, LOCK_NANOS, writeAll().request());
   }
 
-  private void requireUnary(ClusterNode node, String method, long allowanceNanos, Message request) {
+  private void requireUnary(
+      ClusterNode node, Method<?, ?> method, long allowanceNanos, Message request) {
     insist(
         "node " + node.id() + " answers a unary " + method,
         allowanceNanos,
@@ -249,10 +252,10 @@ public final class Demands {
           CompletableFuture<ByteString> answer = new CompletableFuture<>();
           plain.ask(
               ClusterNode.clientAddress(node.id()),
-              "flotilla.v1.Kv/" + method,
+              method.name(),
               request.toByteString(),
               TRY_NANOS,
-              Replies.of(
+              RpcReply.of(
                   answer::complete,
                   failure ->
                       answer.completeExceptionally(new IllegalStateException(failure.message()))));

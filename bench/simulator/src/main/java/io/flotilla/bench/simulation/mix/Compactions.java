@@ -1,11 +1,11 @@
 package io.flotilla.bench.simulation.mix;
 
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.internal.v1.CompactRequest;
-import io.flotilla.raft.host.CompactService;
 import java.util.random.RandomGenerator;
 
 /** Asks nodes to free their space at once, as {@code ctl compact} does. No answer may change. */
@@ -24,10 +24,10 @@ record Compactions(RandomGenerator random) implements Activity {
   private void compact(Run run, Rpc rpc) {
     rpc.ask(
         ClusterNode.clientAddress(1 + random.nextInt(run.cluster.nodes().size())),
-        CompactService.METHOD,
+        InternalApi.Node.COMPACT.name(),
         CompactRequest.newBuilder().setStart(true).build().toByteString(),
         SECOND,
-        Replies.of(answer -> run.reached(REACHED, 1), failure -> {}));
+        RpcReply.of(answer -> run.reached(REACHED, 1), failure -> {}));
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  * outage counts for one group. The quoted sentences are from docs/use/expiry.md.
  */
 public final class TimeDoubts implements Judge {
-  private static final String CLOCK_READ = "flotilla.internal.v1.Clock/Read";
+  private static final String CLOCK_READ = InternalApi.Clock.READ.name();
   private static final long MILLI = 1_000_000;
 
   /**
@@ -257,7 +257,7 @@ public final class TimeDoubts implements Judge {
       long asked = cluster.trueMillis();
       Wait wait = waitsByAddress.computeIfAbsent(address, first -> new Wait());
       wait.asked(localMillis());
-      return Replies.of(
+      return RpcReply.of(
           answer -> {
             reply.answer(answer);
             loop.execute(() -> answered(wait, asked));

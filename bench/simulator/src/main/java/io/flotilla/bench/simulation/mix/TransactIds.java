@@ -1,17 +1,21 @@
 package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.OpId;
-import io.flotilla.v1.OpenSessionResponse;
+import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.TransactRequest;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -43,12 +47,13 @@ final class TransactIds implements Activity {
   }
 
   private void open(Run run, Rpc rpc) {
-    RpcReply reply =
-        Replies.parsing(
-            OpenSessionResponse.parser(),
-            opened -> transact(run, rpc, opened.getSession(), 1),
-            failure -> open(run, rpc));
-    askLater(run, rpc, "OpenSession", ByteString.EMPTY, reply);
+    askLater(
+        run,
+        rpc,
+        PublicApi.Kv.OPEN_SESSION,
+        OpenSessionRequest.getDefaultInstance(),
+        opened -> transact(run, rpc, opened.getSession(), 1),
+        failure -> open(run, rpc));
   }
 
   private void transact(Run run, Rpc rpc, long session, long number) {
@@ -57,25 +62,35 @@ final class TransactIds implements Activity {
             .setOp(OpId.newBuilder().setSession(session).setSeq(number).setFirstIncomplete(number));
     KEYS.forEach(
         key -> request.addThen(Transaction.append(key, ByteString.copyFromUtf8(number + ","))));
-    RpcReply reply =
-        Replies.of(
-            answer -> {
-              repeated += answered == number ? 1 : 0;
-              answered = number;
-              transact(run, rpc, session, random.nextInt(4) == 0 ? number : number + 1);
-            },
-            failure -> transact(run, rpc, session, number));
-    askLater(run, rpc, "Transact", request.build().toByteString(), reply);
+    askLater(
+        run,
+        rpc,
+        PublicApi.Kv.TRANSACT,
+        request.build(),
+        answer -> {
+          repeated += answered == number ? 1 : 0;
+          answered = number;
+          transact(run, rpc, session, random.nextInt(4) == 0 ? number : number + 1);
+        },
+        failure -> transact(run, rpc, session, number));
   }
 
   /** Some timeouts are so short that a repetition meets the call before it. */
-  private void askLater(Run run, Rpc rpc, String method, ByteString request, RpcReply reply) {
+  private <Q extends MessageLite, R extends MessageLite> void askLater(
+      Run run,
+      Rpc rpc,
+      Method<Q, R> method,
+      Q request,
+      Consumer<R> onResponse,
+      Consumer<RpcFailure> onFailure) {
     long pause = random.nextLong(SECOND / 8);
     long timeout = SECOND >> random.nextInt(8);
     String node = ClusterNode.clientAddress(1 + random.nextInt(run.cluster.nodes().size()));
     if (run.simulation.now() + pause < endNanos) {
       run.simulation.at(
-          pause, method, () -> rpc.ask(node, "flotilla.v1.Kv/" + method, request, timeout, reply));
+          pause,
+          method.name(),
+          () -> Caller.direct(rpc).ask(node, method, request, timeout, onResponse, onFailure));
     }
   }
 

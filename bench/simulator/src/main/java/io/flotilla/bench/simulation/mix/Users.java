@@ -2,15 +2,17 @@ package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Receipts;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.v1.GetRequest;
@@ -99,25 +101,30 @@ final class Users implements Activity {
     ByteString key = prefixes.get(2).concat(ByteString.copyFromUtf8("a"));
     switch (random.nextInt(3)) {
       case 0 ->
-          ask(run, rpc, "Kv/Get", GetRequest.newBuilder().setKey(key).build().toByteString(), true);
+          ask(
+              run,
+              rpc,
+              PublicApi.Kv.GET,
+              GetRequest.newBuilder().setKey(key).build().toByteString(),
+              true);
       case 1 ->
           ask(
               run,
               rpc,
-              "Kv/Put",
+              PublicApi.Kv.PUT,
               PutRequest.newBuilder().setKey(key).build().toByteString(),
               false);
-      default -> ask(run, rpc, "Users/List", ByteString.EMPTY, false);
+      default -> ask(run, rpc, PublicApi.Users.LIST, ByteString.EMPTY, false);
     }
   }
 
-  private void ask(Run run, Rpc rpc, String method, ByteString request, boolean isAllowed) {
+  private void ask(Run run, Rpc rpc, Method<?, ?> method, ByteString request, boolean isAllowed) {
     rpc.ask(
         ClusterNode.clientAddress(1 + random.nextInt(run.cluster.nodes().size())),
-        "flotilla.v1." + method,
+        method.name(),
         request,
         1_000 * MILLI,
-        Replies.of(
+        RpcReply.of(
             answer -> Check.that(isAllowed, "rights: the user may not call %s", method),
             failure -> {
               if (failure.code() == RpcFailure.Code.PERMISSION_DENIED) {

@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -10,6 +10,7 @@ import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -50,8 +51,7 @@ public final class PlainChanges {
     }
     spec.version().ifPresent(request::setAfterVersion);
     spec.token().ifPresent(token -> request.setToken(token.toString()));
-    PlainResponses<WatchKeysResponse> responses =
-        open("Watch", request.build(), WatchKeysResponse.parser());
+    PlainResponses<WatchKeysResponse> responses = open(PublicApi.Watches.WATCH, request.build());
     return responses.next().thenApply(first -> new Watching(responses, first));
   }
 
@@ -62,15 +62,15 @@ public final class PlainChanges {
             .setIntervalMs(Math.toIntExact(spec.interval().toMillis()));
     spec.start().ifPresent(token -> request.setToken(token.toString()));
     return CompletableFuture.completedFuture(
-        new Feeding(open("Feed", request.build(), FeedResponse.parser())));
+        new Feeding(open(PublicApi.Watches.FEED, request.build())));
   }
 
-  private <T> PlainResponses<T> open(String method, MessageLite request, Parser<T> parser) {
+  private <Q extends MessageLite, T extends MessageLite> PlainResponses<T> open(
+      Method<Q, T> method, Q request) {
     node = node % cluster.nodes().size() + 1;
     String address = ClusterNode.clientAddress(node);
-    PlainResponses<T> responses = new PlainResponses<>(cluster.simulation(), parser);
-    responses.open(
-        listener -> rpc.open(address, "flotilla.v1.Watches/" + method, listener), request);
+    PlainResponses<T> responses = new PlainResponses<>(cluster.simulation(), method.responses());
+    responses.open(listener -> rpc.open(address, method.name(), listener), request);
     return responses;
   }
 

@@ -12,6 +12,7 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
@@ -97,7 +98,7 @@ final class StreamTransport implements PlainApi.Transport {
 
     Batches(String address) {
       this.address = address;
-      this.stream = rpc.open(address, "flotilla.v1.Kv/Batch", this);
+      this.stream = rpc.open(address, PublicApi.Kv.BATCH.name(), this);
     }
 
     void add(Operation operation, CompletableFuture<Outcome> heard) {

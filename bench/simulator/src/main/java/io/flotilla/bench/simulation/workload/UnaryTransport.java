@@ -2,15 +2,19 @@ package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.AppendResponse;
 import io.flotilla.v1.CompareAndSetResponse;
 import io.flotilla.v1.DeleteResponse;
@@ -20,7 +24,6 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.ScanResponse;
-import io.flotilla.v1.TransactResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
@@ -42,13 +45,13 @@ final class UnaryTransport implements PlainApi.Transport {
   @Override
   public CompletableFuture<Outcome> ask(ByteString key, Operation.Builder request) {
     CompletableFuture<Outcome> heard = new CompletableFuture<>();
-    Method method = Method.of(request);
+    Unary unary = Unary.of(request);
     rpc.ask(
         ClusterNode.clientAddress(1 + random.nextInt(nodes)),
-        "flotilla.v1.Kv/" + method.name,
-        method.request,
+        unary.method.name(),
+        unary.request.toByteString(),
         TIMEOUT_NANOS,
-        Replies.of(
+        RpcReply.of(
             response -> heard.complete(outcome(request.getRequestCase(), response)),
             failure -> heard.completeExceptionally(failed(failure))));
     return heard;
@@ -57,15 +60,14 @@ final class UnaryTransport implements PlainApi.Transport {
   /** Has a random node run {@code transaction}. */
   CompletableFuture<TransactionResult> transact(Transaction transaction) {
     CompletableFuture<TransactionResult> heard = new CompletableFuture<>();
-    rpc.ask(
-        ClusterNode.clientAddress(1 + random.nextInt(nodes)),
-        "flotilla.v1.Kv/Transact",
-        transaction.request().toByteString(),
-        TIMEOUT_NANOS,
-        Replies.parsing(
-            TransactResponse.parser(),
+    Caller.direct(rpc)
+        .ask(
+            ClusterNode.clientAddress(1 + random.nextInt(nodes)),
+            PublicApi.Kv.TRANSACT,
+            transaction.request(),
+            TIMEOUT_NANOS,
             response -> heard.complete(TransactionResult.of(response)),
-            failure -> heard.completeExceptionally(failed(failure))));
+            failure -> heard.completeExceptionally(failed(failure)));
     return heard;
   }
 
@@ -75,17 +77,16 @@ final class UnaryTransport implements PlainApi.Transport {
         failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME, failure.message());
   }
 
-  private record Method(String name, ByteString request) {
-    static Method of(Operation.Builder asked) {
+  private record Unary(Method<?, ?> method, MessageLite request) {
+    static Unary of(Operation.Builder asked) {
       return switch (asked.getRequestCase()) {
-        case GET -> new Method("Get", asked.getGet().toByteString());
-        case PUT -> new Method("Put", asked.getPut().toByteString());
-        case APPEND -> new Method("Append", asked.getAppend().toByteString());
-        case DELETE -> new Method("Delete", asked.getDelete().toByteString());
-        case COMPARE_AND_SET ->
-            new Method("CompareAndSet", asked.getCompareAndSet().toByteString());
-        case PUT_IF_VERSION -> new Method("PutIfVersion", asked.getPutIfVersion().toByteString());
-        case SCAN -> new Method("Scan", asked.getScan().toByteString());
+        case GET -> new Unary(PublicApi.Kv.GET, asked.getGet());
+        case PUT -> new Unary(PublicApi.Kv.PUT, asked.getPut());
+        case APPEND -> new Unary(PublicApi.Kv.APPEND, asked.getAppend());
+        case DELETE -> new Unary(PublicApi.Kv.DELETE, asked.getDelete());
+        case COMPARE_AND_SET -> new Unary(PublicApi.Kv.COMPARE_AND_SET, asked.getCompareAndSet());
+        case PUT_IF_VERSION -> new Unary(PublicApi.Kv.PUT_IF_VERSION, asked.getPutIfVersion());
+        case SCAN -> new Unary(PublicApi.Kv.SCAN, asked.getScan());
         default -> throw new AssertionError("a request without a unary method");
       };
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
@@ -15,12 +15,12 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.shardkv.store.StoreSizes;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.QueryRequest;
-import io.flotilla.v1.QueryResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,18 +68,11 @@ public abstract class WatchScene {
 
   public static String clusterOf(Scene scene) {
     Rpc rpc = scene.simulation().network().rpc(scene.node(1));
-    ByteString latest = QueryRequest.newBuilder().setVersion(-1).build().toByteString();
+    QueryRequest latest = QueryRequest.newBuilder().setVersion(-1).build();
     return scene
         .await(
-            Replies.future(
-                QueryResponse.parser(),
-                reply ->
-                    rpc.ask(
-                        ClusterNode.clientAddress(1),
-                        "flotilla.v1.Controller/Query",
-                        latest,
-                        SECOND,
-                        reply)))
+            Caller.direct(rpc)
+                .ask(ClusterNode.clientAddress(1), PublicApi.Controller.QUERY, latest, SECOND))
         .response()
         .orElseThrow()
         .getCluster();

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Origin;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
@@ -15,7 +16,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.internal.v1.SeatReport;
+import io.flotilla.internal.v1.SeatReportRequest;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.sim.SimNode;
@@ -203,12 +204,18 @@ final class ReplicatedUsersTest {
   private record WithoutUsers(Rpc rpc) implements Rpc {
     @Override
     public void ask(String address, String method, ByteString request, long nanos, RpcReply reply) {
-      RpcReply stripping =
-          Replies.parsing(
-              SeatReport.parser(),
-              report -> reply.answer(report.toBuilder().clearUsers().build().toByteString()),
-              reply::fail);
-      rpc.ask(address, method, request, nanos, method.endsWith("/Seat") ? stripping : reply);
+      if (method.equals(InternalApi.Rebuild.SEAT.name())) {
+        Caller.direct(rpc)
+            .ask(
+                address,
+                InternalApi.Rebuild.SEAT,
+                SeatReportRequest.getDefaultInstance(),
+                nanos,
+                report -> reply.answer(report.toBuilder().clearUsers().build().toByteString()),
+                reply::fail);
+      } else {
+        rpc.ask(address, method, request, nanos, reply);
+      }
     }
 
     @Override

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -413,7 +413,7 @@ final class NoSpaceTest {
         "flotilla.v1.Kv/" + method,
         request.toByteString(),
         10 * SECOND,
-        Replies.of(
+        RpcReply.of(
             answer::complete,
             failure -> answer.complete(ByteString.copyFromUtf8(failure.code().name()))));
     return answer;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.Demands;
@@ -154,7 +154,7 @@ final class DeadLinkTest {
             Relay.CALL,
             request,
             SECOND,
-            Replies.of(
+            RpcReply.of(
                 answer -> outcome.complete("answered"),
                 (RpcFailure failure) -> outcome.complete(failure.message())));
     return scene.await(outcome);

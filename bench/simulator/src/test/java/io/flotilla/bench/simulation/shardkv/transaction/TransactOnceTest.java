@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.TransactionScene;
 import io.flotilla.bench.simulation.seed.Scene;
@@ -157,7 +157,7 @@ final class TransactOnceTest {
         "flotilla.v1.Kv/" + method,
         request.toByteString(),
         5 * SECOND,
-        Replies.of(
+        RpcReply.of(
             answer::complete, failure -> answer.complete(onFailure.apply(failure.code().name()))));
     return answer;
   }

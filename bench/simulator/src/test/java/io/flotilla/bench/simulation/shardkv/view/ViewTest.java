@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.CutScene;
 import io.flotilla.bench.simulation.scene.TransactionScene;
@@ -261,7 +261,7 @@ final class ViewTest {
             method,
             request.toByteString(),
             10 * SECOND,
-            Replies.of(answer::complete, failure -> answer.complete(failure.code())));
+            RpcReply.of(answer::complete, failure -> answer.complete(failure.code())));
     return scene.await(answer);
   }
 

@@ -3,9 +3,10 @@ package io.flotilla.bench.simulation.shardkv.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -247,7 +248,11 @@ final class PlainWatchTest extends WatchScene {
 
     @Override
     public void onFrame(ByteString frame, Runnable taken) {
-      Replies.parsing(parser, frames::add, this::onClosed).answer(frame);
+      try {
+        frames.add(parser.parseFrom(frame));
+      } catch (InvalidProtocolBufferException malformed) {
+        onClosed(Caller.MALFORMED);
+      }
       if (isReading) {
         taken.run();
       } else {

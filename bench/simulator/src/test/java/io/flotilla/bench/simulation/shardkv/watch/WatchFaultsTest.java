@@ -3,15 +3,14 @@ package io.flotilla.bench.simulation.shardkv.watch;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.WatchReader;
 import io.flotilla.bench.simulation.scene.WatchScene;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PutRequest;
-import io.flotilla.v1.PutResponse;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -169,19 +168,11 @@ final class WatchFaultsTest extends WatchScene {
 
   /** A client's call could reach the old leader, and wake it. Returns the new version. */
   private long putAt(int node, String value) {
-    ByteString put =
-        PutRequest.newBuilder()
-            .setKey(OF_KEY.key())
-            .setValue(copyFromUtf8(value))
-            .build()
-            .toByteString();
+    PutRequest put =
+        PutRequest.newBuilder().setKey(OF_KEY.key()).setValue(copyFromUtf8(value)).build();
     return scene
         .await(
-            Replies.future(
-                PutResponse.parser(),
-                reply ->
-                    rpc.ask(
-                        ClusterNode.clientAddress(node), "flotilla.v1.Kv/Put", put, SECOND, reply)))
+            Caller.direct(rpc).ask(ClusterNode.clientAddress(node), PublicApi.Kv.PUT, put, SECOND))
         .response()
         .orElseThrow()
         .getVersion();
