@@ -52,11 +52,6 @@ final class SettleNotes {
         request.getMayWait() ? SettleService.SHORT_WAIT_NANOS : 0);
   }
 
-  /** Ends the wait of all notes. */
-  void hurry() {
-    notes.hurry();
-  }
-
   private void received(int peer, ByteString bytes) {
     try {
       SettleNote note = SettleNote.parseFrom(bytes);

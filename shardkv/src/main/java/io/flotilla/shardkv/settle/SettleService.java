@@ -100,7 +100,7 @@ final class SettleService {
   }
 
   /** Proposes all steps that wait. */
-  void flush() {
+  private void flush() {
     alarm.cancel();
     while (!batches.isEmpty()) {
       Map.Entry<Integer, Batch> next = batches.pollFirstEntry();

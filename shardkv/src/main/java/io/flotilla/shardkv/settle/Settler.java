@@ -119,7 +119,7 @@ public final class Settler {
     if (progress != null && rows.isPresent()) {
       advanceAll(progress, rows.get());
     }
-    sender.hurry();
+    sender.flush();
   }
 
   /** The rows of a group, if it has any and is led here. */

@@ -101,13 +101,6 @@ final class StepSender {
     isUrgent = false;
   }
 
-  /** Flushes, and ends the wait of all earlier steps and responses on this node. */
-  void hurry() {
-    flush();
-    notes.hurry();
-    local.flush();
-  }
-
   private void drain(int gid, Outbox outbox) {
     while (!outbox.isCalling && !outbox.queued.isEmpty()) {
       List<PendingStep> batch = new ArrayList<>();
