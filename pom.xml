@@ -733,6 +733,8 @@
                 io/flotilla/base/grpc/**,
                 io/flotilla/client/atomically/CurrentRun.java,
                 io/flotilla/client/blocking/**,
+                io/flotilla/copies/storage/DirectoryStorage.java,
+                io/flotilla/copies/storage/S3*,
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,
                 io/flotilla/bench/measure/**,

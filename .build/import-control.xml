@@ -150,6 +150,33 @@
     </subpackage>
   </subpackage>
 
+  <subpackage name="copies">
+    <allow class="java\.nio\.file\.\w+Exception" regex="true"/>
+    <disallow pkg="io\.flotilla\.(raft|shardctrler|shardkv|bench)" regex="true"/>
+    <disallow pkg="picocli"/>
+    <disallow pkg="java.net"/>
+    <disallow pkg="software.amazon"/>
+    <disallow pkg="com.google.crypto"/>
+    <!-- No cycles: backup uses archive, and both use storage. -->
+    <subpackage name="archive">
+      <disallow pkg="io.flotilla.copies.backup"/>
+    </subpackage>
+    <!-- Only these files reach the real world, or a library that the simulator lacks. -->
+    <subpackage name="storage">
+      <disallow pkg="io\.flotilla\.copies\.(archive|backup)" regex="true"/>
+      <file name="DirectoryStorage">
+        <allow pkg="java.nio"/>
+      </file>
+      <file name="S3.*" regex="true">
+        <allow pkg="java.net"/>
+        <allow pkg="software.amazon"/>
+      </file>
+      <file name="Encryption">
+        <allow pkg="com.google.crypto"/>
+      </file>
+    </subpackage>
+  </subpackage>
+
   <subpackage name="bench">
     <allow pkg="io.flotilla.sim"/>
     <allow pkg="java.nio.file"/>

@@ -1,21 +1,19 @@
 package io.flotilla.deploy.backup;
 
-import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.FeedSpec;
-import io.flotilla.deploy.archive.Archiver;
-import io.flotilla.deploy.command.Await;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.backup.ArchiveJob;
+import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
-import io.flotilla.deploy.storage.EncodingOptions;
-import io.flotilla.deploy.storage.Place;
-import io.flotilla.deploy.storage.StoreFailure;
 import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -23,15 +21,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs the archiver, and starts it again after each failure that may pass. */
+/** Runs the archiver until it is stopped, and reports its progress to the cluster. */
 @Command(
     name = "archive",
     description =
         "Keep every change beside the backups in TARGET, so that ctl restore --to can go to any"
             + " time. It runs until it is stopped, and goes on where it was. It takes a backup if"
             + " there is none, and after a gap. It deletes the changes before the oldest backup.")
-public final class ArchiveCommand extends ClientCommand {
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Listener {
   private static final Duration REPORT_PAUSE = Duration.ofSeconds(30);
 
   /** A node that does not answer must not hold the archive up. */
@@ -71,52 +68,30 @@ public final class ArchiveCommand extends ClientCommand {
       // A wrong address of the cluster or of the store ends the command, and is not retried.
       String cluster = await(client.admin().status()).getCluster();
       series.storage().list();
-      BackupJob job = new BackupJob(client, shell(), timeout());
-      Archiver.Source source =
-          new ArchivedCluster(
-              job,
-              series,
-              cluster,
-              spec,
-              () -> BackupNotice.send(endpoints(), tls(), REPORT_TIMEOUT),
-              this::report);
-      while (runsUntilPassingFailure(new Archiver(source, series, interval, shell()))) {
-        Await.pause(RETRY_PAUSE.toMillis());
-      }
+      BackupJob job = new BackupJob(client, new ShellSeams(shell()), timeout());
+      new ArchiveJob(job, series, cluster, interval, this).run();
     } catch (IOException failure) {
-      throw StoredFile.failure(failure);
-    } catch (CommandFailure failure) {
-      if (!Thread.currentThread().isInterrupted()) {
-        throw failure;
-      }
+      throwUnlessInterrupted(Failures.ofReader(failure));
+    } catch (CommandFailure | CopyFailure | FlotillaException failure) {
+      throwUnlessInterrupted(failure);
     }
     return Exit.DONE;
   }
 
-  /** Returns false if the thread was interrupted, which is how a drill stops the command. */
-  private boolean runsUntilPassingFailure(Archiver archiver) throws IOException {
-    try {
-      archiver.run();
-    } catch (FlotillaException | IOException failure) {
-      if (Thread.currentThread().isInterrupted()) {
-        return false;
-      }
-      if (!mayPass(failure)) {
-        throw failure;
-      }
-      shell().warn(Reasons.of(failure) + "; trying again");
+  /** A drill stops the command by interrupting its thread. */
+  private static void throwUnlessInterrupted(RuntimeException failure) {
+    if (!Thread.currentThread().isInterrupted()) {
+      throw failure;
     }
-    return true;
   }
 
-  private static boolean mayPass(Exception failure) {
-    return failure instanceof FlotillaException known
-        ? Exit.of(known.code()) == Exit.UNAVAILABLE
-            && known.code() != FlotillaException.Code.UNSUPPORTED
-        : failure instanceof StoreFailure store && store.exit() == Exit.UNAVAILABLE;
+  @Override
+  public void backedUp(Cut cut) {
+    BackupNotice.send(endpoints(), tls(), REPORT_TIMEOUT);
   }
 
-  private void report(Cut cut) {
+  @Override
+  public void archived(Cut cut) {
     if (System.nanoTime() - reportDueNanos >= 0) {
       BackupNotice.sendArchived(endpoints(), tls(), REPORT_TIMEOUT, cut.time());
       reportDueNanos = System.nanoTime() + REPORT_PAUSE.toNanos();

@@ -1,13 +1,13 @@
 package io.flotilla.deploy.backup;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.storage.EncodingOptions;
-import io.flotilla.deploy.storage.Failures;
-import io.flotilla.deploy.storage.Place;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -54,7 +54,7 @@ public final class BackupCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     checkOptions();
-    SavedBackup saved = save(new BackupJob(client, shell(), timeout()));
+    SavedBackup saved = save(new BackupJob(client, new ShellSeams(shell()), timeout()));
     if (saved.flaw().isPresent()) {
       throw CommandFailure.of(
           Exit.NO, "%s: %s; it is marked, so repeat the backup", saved, saved.flaw().get());
@@ -85,7 +85,7 @@ public final class BackupCommand extends ClientCommand {
           ? job.addTo(place(into.get()), keep)
           : job.save(place(target.orElseThrow()), since.map(this::place));
     } catch (IOException failure) {
-      throw Failures.of(failure);
+      throw Failures.ofWriter(failure);
     }
   }
 

@@ -5,18 +5,18 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
+import io.flotilla.copies.backup.PartialBackup;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.storage.DirectoryStorage;
+import io.flotilla.copies.storage.Encoding;
+import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.data.JsonLine;
-import io.flotilla.deploy.storage.Encoding;
-import io.flotilla.deploy.storage.Place;
-import io.flotilla.deploy.storage.Storage;
 import io.flotilla.internal.v1.MovedRow;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
 import io.flotilla.shardkv.recovery.SaveDirectory;
 import io.flotilla.shardkv.recovery.SavedShards;
-import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ public final class RecoveryDirectory implements SaveDirectory {
       boolean isUnused = Arrays.equals(directory.toFile().list(), new String[0]) || !exists();
       Disk disk = FileDisk.open(directory);
       if (isUnused) {
-        PrivateFiles.restrict(directory);
+        new DirectoryStorage(directory).restrict();
       }
       return disk;
     } catch (DiskException refused) {
@@ -70,7 +70,8 @@ public final class RecoveryDirectory implements SaveDirectory {
 
   @Override
   public void export(SavedShards savedShards, RecoveryPlan plan, ShardMap map) throws IOException {
-    if (Files.exists(directory.resolve(Checksums.NAME))) {
+    Place place = new Place(new DirectoryStorage(directory), Encoding.PLAIN);
+    if (PartialBackup.isSealed(place)) {
       return;
     }
     try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(directory, UNFINISHED)) {
@@ -78,30 +79,21 @@ public final class RecoveryDirectory implements SaveDirectory {
         Files.delete(file);
       }
     }
-    Place place = new Place(Storage.in(directory), Encoding.PLAIN);
-    Tally tally = new Tally(shell, "records");
-    tally.expect(plan.getShardsCount());
-    try (BackupWriter writer = new BackupWriter(place, BackupWriter.PREFIX, Optional.empty())) {
+    try (PartialBackup backup =
+        new PartialBackup(place, plan.getShardsCount(), new ShellSeams(shell))) {
       for (SavedShard shard : plan.getShardsList()) {
         if (shard.getGid() != 0) {
-          writer.extend(
+          backup.add(
               shard.getShard(),
-              BackupIndex.Shard.EMPTY,
-              run -> export(savedShards, shard, run, tally));
+              shard.getCounts().getCounter(),
+              run -> export(savedShards, shard, run));
         }
-        tally.jobDone();
       }
-      Manifest.Coverage coverage =
-          new Manifest.Coverage(
-              Optional.empty(), Optional.empty(), List.copyOf(without(plan, map)), List.of());
-      writer.seal(place, plan.getCluster(), map, coverage, UserList.getDefaultInstance());
+      backup.seal(plan.getCluster(), map, List.copyOf(without(plan, map)));
     }
-    tally.end("saved", tally.count());
   }
 
-  /** Returns the shard's version. */
-  private static long export(
-      SavedShards savedShards, SavedShard shard, Restore.RowSink run, Tally tally)
+  private static void export(SavedShards savedShards, SavedShard shard, JsonLine.Sink run)
       throws IOException {
     long offset = shard.getStart();
     while (offset < shard.getEnd()) {
@@ -110,12 +102,10 @@ public final class RecoveryDirectory implements SaveDirectory {
         if (row.getKind() == MovedRow.Kind.DATA) {
           run.write(
               new JsonLine.Change(row.getKey(), Optional.of(row.getValue()), row.getExpiresAtMs()));
-          tally.add(1);
         }
       }
       offset = page.next();
     }
-    return shard.getCounts().getCounter();
   }
 
   /** The shards of the cluster that are not in the directory, or not completely. */

@@ -1,19 +1,17 @@
 package io.flotilla.deploy.backup;
 
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.cut.Cut;
-import io.flotilla.deploy.archive.Moment;
-import io.flotilla.deploy.archive.Replay;
+import io.flotilla.copies.archive.Moment;
+import io.flotilla.copies.archive.Replay;
+import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.storage.KeyOption;
-import io.flotilla.deploy.storage.Place;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,23 +51,23 @@ public final class RestoreCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     Restore.Options options = selection.checked(shell());
-    Optional<Moment> moment = to.map(text -> Moment.parse(text, shell()));
+    Optional<Moment> moment = to.map(text -> TypedMoment.parse(text, shell()));
     Place place = key.place(source, shell());
-    Restore restore = new Restore(client, shell(), options);
+    Restore restore = new Restore(client, new ShellSeams(shell()), options);
     try {
       if (moment.isPresent()) {
-        restoreTo(moment.get(), place, restore);
+        shell().out().println(restore.to(moment.get(), place).time());
       } else {
         restoreNewest(place, restore);
       }
     } catch (IOException failure) {
-      throw StoredFile.failure(failure);
+      throw Failures.ofReader(failure);
     }
     return Exit.DONE;
   }
 
   private void restoreNewest(Place place, Restore restore) throws IOException {
-    SavedBackup backup = SavedBackup.open(BackupSeries.choose(place));
+    SavedBackup backup = BackupSeries.choose(place);
     if (Replay.isPossible(place)) {
       if (selection.replacesLiveKeys()) {
         throw CommandFailure.usage(
@@ -80,13 +78,5 @@ public final class RestoreCommand extends ClientCommand {
       shell().warn("this restores only the newest backup; --to latest adds the archive");
     }
     restore.run(backup, Restore.Sequel.NONE);
-  }
-
-  private void restoreTo(Moment moment, Place series, Restore restore) throws IOException {
-    Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
-    Replay replay = Replay.to(moment, series, List.copyOf(backups.keySet()));
-    replay.doubt().ifPresent(shell()::warn);
-    restore.run(Objects.requireNonNull(backups.get(replay.base())), new ArchivedChanges(replay));
-    shell().out().println(replay.reached().time());
   }
 }

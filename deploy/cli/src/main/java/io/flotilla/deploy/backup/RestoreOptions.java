@@ -1,6 +1,8 @@
 package io.flotilla.deploy.backup;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.backup.Risk;
 import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;

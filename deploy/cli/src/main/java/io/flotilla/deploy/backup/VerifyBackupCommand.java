@@ -1,20 +1,18 @@
 package io.flotilla.deploy.backup;
 
-import com.google.common.collect.Iterables;
-import io.flotilla.client.cut.Cut;
-import io.flotilla.deploy.archive.Replay;
-import io.flotilla.deploy.archive.Survey;
+import io.flotilla.copies.archive.Replay;
+import io.flotilla.copies.archive.Survey;
+import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.backup.Verification;
+import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.storage.KeyOption;
-import io.flotilla.deploy.storage.Place;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -41,60 +39,31 @@ public final class VerifyBackupCommand extends FlotillaCommand {
   public Integer call() {
     try {
       Place place = key.place(source, shell());
-      SavedBackup backup = SavedBackup.open(BackupSeries.choose(place));
-      verify(backup);
+      SavedBackup backup = BackupSeries.choose(place);
+      Verification verification = new Verification(new ShellSeams(shell()));
+      print(backup, verification.read(backup));
       if (backup.flaw().isPresent()) {
         throw CommandFailure.of(Exit.NO, "%s: %s", backup, backup.flaw().get());
       }
       if (Replay.isPossible(place)) {
-        verifyArchive(place);
+        print(verification.survey(place));
       }
     } catch (IOException failure) {
-      throw StoredFile.failure(failure);
+      throw Failures.ofReader(failure);
     }
     return Exit.DONE;
   }
 
-  private void verify(SavedBackup backup) throws IOException {
-    if (backup.manifest().format() < Manifest.FORMAT) {
-      // Its runs are parts of files, so reading them checks nothing.
-      Tally checked = new Tally(shell(), "bytes");
-      backup.check(checked);
-      checked.end("checked", checked.count());
-    }
-    Tally records = new Tally(shell(), "records");
-    AtomicLong bytes = new AtomicLong();
-    List<List<BackupIndex.Run>> parts = backup.parts();
-    records.expect(parts.size());
-    Workers.forEach(
-        parts,
-        part -> {
-          backup.read(
-              part,
-              record -> {
-                bytes.addAndGet(record.key().size() + record.value().orElseThrow().size());
-                records.add(1);
-              });
-          records.jobDone();
-        });
-    records.end("read", records.count());
+  private void print(SavedBackup backup, Verification.Contents contents) {
     print("backup", backup);
     print("cluster", backup.cluster());
     print("moment", backup.cut().map(cut -> cut.time().toString()).orElse("one for each group"));
-    print("records", records.count());
-    print("size", bytes.get() + " bytes of keys and values");
-    print("users", backup.users().getUsersCount());
+    print("records", contents.records());
+    print("size", contents.bytes() + " bytes of keys and values");
+    print("users", contents.users());
   }
 
-  /** Each backup is the start of some restores, so the older ones are checked too. */
-  private void verifyArchive(Place series) throws IOException {
-    Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
-    for (SavedBackup older : Iterables.limit(backups.values(), Math.max(0, backups.size() - 1))) {
-      Tally checked = new Tally(shell(), "bytes of " + older);
-      older.check(checked);
-      checked.end("checked", checked.count());
-    }
-    Survey survey = Survey.of(series, List.copyOf(backups.keySet()));
+  private void print(Survey survey) {
     print("archive", survey.pieces() + " pieces");
     survey.spans().forEach(span -> print("restores", span.first() + " to " + span.last()));
     survey.stepsBack().forEach(shell()::warn);

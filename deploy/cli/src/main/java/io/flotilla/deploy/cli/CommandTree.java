@@ -3,7 +3,9 @@ package io.flotilla.deploy.cli;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.copies.CopyFailure;
 import io.flotilla.deploy.backup.ArchiveCommand;
+import io.flotilla.deploy.backup.Failures;
 import io.flotilla.deploy.certs.CertsCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
@@ -332,6 +334,10 @@ public final class CommandTree implements Commands {
         shell.say("flotilla: %s", oneLine(Reasons.of(known)));
       }
       return known.exit();
+    }
+    if (failure instanceof CopyFailure known) {
+      shell.say("flotilla: %s", oneLine(Reasons.of(known)));
+      return Failures.exit(known);
     }
     if (failure instanceof FlotillaException refused) {
       shell.say("flotilla: %s", oneLine(withAdvice(refused)));

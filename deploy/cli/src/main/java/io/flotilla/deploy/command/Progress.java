@@ -1,10 +1,11 @@
 package io.flotilla.deploy.command;
 
+import io.flotilla.copies.CopySeams;
 import java.util.Locale;
 import java.util.OptionalLong;
 
 /** A terminal line with the progress, rate and remaining time of a long command. */
-public final class Progress {
+public final class Progress implements CopySeams.Display {
   private static final long DRAW_NANOS = 200_000_000L;
   private static final double NANOS = 1e9;
 
@@ -26,7 +27,8 @@ public final class Progress {
    * @param done items so far
    * @param fraction completed part, between 0 and 1; 0 if unknown
    */
-  public void at(long done, double fraction) {
+  @Override
+  public synchronized void at(long done, double fraction) {
     long now = System.nanoTime();
     if (!shell.terminal() || now - drawnNanos < DRAW_NANOS) {
       return;
@@ -51,7 +53,8 @@ public final class Progress {
   }
 
   /** Replaces the line with a summary. */
-  public void end(String verb, long done) {
+  @Override
+  public synchronized void end(String verb, long done) {
     if (drawn) {
       shell.err().print("\r\u001b[K");
     }

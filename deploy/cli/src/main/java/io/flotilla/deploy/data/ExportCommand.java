@@ -4,6 +4,7 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Destination;

@@ -115,7 +115,7 @@ public final class FeedCommand extends ClientCommand {
     // One write, so that a signal leaves no half line.
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     for (FeedChange change : changes) {
-      JsonLine.write(lines, change);
+      ChangeLine.write(lines, change);
       lines.write('\n');
     }
     lines.writeTo(shell().out());

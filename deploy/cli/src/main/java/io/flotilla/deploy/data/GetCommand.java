@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Destination;

@@ -6,6 +6,7 @@ import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
+import io.flotilla.copies.line.BadRecord;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 

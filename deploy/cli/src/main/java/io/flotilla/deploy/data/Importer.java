@@ -80,7 +80,7 @@ public final class Importer {
   }
 
   /** Warns of records that count as written but cannot be read. */
-  public static void reportExpired(long records, Shell shell) {
+  static void reportExpired(long records, Shell shell) {
     if (records > 0) {
       shell.warn(records + " of these records had expired, so their keys are absent now");
     }

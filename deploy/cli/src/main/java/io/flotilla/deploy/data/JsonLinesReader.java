@@ -1,6 +1,8 @@
 package io.flotilla.deploy.data;
 
 import io.flotilla.base.text.TextLines;
+import io.flotilla.copies.line.BadRecord;
+import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -19,7 +21,9 @@ public final class JsonLinesReader implements RecordReader {
       return Optional.empty();
     }
     try {
-      ImportRecord found = JsonLine.read(line.get());
+      JsonLine.Change record = JsonLine.readRecord(line.get());
+      ImportRecord found =
+          new ImportRecord(record.key(), record.value().orElseThrow(), record.expiresAt());
       found.check();
       return Optional.of(found);
     } catch (BadRecord bad) {

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data;
 
+import io.flotilla.copies.line.BadRecord;
 import java.util.List;
 import java.util.Optional;
 

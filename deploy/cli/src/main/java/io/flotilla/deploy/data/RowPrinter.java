@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Destination;

@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.TextLines;
+import io.flotilla.copies.line.BadRecord;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.data.RowLayout.Cells;
 import java.io.IOException;

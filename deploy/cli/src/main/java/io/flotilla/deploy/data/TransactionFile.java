@@ -8,6 +8,8 @@ import io.flotilla.base.text.JsonMistake;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.Transaction;
+import io.flotilla.copies.line.BadRecord;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.TransactRequest;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
+import io.flotilla.copies.line.BadRecord;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;

@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;

@@ -102,7 +102,7 @@ public final class WatchCommand extends ClientCommand {
     for (KeyChange change : changes) {
       // One write a line, so that a signal leaves no half line.
       ByteArrayOutputStream line = new ByteArrayOutputStream();
-      JsonLine.write(line, change);
+      ChangeLine.write(line, change);
       line.write('\n');
       line.writeTo(shell().out());
     }

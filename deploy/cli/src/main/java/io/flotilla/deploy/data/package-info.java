@@ -21,9 +21,9 @@
  * │ ├ RowReader, RowWarning     rows of TSV or CSV; suspicious ones
  * │ │ ├ FirstRow                notices a header
  * │ │ └ RowLayout               their separator and quoting
- * │ └ ImportRecord, BadRecord   a valid record; an invalid line
+ * │ └ ImportRecord              a valid record
  * └ Importer                    puts many records at a time
- * ExportCommand, JsonLine       export all records; one record as JSON
+ * ExportCommand, ChangeLine     export all records; a change of a watch or feed as JSON
  * </pre>
  */
 package io.flotilla.deploy.data;

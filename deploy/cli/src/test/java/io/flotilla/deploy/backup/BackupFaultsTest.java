@@ -6,6 +6,9 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.backup.FakeBucket;
+import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.playground.RealCluster;
@@ -57,7 +60,7 @@ final class BackupFaultsTest {
     Path target = temp.resolve("backup");
 
     SavedBackup saved =
-        new BackupJob(client, Shell.real(), PATIENCE)
+        new BackupJob(client, new ShellSeams(Shell.real()), PATIENCE)
             .save(FakeBucket.at(target, this::restartDuringTheCopy), Optional.empty());
 
     assertThat(saved.flaw()).isEmpty();

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
 import com.google.common.net.HostAndPort;
+import io.flotilla.copies.storage.SeaweedFs;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.EmbeddedCluster;
-import io.flotilla.deploy.storage.SeaweedFs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

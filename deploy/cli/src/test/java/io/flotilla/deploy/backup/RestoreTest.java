@@ -7,13 +7,15 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.coordination.HeldLock;
-import io.flotilla.deploy.archive.Replay;
+import io.flotilla.copies.archive.Replay;
+import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.storage.DirectoryStorage;
+import io.flotilla.copies.storage.Encoding;
+import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.playground.SingleNode;
-import io.flotilla.deploy.storage.Encoding;
-import io.flotilla.deploy.storage.Place;
-import io.flotilla.deploy.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,11 +69,15 @@ final class RestoreTest {
   void interruptedRestoreKeepsWritersOutUntilItIsRepeated() throws IOException {
     String other = temp.resolve("other").toString();
     old.run("ctl", "backup", other).succeeded();
-    SavedBackup saved = SavedBackup.open(new Place(Storage.in(Path.of(backup)), Encoding.PLAIN));
+    SavedBackup saved =
+        SavedBackup.open(new Place(new DirectoryStorage(Path.of(backup)), Encoding.PLAIN));
     try (SingleNode target = new SingleNode(temp.resolve("target"));
         FlotillaClient client = FlotillaClient.connect(target.endpoint())) {
       Restore restore =
-          new Restore(client, Shell.real(), new Restore.Options(Optional.empty(), Set.of(), true));
+          new Restore(
+              client,
+              new ShellSeams(Shell.real()),
+              new Restore.Options(Optional.empty(), Set.of(), true));
       Restore.Sequel failing =
           sink -> {
             throw new IOException("the bucket is gone");
@@ -150,7 +156,7 @@ final class RestoreTest {
   void liveKeysBesideAnArchiveNeedATime() throws Exception {
     String series = temp.resolve("series").toString();
     String newest = old.run("ctl", "backup", "--into", series).succeeded().out().strip();
-    Place place = new Place(Storage.in(Path.of(series)), Encoding.PLAIN);
+    Place place = new Place(new DirectoryStorage(Path.of(series)), Encoding.PLAIN);
     Thread archiver = new Thread(() -> old.run("archive", series, "--interval=100ms"));
     archiver.start();
     do {

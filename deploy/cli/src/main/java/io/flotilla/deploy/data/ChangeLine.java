@@ -1,0 +1,57 @@
+package io.flotilla.deploy.data;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.base.text.ControlEscapes;
+import io.flotilla.client.feed.FeedChange;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.line.JsonLine;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+
+/** A change of a watch or a feed as one line of JSON, in the style of {@link JsonLine}. */
+final class ChangeLine {
+  private ChangeLine() {}
+
+  /** Writes a change that a watch has seen, without an end of line. */
+  static void write(OutputStream out, KeyChange change) throws IOException {
+    write(
+        out,
+        new FeedChange(
+            change.key(), change.value(), change.version(), Optional.empty(), change.isExpired()),
+        Optional.of(change.token()));
+  }
+
+  /** Writes a change of a feed, without an end of line. */
+  static void write(OutputStream out, FeedChange change) throws IOException {
+    write(out, change, Optional.empty());
+  }
+
+  private static void write(OutputStream out, FeedChange change, Optional<WatchToken> token)
+      throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try (JsonGenerator json = JsonLine.JSON.createGenerator(line)) {
+      json.writeStartObject();
+      JsonLine.field(json, "key", change.key());
+      if (change.value().isPresent()) {
+        JsonLine.field(json, "value", change.value().get());
+      } else {
+        json.writeBooleanField("deleted", true);
+      }
+      if (change.isExpired()) {
+        json.writeBooleanField("expired", true);
+      }
+      json.writeNumberField("version", change.version());
+      if (change.deadline().isPresent()) {
+        json.writeNumberField(JsonLine.EXPIRES_AT, change.deadline().get().toEpochMilli());
+      }
+      if (token.isPresent()) {
+        json.writeStringField("token", token.get().toString());
+      }
+      json.writeEndObject();
+    }
+    out.write(ControlEscapes.of(line.toByteArray()));
+  }
+}

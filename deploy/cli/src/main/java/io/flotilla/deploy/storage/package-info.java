@@ -1,9 +1,0 @@
-/**
- * Immutable named files in a directory or in an S3 bucket, for backups and the archive.
- *
- * <p>{@link io.flotilla.deploy.storage.Storage} holds bytes as they are, and a {@link
- * io.flotilla.deploy.storage.Place} adds compression and encryption. Only {@code Encryption} and
- * the classes named {@code S3*} use the libraries in {@code lib/storage}, which a server does not
- * load.
- */
-package io.flotilla.deploy.storage;

@@ -1,0 +1,166 @@
+package io.flotilla.copies.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.storage.DirectoryStorage;
+import io.flotilla.copies.storage.Encoding;
+import io.flotilla.copies.storage.Place;
+import io.flotilla.deploy.backup.ShellSeams;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which backups and files stay in a series, and who can read them. */
+@Tag("process")
+final class BackupSeriesTest {
+  @TempDir static Path cluster;
+  private static SingleNode node;
+  private static FlotillaClient client;
+  private static BackupJob job;
+
+  @TempDir Path temp;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new SingleNode(cluster);
+    client = FlotillaClient.connect(node.endpoint());
+    job = new BackupJob(client, new ShellSeams(Shell.real()), Duration.ofMinutes(1));
+    client.put("large", "v".repeat(1_000)).join();
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    node.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void markedBackupsNeitherCountNorPileUp(boolean isBucket) throws IOException {
+    Place parent = isBucket ? bucket() : new Place(new DirectoryStorage(temp), Encoding.PLAIN);
+    String first = addEmpty(parent, true, 2);
+    String second = addEmpty(parent, true, 2);
+    addEmpty(parent, false, 2);
+    String marked = addEmpty(parent, false, 1);
+    assertThat(BackupSeries.names(parent)).containsExactly(marked, second, first);
+    assertThat(BackupSeries.newest(parent).orElseThrow().toString()).endsWith(second);
+
+    for (int i = 0; i < 4; i++) {
+      marked = addEmpty(parent, false, 28);
+    }
+    assertThat(BackupSeries.names(parent)).hasSize(5).startsWith(marked).endsWith(second, first);
+
+    String third = addEmpty(parent, true, 2);
+    assertThat(BackupSeries.names(parent)).containsExactly(third, second);
+  }
+
+  @Test
+  void poolKeepsExactlyTheFilesThatABackupLists() throws IOException {
+    job.addTo(bucket(), Optional.of(1));
+    client.put("small", "1").join();
+    SavedBackup increment = job.addTo(bucket(), Optional.of(1));
+    assertThat(BackupSeries.names(bucket())).hasSize(1);
+    assertThat(increment.index().orElseThrow().increments()).isOne();
+    assertPoolHoldsOnly(increment);
+
+    String copy = temp.resolve("copy").toString();
+    node.run("ctl", "backup", copy, "--since", increment.toString()).succeeded();
+    Files.writeString(temp.resolve("records/records-of-a-killed-backup.jsonl"), "");
+    Files.writeString(temp.resolve("records/running-20200101T000000Z-00000000"), "");
+    Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
+    assertPoolHoldsOnly(job.addTo(compressed, Optional.of(1)));
+    CommandResult.run("ctl", "verify-backup", copy).succeeded();
+  }
+
+  @Test
+  void runningBackupKeepsItsBaseFromAnotherThatPrunes() throws IOException {
+    job.addTo(bucket(), Optional.of(1));
+    Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
+    Place overtaken =
+        FakeBucket.at(
+            temp,
+            name -> {
+              if (name.startsWith(BackupWriter.PREFIX)) {
+                job.addTo(compressed, Optional.of(1));
+              }
+            });
+    client.put("overtaken", "1").join();
+
+    SavedBackup saved = job.addTo(overtaken, Optional.of(1));
+
+    assertPoolHoldsOnly(saved);
+  }
+
+  @Test
+  void backupThatCannotWriteLeavesNoFileAndDeletesNone() throws IOException {
+    SavedBackup good = job.addTo(bucket(), Optional.of(1));
+    client.put("unsaved", "1").join();
+    Place full =
+        FakeBucket.at(
+            temp,
+            name -> {
+              if (name.equals(Manifest.NAME)) {
+                throw new IOException("No space left on device");
+              }
+            });
+
+    assertThatThrownBy(() -> job.addTo(full, Optional.of(1))).hasMessageContaining("No space");
+
+    assertThat(BackupSeries.good(bucket())).map(String::valueOf).containsExactly(good.toString());
+    assertPoolHoldsOnly(good);
+  }
+
+  @Test
+  void onlyTheOwnerCanReadABackup() throws IOException {
+    Path full = temp.resolve("full");
+    node.run("ctl", "backup", full.toString()).succeeded();
+
+    assertThat(rights(full)).isEqualTo("rwx------");
+    try (Stream<Path> entries = Files.list(full)) {
+      assertThat(entries)
+          .isNotEmpty()
+          .allSatisfy(file -> assertThat(rights(file)).isEqualTo("rw-------"));
+    }
+  }
+
+  private void assertPoolHoldsOnly(SavedBackup backup) {
+    CommandResult.run("ctl", "verify-backup", backup.toString()).succeeded();
+    assertThat(backup.checksums().files().keySet())
+        .filteredOn(StoredFile::isPooled)
+        .map(file -> file.substring(StoredFile.IN_POOL.length()))
+        .containsExactlyInAnyOrder(temp.resolve(StoredFile.POOL).toFile().list());
+  }
+
+  private Place bucket() {
+    return FakeBucket.at(temp, name -> {});
+  }
+
+  private static String rights(Path path) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+  }
+
+  private static String addEmpty(Place parent, boolean isGood, int keep) throws IOException {
+    try (BackupSeries series = BackupSeries.join(parent, new ShellSeams(Shell.real()))) {
+      series.home(isGood).write(Checksums.NAME, new byte[0]);
+      Place saved = series.commit(isGood);
+      series.prune(keep);
+      return Path.of(saved.toString()).getFileName().toString();
+    }
+  }
+}

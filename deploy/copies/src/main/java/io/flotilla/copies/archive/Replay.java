@@ -1,0 +1,258 @@
+package io.flotilla.copies.archive;
+
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.storage.Damaged;
+import io.flotilla.copies.storage.Place;
+import io.flotilla.v1.UserList;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * The way from a backup to the last cut before a time. Finding it reads and checks every piece that
+ * it needs. One thread.
+ *
+ * <p>A backup's cut usually lies inside a piece. That piece is replayed whole: a change holds the
+ * whole value, so repeating one that the backup already has does no harm.
+ */
+public final class Replay {
+  private final Place series;
+  private final Pieces pieces;
+  private final CutTimes times;
+  private final Cut base;
+  private final Instant time;
+  private final List<Long> numbers = new ArrayList<>();
+  private Cut reached;
+  private Duration reach = Piece.LATENESS;
+  private Optional<UserList> users = Optional.empty();
+  private Optional<String> doubt = Optional.empty();
+
+  /** The pieces before this one are replayed whatever their times say. */
+  private long aheadUntil;
+
+  private long highestVersion;
+  private long highestEpoch;
+
+  private Replay(Place series, Cut base, Instant time) {
+    this.series = series;
+    this.pieces = new Pieces(series);
+    this.times = new CutTimes(pieces);
+    this.base = base;
+    this.time = time;
+    reached = base;
+  }
+
+  /**
+   * Finds the way, or fails with the reason why there is none.
+   *
+   * @param backups the cuts of the good backups, oldest first
+   */
+  public static Replay to(Moment moment, Place series, List<Cut> backups) throws IOException {
+    if (backups.isEmpty()) {
+      throw CopyFailure.badInput(
+          "%s: has no backup of one moment below it; --to needs the target of flotilla archive",
+          series);
+    }
+    int index = backups.size() - 1;
+    while (index >= 0 && backups.get(index).time().isAfter(moment.time())) {
+      index--;
+    }
+    if (index < 0) {
+      throw refusal(
+          series,
+          moment.time() + " is before the archive, which begins at " + backups.get(0).time());
+    }
+    Replay replay = new Replay(series, backups.get(index), moment.time());
+    try {
+      replay.walk(backups.stream().skip(index + 1L).findFirst());
+    } catch (Damaged damage) {
+      throw CopyFailure.refused(
+          "%s; nothing was restored, but --to %s does not need it",
+          Reasons.of(damage), replay.reached.time());
+    }
+    replay.noteDoubt(backups);
+    backups.forEach(replay::noteVersions);
+    replay.noteEnd();
+    return replay;
+  }
+
+  /** Whether the series has an archive. */
+  public static boolean isPossible(Place series) throws IOException {
+    return new Pieces(series).last() > 0;
+  }
+
+  /** The cut of the backup to begin with. */
+  public Cut base() {
+    return base;
+  }
+
+  /** The cut at which the changes end. */
+  public Cut reached() {
+    return reached;
+  }
+
+  /** Why that cut may belong to another moment than its time says, if there is a sign of it. */
+  public Optional<String> doubt() {
+    return doubt;
+  }
+
+  /** The users at that cut, unless they are those of the backup. */
+  public Optional<UserList> users() {
+    return users;
+  }
+
+  /** The highest version that the series knows of, also after the cut. */
+  public long highestVersion() {
+    return highestVersion;
+  }
+
+  /** The highest epoch that the archive knows of, also after the cut. */
+  public long highestEpoch() {
+    return highestEpoch;
+  }
+
+  /** Reads the pieces again, and passes their changes on. */
+  public void write(JsonLine.Sink sink) throws IOException {
+    for (long number : numbers) {
+      pieces.read(number, Optional.of(sink));
+    }
+  }
+
+  private void walk(Optional<Cut> nextBackup) throws IOException {
+    long last = pieces.last();
+    long first = pieces.startFor(base, last);
+    if (!isToLatest()) {
+      times.lookBack(first);
+    }
+    for (long number = first; number <= last && !isThere(); number++) {
+      if (!take(pieces.read(number, Optional.empty()), nextBackup)) {
+        return;
+      }
+    }
+    if (nextBackup.isPresent()) {
+      requireNear(nextBackup.get(), /* isUnbroken= */ false);
+    } else if (!isToLatest() && !isNear()) {
+      throw refusal(
+          series,
+          time
+              + " is after the archive, which ends at "
+              + reached.time()
+              + "; --to latest goes there");
+    }
+  }
+
+  /** Returns whether the next piece may be needed too. */
+  private boolean take(Piece piece, Optional<Cut> nextBackup) throws IOException {
+    if (!piece.from().cluster().equals(base.cluster())) {
+      throw new Damaged(pieces.path(piece.head().number()), "it is from another cluster");
+    }
+    times.note(piece);
+    reach = piece.head().reach();
+    highestEpoch = Math.max(highestEpoch, piece.tail().highestEpoch());
+    noteVersions(piece.to());
+    // A piece that ends before the backup would undo later writes.
+    if (CutOrder.isAtOrBefore(piece.to(), reached)) {
+      return true;
+    }
+    // If the piece begins later, the changes before it are in no piece.
+    boolean isUnbroken = CutOrder.isWithin(piece.from(), reached);
+    if (isUnbroken && CutOrder.isAtOrBefore(reached, piece.from())) {
+      if (isTooLate(piece.from(), piece)) {
+        return false;
+      }
+      reached = piece.from();
+    }
+    if (!isUnbroken || isTooLate(piece.to(), piece)) {
+      Cut next = isUnbroken ? piece.to() : piece.from();
+      requireNear(
+          nextBackup.filter(cut -> CutOrder.isAtOrBefore(cut, next)).orElse(next), isUnbroken);
+      return false;
+    }
+    numbers.add(piece.head().number());
+    reached = piece.to();
+    users = piece.tail().users().or(() -> users);
+    return true;
+  }
+
+  /** Times that leap over the wanted one and soon return came from a clock that was ahead. */
+  private boolean isTooLate(Cut cut, Piece piece) throws IOException {
+    long number = piece.head().number();
+    if (number < aheadUntil || !cut.time().isAfter(time)) {
+      return false;
+    }
+    OptionalLong back = times.returnTo(time, number);
+    if (back.isEmpty() || isNear()) {
+      return true;
+    }
+    aheadUntil = back.getAsLong();
+    return false;
+  }
+
+  private void noteDoubt(List<Cut> backups) {
+    doubt =
+        Stream.concat(times.stepsBack().stream(), CutTimes.stepsBack(backups).stream())
+            .filter(any -> !isToLatest())
+            .findFirst()
+            .map(step -> step + "; check that the restored data is of the moment that you meant");
+  }
+
+  private boolean isToLatest() {
+    return time.equals(Moment.LATEST.time());
+  }
+
+  /** The time lies between the cut that was reached and {@code next}. */
+  private void requireNear(Cut next, boolean isUnbroken) {
+    if (!isThere() && !CutOrder.isSame(reached, next) && !(isUnbroken && isNear())) {
+      throw refusal(
+          series,
+          next.time().isAfter(time)
+              ? time
+                  + " is in a gap of the archive; the nearest moments are "
+                  + reached.time()
+                  + " and "
+                  + next.time()
+              : "the archive has a gap after "
+                  + reached.time()
+                  + " and no good backup after it; --to can go to that moment");
+    }
+  }
+
+  private boolean isThere() {
+    return reached.time().equals(time);
+  }
+
+  private boolean isNear() {
+    return !reached.time().plus(reach).isBefore(time);
+  }
+
+  /** The old cluster went on after the cut, and its later versions must not be issued again. */
+  private void noteEnd() throws IOException {
+    long last = pieces.last();
+    try {
+      if (last > 0) {
+        Piece.Tail end = pieces.read(last, Optional.empty()).tail();
+        noteVersions(end.to());
+        highestEpoch = Math.max(highestEpoch, end.highestEpoch());
+      }
+    } catch (Damaged notNeeded) {
+      // The floor of the new versions has a wide margin for what the archive does not know.
+    }
+  }
+
+  private void noteVersions(Cut cut) {
+    highestVersion = Math.max(highestVersion, Arrays.stream(cut.positions()).max().orElse(0));
+  }
+
+  private static CopyFailure refusal(Place series, String reason) {
+    return CopyFailure.badInput("%s: %s", series, reason);
+  }
+}

@@ -1,0 +1,153 @@
+package io.flotilla.copies.backup;
+
+import com.google.common.collect.Comparators;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.archive.Archiver;
+import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.storage.StoreFailure;
+import io.flotilla.v1.UserList;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs the archiver on a cluster and its series of backups. One thread. */
+public final class ArchiveJob implements Archiver.Source {
+  /** The archive goes on without the controller, which has the users and the map. */
+  private static final Duration CONTROLLER_WAIT = Duration.ofSeconds(3);
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+  private static final Duration BACKUP_PAUSE_MIN = Duration.ofSeconds(1);
+  private static final Duration BACKUP_PAUSE_MAX = Duration.ofMinutes(15);
+
+  private final BackupJob job;
+  private final CopySeams seams;
+  private final Place series;
+  private final String cluster;
+  private final Duration interval;
+  private final Listener listener;
+  private Duration backupPause = Duration.ZERO;
+  private long highestEpoch;
+
+  /** Hears what the job has stored. */
+  public interface Listener {
+    /** It has added a good backup of this cut. */
+    void backedUp(Cut cut);
+
+    /** The archive holds every change up to this cut. */
+    void archived(Cut cut);
+  }
+
+  /** A job that asks for a cut in each {@code interval}. It takes its backups with {@code job}. */
+  public ArchiveJob(
+      BackupJob job, Place series, String cluster, Duration interval, Listener listener) {
+    this.job = job;
+    this.seams = job.seams();
+    this.series = series;
+    this.cluster = cluster;
+    this.interval = interval;
+    this.listener = listener;
+  }
+
+  /** Starts the archiver again after each failure that may pass, and ends with any other. */
+  public void run() throws IOException {
+    while (true) {
+      try {
+        new Archiver(this, series, interval, seams).run();
+      } catch (FlotillaException | StoreFailure failure) {
+        if (!mayPass(failure)) {
+          throw failure;
+        }
+        seams.warn(Reasons.of(failure) + "; trying again");
+      }
+      seams.pause(RETRY_PAUSE);
+    }
+  }
+
+  private static boolean mayPass(Exception failure) {
+    if (failure instanceof FlotillaException known) {
+      return switch (known.code()) {
+        case UNAVAILABLE, BUSY, NO_SPACE, SESSION_EXPIRED, INTERRUPTED -> true;
+        default -> false;
+      };
+    }
+    return failure instanceof StoreFailure store && store.mayPass();
+  }
+
+  @Override
+  public String cluster() {
+    return cluster;
+  }
+
+  @Override
+  public List<Cut> backups() throws IOException {
+    return List.copyOf(BackupSeries.byCut(series).keySet());
+  }
+
+  /** While no piece follows them, backups come ever more slowly, so that they fill no disk. */
+  @Override
+  public Cut backUp() throws IOException {
+    seams.pause(backupPause);
+    // Without a cut, the backup would be marked and of no use.
+    seams.await(job.client().cut());
+    backupPause =
+        Comparators.min(backupPause.multipliedBy(2).plus(BACKUP_PAUSE_MIN), BACKUP_PAUSE_MAX);
+    SavedBackup saved;
+    try {
+      saved = job.addTo(series, Optional.empty());
+    } catch (CopyFailure failure) {
+      if (failure.kind() != CopyFailure.Kind.UNAVAILABLE) {
+        throw failure;
+      }
+      throw StoreFailure.passing(Reasons.of(failure));
+    }
+    if (saved.cut().isEmpty()) {
+      throw StoreFailure.passing(saved + ": " + saved.flaw().orElseThrow());
+    }
+    listener.backedUp(saved.cut().get());
+    return saved.cut().get();
+  }
+
+  @Override
+  public Feed feed(Cut from) {
+    Feed feed =
+        seams.await(
+            job.client().feedWithLockKeys(FeedSpec.all().every(interval).from(from.token())));
+    if (!feed.isDurable()) {
+      seams.warn(
+          "the nodes keep their changes only in memory, so a restart can leave a gap in the"
+              + " archive; set feed.history-size");
+    }
+    return feed;
+  }
+
+  @Override
+  public Optional<UserList> users() {
+    return seams.awaitAtMost(job.client().admin().exportUsers(), CONTROLLER_WAIT);
+  }
+
+  @Override
+  public long highestEpoch() {
+    seams
+        .awaitAtMost(job.client().admin().query(-1), CONTROLLER_WAIT)
+        .ifPresent(
+            map -> {
+              for (int shard = 0; shard < map.shardCount(); shard++) {
+                highestEpoch = Math.max(highestEpoch, map.shard(shard).epoch());
+              }
+            });
+    return highestEpoch;
+  }
+
+  @Override
+  public void archived(Cut cut) {
+    backupPause = Duration.ZERO;
+    listener.archived(cut);
+  }
+}

@@ -1,0 +1,127 @@
+package io.flotilla.copies.backup;
+
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.storage.Damaged;
+import io.flotilla.copies.storage.Directory;
+import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.storage.Storage;
+import io.flotilla.v1.UserList;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Takes backups of one cluster. A result may be {@linkplain SavedBackup#flaw marked}.
+ *
+ * @param timeout how long the copy may make no progress
+ */
+public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout) {
+  /** Bounds the files that a restore merges, and the time for which backups share a file. */
+  static final int INCREMENTS_MAX = 30;
+
+  /** Gives the place at which a copy is completed. */
+  private interface Home {
+    Place of(boolean isGood) throws IOException;
+  }
+
+  /** Takes a backup into {@code target}, which must be empty or absent. */
+  public SavedBackup save(Place target, Optional<Place> since) throws IOException {
+    String cluster = seams.await(client.admin().status()).getCluster();
+    Optional<SavedBackup> base = base(since, cluster, target);
+    create(target.storage());
+    if (!target.storage().list().isEmpty()) {
+      throw CopyFailure.badInput(
+          "%s: is not empty; a backup needs its own directory", target.storage());
+    }
+    take(cluster, new BackupWriter(target, BackupWriter.PREFIX, base, seams), isGood -> target);
+    return SavedBackup.open(target);
+  }
+
+  /** Adds a backup to the series below {@code parent}, and then keeps so many good ones. */
+  public SavedBackup addTo(Place parent, Optional<Integer> keep) throws IOException {
+    String cluster = seams.await(client.admin().status()).getCluster();
+    create(parent.storage());
+    try (BackupSeries series = BackupSeries.join(parent, seams)) {
+      // The base may be damaged or missing, and pruning must not delete another cluster's backups.
+      BackupSeries.newestReadable(parent).ifPresent(last -> requireCluster(last, cluster));
+      BackupWriter writer = series.begin(base(BackupSeries.newest(parent), cluster, parent));
+      boolean isGood = take(cluster, writer, series::home);
+      SavedBackup saved = SavedBackup.open(series.commit(isGood));
+      if (keep.isPresent()) {
+        series.prune(keep.get());
+      }
+      return saved;
+    }
+  }
+
+  /** Returns whether the backup is good. A failure leaves none of its files. */
+  private boolean take(String cluster, BackupWriter writer, Home home) throws IOException {
+    try (writer) {
+      Tally tally = new Tally(seams, writer.isIncremental() ? "changes" : "records");
+      Manifest.Coverage coverage = new Backup(client, writer, seams, tally, timeout).copy();
+      // A new cluster may reach the level that exports users only while the cut waits for it.
+      UserList users = SavedUsers.read(client, seams);
+      // The map is read after the cut, so that its epochs bound those of the copied versions.
+      ShardMap map = seams.await(client.admin().query(-1));
+      writer.mergeRuns();
+      boolean isGood = coverage.cut().isPresent();
+      writer.seal(home.of(isGood), cluster, map, coverage, users);
+      tally.end("saved", writer.lines());
+      return isGood;
+    }
+  }
+
+  /** The backup to build on. If {@code last} is of no use for that, it says why. */
+  private Optional<SavedBackup> base(Optional<Place> last, String cluster, Place target)
+      throws IOException {
+    if (last.isEmpty()) {
+      return Optional.empty();
+    }
+    SavedBackup base;
+    try {
+      base = SavedBackup.open(last.get());
+    } catch (Damaged damage) {
+      seams.say("%s; taking a full backup", Reasons.of(damage));
+      return Optional.empty();
+    }
+    requireCluster(base, cluster);
+    Optional<String> reason = whyExhausted(base, target);
+    reason.ifPresent(text -> seams.say("%s: %s; taking a full backup", base, text));
+    return reason.isEmpty() ? Optional.of(base) : Optional.empty();
+  }
+
+  private static void requireCluster(SavedBackup backup, String cluster) {
+    if (!backup.cluster().equals(cluster)) {
+      throw CopyFailure.badInput(
+          "%s: is a backup of cluster %s, not of %s; use another directory",
+          backup, backup.cluster(), cluster);
+    }
+  }
+
+  private static Optional<String> whyExhausted(SavedBackup base, Place target) {
+    if (base.manifest().format() < Manifest.FORMAT) {
+      return Optional.of("was written by an earlier release");
+    }
+    if (!base.manifest().encoding().equals(target.encoding().id())) {
+      return Optional.of("has another compression");
+    }
+    BackupIndex index = base.index().orElseThrow();
+    if (index.increments() >= INCREMENTS_MAX) {
+      return Optional.of("has " + INCREMENTS_MAX + " increments");
+    }
+    return BackupIndex.bytes(index.shards()) > 2 * index.fullBytes()
+        ? Optional.of("its increments are larger than its full backup")
+        : Optional.empty();
+  }
+
+  /** A directory that cannot be made is refused before the cluster is asked to do any work. */
+  private static void create(Storage storage) {
+    if (storage instanceof Directory directory) {
+      directory.prepare();
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.flotilla.copies.backup;
+
+import com.google.common.collect.Lists;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.storage.Damaged;
+import io.flotilla.copies.storage.Directory;
+import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.storage.Storage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Backups below one directory, named by number and time. The number orders them, because a clock
+ * can go back. A marked backup has a suffix, and never takes the place of a good one. An instance
+ * adds one backup.
+ */
+public abstract sealed class BackupSeries implements Closeable permits LinkedSeries, PooledSeries {
+  static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** No backup has this name. */
+  static final String PARTIAL = ".flotilla-partial";
+
+  /** Below feature level 4, every backup is marked and is a full copy. */
+  private static final int MARKED_MAX = 3;
+
+  private static final String MARKED = "-unresolved";
+  private static final Pattern NAME =
+      Pattern.compile("[0-9]{8}-[0-9]{8}T[0-9]{6}Z(" + MARKED + ")?");
+
+  final Place parent;
+  final CopySeams seams;
+  final Instant began;
+
+  BackupSeries(Place parent, CopySeams seams) {
+    this.parent = parent;
+    this.seams = seams;
+    this.began = seams.now();
+  }
+
+  /** Prepares to add a backup below {@code parent}, which exists if it is a directory. */
+  static BackupSeries join(Place parent, CopySeams seams) throws IOException {
+    return parent.storage() instanceof Directory directory
+        ? new LinkedSeries(parent, directory, seams)
+        : new PooledSeries(parent, seams);
+  }
+
+  /** The good backups below {@code parent} that can be opened, newest first. */
+  public static List<SavedBackup> good(Place parent) throws IOException {
+    List<SavedBackup> good = new ArrayList<>();
+    for (String name : complete(parent)) {
+      try {
+        if (isGood(name)) {
+          good.add(SavedBackup.open(parent.child(name)));
+        }
+      } catch (Damaged unusable) {
+        // An older backup can still serve. ctl verify-backup names the damage.
+      }
+    }
+    return good;
+  }
+
+  /** Those of the {@link #good} backups that hold one moment, oldest first. */
+  static Map<Cut, SavedBackup> byCut(Place parent) throws IOException {
+    Map<Cut, SavedBackup> byCut = new LinkedHashMap<>();
+    for (SavedBackup backup : Lists.reverse(good(parent))) {
+      backup.cut().ifPresent(cut -> byCut.put(cut, backup));
+    }
+    return byCut;
+  }
+
+  /** The newest good backup below {@code parent}. */
+  static Optional<Place> newest(Place parent) throws IOException {
+    for (String name : names(parent)) {
+      if (isGood(name) && Checksums.isIn(parent.child(name))) {
+        return Optional.of(parent.child(name));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The newest backup below {@code parent} that can be opened, be it good or marked. */
+  static Optional<SavedBackup> newestReadable(Place parent) throws IOException {
+    for (String name : names(parent)) {
+      try {
+        if (Checksums.isIn(parent.child(name))) {
+          return Optional.of(SavedBackup.open(parent.child(name)));
+        }
+      } catch (Damaged unusable) {
+        // An older backup is of the same cluster.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The backup at {@code source}, or else the newest good one below it. */
+  public static SavedBackup choose(Place source) throws IOException {
+    return SavedBackup.open(Checksums.isIn(source) ? source : newest(source).orElse(source));
+  }
+
+  /** Begins the next backup. */
+  abstract BackupWriter begin(Optional<SavedBackup> base) throws IOException;
+
+  /** Where to seal it. */
+  abstract Place home(boolean isGood) throws IOException;
+
+  /** Returns the sealed backup, which is now a durable part of the series. */
+  abstract Place commit(boolean isGood) throws IOException;
+
+  /** Deletes a backup. No interruption leaves a part of it that looks complete. */
+  abstract void delete(String name) throws IOException;
+
+  /** Frees what no backup needs any more. */
+  abstract void sweep() throws IOException;
+
+  /**
+   * Keeps the newest {@code count} good backups, and a few marked ones that are newer than all of
+   * them. While there is such a marked one, it keeps every good one.
+   */
+  final void prune(int count) throws IOException {
+    List<String> names = complete(parent);
+    List<String> marked =
+        names.stream().takeWhile(name -> !isGood(name)).limit(Math.min(count, MARKED_MAX)).toList();
+    List<String> good =
+        names.stream()
+            .filter(BackupSeries::isGood)
+            .limit(marked.isEmpty() ? count : names.size())
+            .toList();
+    for (String name : names) {
+      if (!marked.contains(name) && !good.contains(name)) {
+        delete(name);
+      }
+    }
+    sweep();
+  }
+
+  final String nextName(boolean isGood) throws IOException {
+    int last =
+        names(parent).stream()
+            .findFirst()
+            .map(name -> Integer.parseInt(name.substring(0, name.indexOf('-'))))
+            .orElse(0);
+    return String.format(
+        Locale.ROOT, "%08d-%s%s", last + 1, TIME.format(began), isGood ? "" : MARKED);
+  }
+
+  /** Newest first. */
+  static List<String> names(Place parent) throws IOException {
+    return parent.storage().list().stream()
+        .map(Storage.Entry::name)
+        .filter(NAME.asMatchPredicate())
+        .sorted(Comparator.reverseOrder())
+        .toList();
+  }
+
+  static List<String> complete(Place parent) throws IOException {
+    List<String> complete = new ArrayList<>();
+    for (String name : names(parent)) {
+      if (Checksums.isIn(parent.child(name))) {
+        complete.add(name);
+      }
+    }
+    return complete;
+  }
+
+  private static boolean isGood(String name) {
+    return !name.endsWith(MARKED);
+  }
+}

@@ -1,0 +1,61 @@
+package io.flotilla.copies.backup;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gathers the next batch of a restore while the cluster stores the last one. Only one batch is
+ * under way, because a retry could reorder two changes of a key. One thread.
+ */
+final class Batches {
+  private static final int ROWS_MAX = 512;
+  private static final int BYTES_MAX = 512 << 10;
+
+  private final CopySeams seams;
+  private final Destination destination;
+  private final Tally stored;
+  private Map<ByteString, JsonLine.Change> next = new LinkedHashMap<>();
+  private long nextBytes;
+  private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
+  private int sentRows;
+
+  Batches(CopySeams seams, Destination destination, Tally stored) {
+    this.seams = seams;
+    this.destination = destination;
+    this.stored = stored;
+  }
+
+  void add(JsonLine.Change change) {
+    next.put(change.key(), change);
+    nextBytes += change.key().size() + change.value().map(ByteString::size).orElse(0);
+    if (next.size() >= ROWS_MAX || nextBytes >= BYTES_MAX) {
+      send();
+    }
+  }
+
+  /** Returns when all changes are stored. */
+  void finish() {
+    if (!next.isEmpty()) {
+      send();
+    }
+    awaitSent();
+  }
+
+  private void send() {
+    awaitSent();
+    sent = destination.write(next.values());
+    sentRows = next.size();
+    next = new LinkedHashMap<>();
+    nextBytes = 0;
+  }
+
+  private void awaitSent() {
+    seams.await(sent);
+    stored.add(sentRows);
+    sentRows = 0;
+  }
+}

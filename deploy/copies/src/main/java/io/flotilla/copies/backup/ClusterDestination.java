@@ -1,0 +1,228 @@
+package io.flotilla.copies.backup;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.client.reserve.Standing;
+import io.flotilla.client.reserve.VersionFloor;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservedRow;
+import io.flotilla.v1.UserList;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A whole cluster. It is reserved while it loads, which keeps other writers out and raises its
+ * versions. A cluster that cannot be reserved gets ordinary puts.
+ */
+final class ClusterDestination implements Destination {
+  private static final int LEVEL_LOOKS_MAX = 50;
+  private static final Duration LEVEL_PAUSE = Duration.ofMillis(200);
+
+  private final FlotillaClient client;
+  private final CopySeams seams;
+  private final Restore.Options options;
+  private final SavedBackup backup;
+  private final Restore.Sequel sequel;
+
+  /** Marks the reservation, so that the same restore can be repeated and no other is mixed in. */
+  private final ByteString memo;
+
+  private final Optional<String> whyNotReserved;
+  private Optional<ReservedWriter> writer = Optional.empty();
+  private boolean mayBeReserved;
+  private UserList usersAtTheEnd = UserList.getDefaultInstance();
+
+  ClusterDestination(
+      FlotillaClient client,
+      CopySeams seams,
+      Restore.Options options,
+      SavedBackup backup,
+      Restore.Sequel sequel) {
+    this.client = client;
+    this.seams = seams;
+    this.options = options;
+    this.backup = backup;
+    this.sequel = sequel;
+    this.memo = ByteString.copyFromUtf8(backup.id() + sequel.name());
+    this.whyNotReserved = whyNotReserved();
+    look();
+  }
+
+  @Override
+  public void begin() {
+    // The check of a large backup takes minutes, in which the cluster may have changed.
+    Optional<Standing> standing = look();
+    whyNotReserved.ifPresent(
+        why ->
+            seams.warn(
+                why
+                    + ", so other writers are not kept out, versions and fencing tokens of the old"
+                    + " cluster may be issued again, and no users are restored"));
+    if (standing.isPresent()) {
+      if (!isServingSource(standing.get())) {
+        reserve(standing.get());
+      }
+      beginUsers();
+    }
+  }
+
+  @Override
+  public boolean isReserved() {
+    return writer.isPresent();
+  }
+
+  @Override
+  public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
+    return writer.isPresent()
+        ? writer.get().write(changes.stream().map(ClusterDestination::row).toList())
+        : Destination.put(client, changes);
+  }
+
+  @Override
+  public void end(long written) {
+    if (writer.isPresent()) {
+      seams.await(writer.get().release(0));
+      mayBeReserved = false;
+    }
+    SavedUsers.restore(client, usersAtTheEnd, seams);
+  }
+
+  @Override
+  public String unfinished() {
+    return mayBeReserved
+        ? "the cluster may be restored in part and then refuses writes, so repeat the command"
+        : "the cluster may be restored in part, so repeat the command with --overwrite";
+  }
+
+  /** Refuses an unfit cluster. The result is empty if the cluster cannot be reserved. */
+  private Optional<Standing> look() {
+    if (whyNotReserved.isEmpty()) {
+      Standing standing = seams.await(client.reservations().look());
+      requireFit(standing);
+      return Optional.of(standing);
+    }
+    if (!options.accepts(Risk.OVERWRITE)
+        && !seams.await(client.scan(ByteString.EMPTY, 1, Optional.empty())).rows().isEmpty()) {
+      throw holdsData();
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> whyNotReserved() {
+    try {
+      if (!reachesFourthLevel(client.admin())) {
+        return Optional.of("the cluster is below feature level 4");
+      }
+      seams.await(client.reservations().first());
+      return Optional.empty();
+    } catch (FlotillaException refused) {
+      if (refused.code() != FlotillaException.Code.PERMISSION_DENIED) {
+        throw refused;
+      }
+      return Optional.of("you are no admin of the cluster");
+    }
+  }
+
+  /** A cluster that was just set up needs a few seconds to rise to the level of its nodes. */
+  private boolean reachesFourthLevel(AdminClient admin) {
+    for (int looks = 0; looks < LEVEL_LOOKS_MAX; looks++) {
+      if (seams.await(admin.status()).getFeatureLevel() >= FeatureLevel.FOURTH) {
+        return true;
+      }
+      if (seams.await(admin.nodes()).getNodesList().stream()
+          .anyMatch(node -> node.getReachable() && node.getFeatureLevel() < FeatureLevel.FOURTH)) {
+        return false;
+      }
+      seams.pause(LEVEL_PAUSE);
+    }
+    return false;
+  }
+
+  private void requireFit(Standing standing) {
+    if (standing.purpose().equals(Optional.of(Purpose.STANDBY))) {
+      throw CopyFailure.refused("the cluster is a standby; restore into a new one");
+    }
+    if (standing.rows() == 0 || options.accepts(Risk.OVERWRITE)) {
+      return;
+    }
+    if (standing.purpose().isEmpty()) {
+      throw holdsData();
+    }
+    if (!standing.memo().equals(memo)) {
+      throw CopyFailure.refused(
+          "the cluster holds a part of another restore; repeat that one, use a new cluster, or mix"
+              + " the two with --overwrite");
+    }
+  }
+
+  /** The backup's own cluster continues its versions, and must not lose its writers. */
+  private boolean isServingSource(Standing standing) {
+    return standing.rows() > 0
+        && standing.purpose().isEmpty()
+        && seams.await(client.admin().status()).getCluster().equals(backup.cluster());
+  }
+
+  private void reserve(Standing seen) {
+    long now = seams.now().toEpochMilli();
+    long highest = Math.max(backup.highestVersion(), sequel.highestVersion());
+    long epoch = Math.max(backup.manifest().highestEpoch(), sequel.highestEpoch());
+    long floor = VersionFloor.above(highest, epoch, now);
+    mayBeReserved = true;
+    ReservedWriter reserved =
+        seams.await(client.reservations().reserve(seen, Purpose.RESTORE, floor));
+    boolean isOvertaken =
+        seen.rows() == 0
+            && !options.accepts(Risk.OVERWRITE)
+            && seams.await(client.reservations().look()).rows() > 0;
+    if (isOvertaken) {
+      seams.await(reserved.release(0));
+      throw holdsData();
+    }
+    writer = Optional.of(reserved);
+    long moment = backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L);
+    seams.await(reserved.remember(memo, moment, /* isReached= */ false));
+  }
+
+  /** The first user turns the checks on and may lock this command out, so it must come last. */
+  private void beginUsers() {
+    UserList saved = sequel.users().orElse(backup.users());
+    if (!options.withUsers() || saved.getUsersCount() == 0) {
+      return;
+    }
+    Optional<UserList> own = SavedUsers.export(client, seams);
+    if (own.isEmpty()) {
+      seams.warn(
+          "the backup's "
+              + saved.getUsersCount()
+              + " users are not restored, because users need TLS; without it, anyone who reaches"
+              + " the cluster has full access");
+    } else if (own.get().getUsersCount() == 0) {
+      usersAtTheEnd = saved;
+    } else {
+      SavedUsers.restore(client, saved, seams);
+    }
+  }
+
+  private static CopyFailure holdsData() {
+    return CopyFailure.refused(
+        "the cluster holds data; name a new one with --endpoints, or see --prefix and --overwrite");
+  }
+
+  private static ReservedRow row(JsonLine.Change change) {
+    return ReservedRow.newBuilder()
+        .setKey(change.key())
+        .setValue(change.value().orElse(ByteString.EMPTY))
+        .setDeleted(change.value().isEmpty())
+        .setExpiresAtMs(change.expiresAt())
+        .build();
+  }
+}

@@ -1,0 +1,124 @@
+package io.flotilla.copies.backup;
+
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.storage.Damaged;
+import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.storage.Storage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A series in an object store, which has no links, renames or locks. The records of all its backups
+ * are in one pool, and a file there is deleted when no backup lists it.
+ *
+ * <p>Two backups may run at once. Each puts a note into the pool before it chooses its base, and a
+ * sweep looks for notes after the old backups are gone. So either the sweep sees the note, or the
+ * other backup builds on one that stays.
+ */
+final class PooledSeries extends BackupSeries {
+  private static final String NOTE = "running-";
+
+  /** An older note counts as that of a killed backup. */
+  private static final Duration RUNNING_MAX = Duration.ofDays(1);
+
+  private final Storage pool;
+  private final String id;
+  private String name = PARTIAL;
+
+  PooledSeries(Place parent, CopySeams seams) throws IOException {
+    super(parent, seams);
+    this.pool = parent.storage().child(StoredFile.POOL);
+    this.id = TIME.format(began) + "-" + HexFormat.of().toHexDigits(seams.randomInt());
+    parent.child(StoredFile.POOL).write(NOTE + id, new byte[0]);
+  }
+
+  @Override
+  BackupWriter begin(Optional<SavedBackup> base) {
+    String prefix = StoredFile.IN_POOL + BackupWriter.PREFIX + id + "-";
+    return new BackupWriter(parent.child(PARTIAL), prefix, base, seams);
+  }
+
+  @Override
+  Place home(boolean isGood) throws IOException {
+    if (!pooled(NOTE).contains(NOTE + id)) {
+      throw CopyFailure.unavailable(
+          "%s: this backup took over a day, and another one has deleted its files",
+          parent.storage());
+    }
+    name = nextName(isGood);
+    return parent.child(name);
+  }
+
+  @Override
+  Place commit(boolean isGood) {
+    return parent.child(name);
+  }
+
+  @Override
+  void delete(String old) throws IOException {
+    Storage backup = parent.storage().child(old);
+    backup.delete(Checksums.NAME);
+    backup.deleteAll();
+  }
+
+  @Override
+  void sweep() throws IOException {
+    // What appears after these two looks belongs to a backup that began later.
+    Set<String> unused = pooled(BackupWriter.PREFIX);
+    List<String> names = names(parent);
+    if (isAnotherRunning()) {
+      return;
+    }
+    List<String> complete = complete(parent);
+    for (String backup : complete) {
+      try {
+        for (String file : Checksums.read(parent.child(backup)).files().keySet()) {
+          unused.remove(StoredFile.of(parent.child(backup), file).name());
+        }
+      } catch (Damaged unknown) {
+        return; // It may need any file, until it is pruned itself.
+      }
+    }
+    for (String backup : names) {
+      if (!complete.contains(backup)) {
+        delete(backup);
+      }
+    }
+    Workers.forEach(seams, unused, pool::delete);
+    pool.sweep();
+  }
+
+  @Override
+  public void close() throws IOException {
+    pool.delete(NOTE + id);
+  }
+
+  private boolean isAnotherRunning() throws IOException {
+    String oldest = NOTE + TIME.format(began.minus(RUNNING_MAX));
+    boolean isRunning = false;
+    for (String note : pooled(NOTE)) {
+      if (note.compareTo(oldest) < 0) {
+        pool.delete(note);
+      } else {
+        isRunning |= !note.equals(NOTE + id);
+      }
+    }
+    return isRunning;
+  }
+
+  private Set<String> pooled(String prefix) throws IOException {
+    Set<String> names = new TreeSet<>();
+    for (Storage.Entry entry : pool.list()) {
+      if (entry.name().startsWith(prefix)) {
+        names.add(entry.name());
+      }
+    }
+    return names;
+  }
+}

@@ -1,0 +1,158 @@
+package io.flotilla.copies.backup;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.ByteStreams;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.storage.Place;
+import io.flotilla.v1.UserList;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+
+/** A complete backup of any release, for reading. Any thread. */
+public final class SavedBackup {
+  static final String USERS = "users.pb";
+
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  private final Place place;
+  private final Checksums checksums;
+  private final Manifest manifest;
+  private final Optional<BackupIndex> index;
+  private final UserList users;
+
+  private SavedBackup(Place place) throws IOException {
+    this.place = place;
+    this.checksums = Checksums.read(place);
+    this.manifest = Manifest.parse(bytesOf(Manifest.NAME));
+    if (manifest.format() > Manifest.FORMAT) {
+      throw CopyFailure.badInput("%s: was written by a newer release", place.storage());
+    }
+    // A list that has lost a line must not turn a backup into one without index or users.
+    boolean isCurrent = manifest.format() == Manifest.FORMAT;
+    this.index =
+        isCurrent || checksums.files().containsKey(BackupIndex.NAME)
+            ? Optional.of(BackupIndex.parse(bytesOf(BackupIndex.NAME)))
+            : Optional.empty();
+    this.users = isCurrent ? UserList.parseFrom(bytesOf(USERS)) : UserList.getDefaultInstance();
+    for (List<BackupIndex.Run> part : parts()) {
+      for (BackupIndex.Run run : part) {
+        checksums.of(place, run.file());
+      }
+    }
+  }
+
+  /** Reads and checks the small files that describe the backup at {@code place}. */
+  public static SavedBackup open(Place place) throws IOException {
+    return new SavedBackup(place);
+  }
+
+  /** The moment that it holds. Marked backups and those of earlier releases have none. */
+  public Optional<Cut> cut() {
+    return manifest.cut();
+  }
+
+  /** Why it is marked, as words that follow its name. */
+  public Optional<String> flaw() {
+    return manifest.flaw();
+  }
+
+  /** The id of the cluster that it is from. */
+  public String cluster() {
+    return manifest.cluster();
+  }
+
+  @Override
+  public String toString() {
+    return place.storage().toString();
+  }
+
+  Place place() {
+    return place;
+  }
+
+  Checksums checksums() {
+    return checksums;
+  }
+
+  Manifest manifest() {
+    return manifest;
+  }
+
+  Optional<BackupIndex> index() {
+    return index;
+  }
+
+  UserList users() {
+    return users;
+  }
+
+  /** The same for all copies of this backup, and for no other. */
+  String id() {
+    return Hashing.sha256().hashBytes(checksums.encode()).toString();
+  }
+
+  long highestVersion() {
+    return index.stream()
+        .flatMap(all -> all.shards().values().stream())
+        .mapToLong(BackupIndex.Shard::version)
+        .max()
+        .orElse(0);
+  }
+
+  /** Lists of runs that share no key. Without an index, each file is such a list. */
+  List<List<BackupIndex.Run>> parts() {
+    if (index.isPresent()) {
+      return index.get().shards().values().stream().map(BackupIndex.Shard::runs).toList();
+    }
+    return checksums.files().keySet().stream()
+        .filter(file -> file.endsWith(".jsonl"))
+        .map(file -> List.of(new BackupIndex.Run(file, 0, Long.MAX_VALUE)))
+        .toList();
+  }
+
+  /** Passes the records of one of the {@link #parts} to {@code sink}. */
+  void read(List<BackupIndex.Run> part, JsonLine.Sink sink) throws IOException {
+    try (SavedRecords records =
+        new SavedRecords(part, run -> StoredFile.of(place, run.file()), this::open)) {
+      records.drainTo(sink);
+    }
+  }
+
+  /** Compares every file with its checksum, and shows the bytes as {@code what}. */
+  void check(CopySeams seams, String what) throws IOException {
+    Tally bytes = new Tally(seams, what);
+    bytes.expect(checksums.files().size());
+    Workers.forEach(
+        seams,
+        checksums.files().keySet(),
+        file -> {
+          byte[] buffer = new byte[BUFFER_BYTES];
+          try (InputStream in = checksums.open(place, file)) {
+            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+              bytes.add(read);
+            }
+          }
+          bytes.jobDone();
+        });
+    bytes.end("checked", bytes.count());
+  }
+
+  /** A run that is a whole file is checked while it is read. */
+  InputStream open(BackupIndex.Run run) throws IOException {
+    if (manifest.format() == Manifest.FORMAT) {
+      return checksums.open(place, run.file());
+    }
+    return ByteStreams.limit(place.storage().open(run.file(), run.offset()), run.bytes());
+  }
+
+  private byte[] bytesOf(String file) throws IOException {
+    try (InputStream in = checksums.open(place, file)) {
+      return in.readAllBytes();
+    }
+  }
+}

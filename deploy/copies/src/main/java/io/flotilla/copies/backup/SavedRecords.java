@@ -1,0 +1,90 @@
+package io.flotilla.copies.backup;
+
+import com.google.common.io.Closer;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.copies.line.BadRecord;
+import io.flotilla.copies.line.JsonLine;
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.function.Function;
+
+/** The records of one shard in a backup, by ascending key. Holds one line of each run in memory. */
+final class SavedRecords implements ShardChanges.Records, Closeable {
+  private final Closer readers = Closer.create();
+  private final PriorityQueue<Head> heads =
+      new PriorityQueue<>(
+          Comparator.comparing((Head head) -> head.change().key(), KeyOrder.UNSIGNED)
+              .thenComparingInt(head -> head.run().age()));
+
+  /** Opens runs. */
+  interface Files {
+    InputStream open(BackupIndex.Run run) throws IOException;
+  }
+
+  private record OpenRun(StoredFile file, int age, BufferedReader lines) {}
+
+  private record Head(JsonLine.Change change, OpenRun run) {}
+
+  /**
+   * @param runs oldest first
+   */
+  SavedRecords(List<BackupIndex.Run> runs, Function<BackupIndex.Run, StoredFile> names, Files files)
+      throws IOException {
+    int age = runs.size();
+    try {
+      for (BackupIndex.Run run : runs) {
+        BufferedReader lines =
+            new BufferedReader(new InputStreamReader(files.open(run), StandardCharsets.UTF_8));
+        advance(new OpenRun(names.apply(run), age--, readers.register(lines)));
+      }
+    } catch (IOException | RuntimeException failure) {
+      readers.close();
+      throw failure;
+    }
+  }
+
+  @Override
+  public Optional<JsonLine.Change> next() throws IOException {
+    while (!heads.isEmpty()) {
+      JsonLine.Change newest = heads.element().change();
+      while (!heads.isEmpty() && heads.element().change().key().equals(newest.key())) {
+        advance(heads.remove().run());
+      }
+      if (newest.value().isPresent()) {
+        return Optional.of(newest);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Passes on all remaining records. */
+  void drainTo(JsonLine.Sink sink) throws IOException {
+    for (var record = next(); record.isPresent(); record = next()) {
+      sink.write(record.get());
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    readers.close();
+  }
+
+  private void advance(OpenRun run) throws IOException {
+    String line = run.lines().readLine();
+    try {
+      if (line != null) {
+        heads.add(new Head(JsonLine.readChange(line), run));
+      }
+    } catch (BadRecord bad) {
+      throw run.file().damaged(String.valueOf(bad.getMessage()));
+    }
+  }
+}

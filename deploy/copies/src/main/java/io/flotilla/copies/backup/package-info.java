@@ -1,0 +1,25 @@
+/**
+ * Backups: files of records with checksums, which hold the cluster at one cut.
+ *
+ * <pre>
+ * BackupJob                        chooses the place and the base of a backup
+ * ├ BackupSeries                   numbered backups below one directory
+ * │ └ LinkedSeries, PooledSeries   share files by hard links; in an object store
+ * ├ Backup, ShardChanges           copy every shard from a view; compare one with its last copy
+ * └ BackupWriter                   writes the files
+ * SavedBackup                      reads a backup of any release
+ * ├ Manifest, BackupIndex          what it holds; the sorted runs of each shard
+ * ├ Checksums, StoredFile          the list that completes it; where a listed file is
+ * └ SavedRecords                   merges a shard's runs; the newest record wins
+ * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
+ * ├ ArchivedChanges                the part of the archive that leads to a moment
+ * ├ Destination, Batches           where the records go; how they are sent
+ * └ ClusterDestination, PrefixDestination
+ * ArchiveJob                       runs the archiver on a cluster and its series
+ * Verification                     reads backups and the archive without a cluster
+ * PartialBackup                    makes a backup of the shards that a recovery has saved
+ * SavedUsers                       copies the users out of a cluster and into another
+ * Workers, Tally                   several shards at once; their progress
+ * </pre>
+ */
+package io.flotilla.copies.backup;

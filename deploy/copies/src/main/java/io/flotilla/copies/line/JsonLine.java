@@ -1,0 +1,195 @@
+package io.flotilla.copies.line;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.text.ControlEscapes;
+import io.flotilla.base.text.JsonMistake;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * A record as one line of JSON: {@code {"key":..,"value":..}}; bytes that are not UTF-8 stand as
+ * base64 under {@code key_b64} and {@code value_b64}. A key that expires also has {@code
+ * expires_at_ms}.
+ */
+public final class JsonLine {
+  public static final String EXPIRES_AT = "expires_at_ms";
+  private static final String BEFORE_KEY = "{\"key\":\"";
+  private static final String BEFORE_VALUE = "\",\"value\":\"";
+  private static final String AFTER_VALUE = "\"}";
+  public static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .build();
+
+  private JsonLine() {}
+
+  /** A line of a backup. A deletion has no value, and is written as {@code "value":null}. */
+  public record Change(ByteString key, Optional<ByteString> value, long expiresAt) {
+    /** A deletion, or a record that does not expire. */
+    public Change(ByteString key, Optional<ByteString> value) {
+      this(key, value, 0);
+    }
+  }
+
+  /** Writes a record or a deletion, without an end of line. */
+  public static void write(OutputStream out, Change change) throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try (JsonGenerator json = JSON.createGenerator(line)) {
+      json.writeStartObject();
+      field(json, "key", change.key());
+      if (change.value().isPresent()) {
+        field(json, "value", change.value().get());
+      } else {
+        json.writeNullField("value");
+      }
+      if (change.expiresAt() != 0) {
+        json.writeNumberField(EXPIRES_AT, change.expiresAt());
+      }
+      json.writeEndObject();
+    }
+    out.write(ControlEscapes.of(line.toByteArray()));
+  }
+
+  /** Takes puts and deletions, and keeps the order of those of one key. */
+  public interface Sink {
+    void write(Change change) throws IOException;
+  }
+
+  /** Reads one line; whatever is not exactly a record is refused. */
+  public static Change readRecord(String line) throws BadRecord, IOException {
+    return parse(line, false);
+  }
+
+  /** Reads a record or a deletion that {@link #write} has written. */
+  public static Change readChange(String line) throws BadRecord, IOException {
+    // Most lines are two strings without escapes, for which a parser takes several times as long.
+    if (line.startsWith(BEFORE_KEY) && line.endsWith(AFTER_VALUE) && line.indexOf('\\') < 0) {
+      int keyEnd = line.indexOf('"', BEFORE_KEY.length());
+      int valueStart = keyEnd + BEFORE_VALUE.length();
+      int valueEnd = line.length() - AFTER_VALUE.length();
+      if (line.startsWith(BEFORE_VALUE, keyEnd) && line.indexOf('"', valueStart) == valueEnd) {
+        return new Change(
+            ByteString.copyFromUtf8(line.substring(BEFORE_KEY.length(), keyEnd)),
+            Optional.of(ByteString.copyFromUtf8(line.substring(valueStart, valueEnd))));
+      }
+    }
+    return parse(line, true);
+  }
+
+  private static Change parse(String line, boolean allowsDeletion) throws BadRecord, IOException {
+    boolean isDeletion = false;
+    long expiresAt = 0;
+    Optional<ByteString> key = Optional.empty();
+    Optional<ByteString> value = Optional.empty();
+    try (JsonParser json = JSON.createParser(line)) {
+      if (json.nextToken() != JsonToken.START_OBJECT) {
+        throw new BadRecord(
+            json.hasToken(JsonToken.START_ARRAY) ? JsonMistake.ARRAY : "not a JSON object");
+      }
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        String name = json.currentName();
+        json.nextToken();
+        if (allowsDeletion && name.equals("value") && json.hasToken(JsonToken.VALUE_NULL)) {
+          isDeletion = true;
+          continue;
+        }
+        switch (name) {
+          case "key", "key_b64" -> key = once(key, "key", bytes(name, json));
+          case "value", "value_b64" -> value = once(value, "value", bytes(name, json));
+          case EXPIRES_AT -> expiresAt = time(json);
+          default ->
+              throw new BadRecord(
+                  "unknown field '"
+                      + name
+                      + "': key or key_b64, value or value_b64, and expires_at_ms are known");
+        }
+      }
+      if (json.currentToken() != JsonToken.END_OBJECT) {
+        throw new BadRecord("the object does not end");
+      }
+      if (json.nextToken() != null) {
+        throw new BadRecord("more than one JSON object");
+      }
+    } catch (JsonProcessingException malformed) {
+      int column = malformed.getLocation() == null ? 0 : malformed.getLocation().getColumnNr();
+      throw new BadRecord(JsonMistake.explain(malformed.getOriginalMessage(), column));
+    }
+    if (key.isEmpty() || (value.isEmpty() && !isDeletion)) {
+      throw new BadRecord(key.isEmpty() ? "no key" : "no value");
+    }
+    return new Change(key.get(), value, expiresAt);
+  }
+
+  private static long time(JsonParser json) throws BadRecord, IOException {
+    if (!json.hasToken(JsonToken.VALUE_NUMBER_INT)
+        || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+      throw new BadRecord("'" + EXPIRES_AT + "' is not a whole number of milliseconds since 1970");
+    }
+    Optional<String> problem = ExpiryLimits.problemOfTime(json.getLongValue());
+    if (problem.isPresent()) {
+      throw new BadRecord(problem.get());
+    }
+    return json.getLongValue();
+  }
+
+  private static Optional<ByteString> once(
+      Optional<ByteString> before, String name, ByteString found) throws BadRecord {
+    if (before.isPresent()) {
+      throw new BadRecord("two fields for the " + name);
+    }
+    return Optional.of(found);
+  }
+
+  /** The bytes of the field {@code name}, at whose value the parser stands. */
+  public static ByteString bytes(String name, JsonParser json) throws BadRecord, IOException {
+    if (!json.hasToken(JsonToken.VALUE_STRING)) {
+      throw new BadRecord("'" + name + "' is not a string: write it in quotes");
+    }
+    String text = json.getText();
+    if (!name.endsWith("_b64")) {
+      for (int i = 0; i < text.length(); i++) {
+        if (isAlone(text, i)) {
+          throw new BadRecord("'" + name + "' is not Unicode text: it has an unpaired surrogate");
+        }
+      }
+      return ByteString.copyFromUtf8(text);
+    }
+    try {
+      return ByteString.copyFrom(Base64.getDecoder().decode(text));
+    } catch (IllegalArgumentException malformed) {
+      throw new BadRecord("'" + name + "' is not base64");
+    }
+  }
+
+  /** An unpaired surrogate has no UTF-8 encoding and would be imported as a question mark. */
+  private static boolean isAlone(String text, int at) {
+    char c = text.charAt(at);
+    if (Character.isHighSurrogate(c)) {
+      return at + 1 == text.length() || !Character.isLowSurrogate(text.charAt(at + 1));
+    }
+    return Character.isLowSurrogate(c)
+        && (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1)));
+  }
+
+  /** Writes bytes as text if they are UTF-8, and otherwise as base64. */
+  public static void field(JsonGenerator json, String name, ByteString bytes) throws IOException {
+    if (bytes.isValidUtf8()) {
+      json.writeStringField(name, bytes.toStringUtf8());
+    } else {
+      json.writeStringField(name + "_b64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    }
+  }
+}

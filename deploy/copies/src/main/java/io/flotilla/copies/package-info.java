@@ -1,0 +1,6 @@
+/**
+ * What backups, the archive and restores share. They are blocking code, which reaches threads,
+ * clocks and the user only through {@link io.flotilla.copies.CopySeams}, so that the simulator can
+ * run it. It ends with a {@link io.flotilla.copies.CopyFailure} if it cannot do its work.
+ */
+package io.flotilla.copies;

@@ -1,0 +1,214 @@
+package io.flotilla.copies.storage;
+
+import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
+import com.google.common.primitives.Ints;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.copies.CopyFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** The connection to one bucket. It is set up by the usual {@code AWS_*} variables. Any thread. */
+final class S3Bucket {
+  /** With the SDK's backoff, these attempts outlast an outage of about half a minute. */
+  private static final int DEFAULT_ATTEMPTS = 10;
+
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+
+  /** A socket has no timeout for writes, so only this ends an upload that nobody reads. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(5);
+
+  private final String name;
+  private final Map<String, String> env;
+  private final Optional<URI> endpoint;
+  private final int attempts;
+  private final Supplier<AwsCredentialsProvider> credentials = Suppliers.memoize(this::credentials);
+  private final Supplier<S3Client> client = Suppliers.memoize(this::connect);
+
+  S3Bucket(String name, Map<String, String> env) {
+    this.name = name;
+    this.env = env;
+    endpoint = variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").map(S3Bucket::endpoint);
+    attempts = variable("AWS_MAX_ATTEMPTS").map(S3Bucket::attempts).orElse(DEFAULT_ATTEMPTS);
+  }
+
+  String name() {
+    return name;
+  }
+
+  String url(String key) {
+    return S3Storage.SCHEME + name + (key.isEmpty() ? "" : "/" + key);
+  }
+
+  /** Makes a request about {@code key}, with retries, and puts its failure into one line. */
+  <T> T call(String key, Function<S3Client, T> request) throws IOException {
+    try {
+      credentials.get().resolveCredentials();
+    } catch (SdkException | IllegalStateException | UncheckedIOException none) {
+      throw StoreFailure.lasting(
+          url(key)
+              + ": found no credentials that work; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
+              + " or check the profile or the role");
+    }
+    try {
+      return request.apply(client.get());
+    } catch (AwsServiceException answer) {
+      throw refusal(url(key), answer);
+    } catch (SdkException | UncheckedIOException silence) {
+      throw unreachable(key, silence);
+    }
+  }
+
+  StoreFailure unreachable(String key, Exception failure) {
+    Throwable cause = Throwables.getRootCause(failure);
+    return StoreFailure.passing(
+        String.format(
+            Locale.ROOT,
+            "%s: no answer from %s (%s)",
+            url(key),
+            endpoint.map(URI::toString).orElse("S3"),
+            cause instanceof UnknownHostException ? "unknown host" : oneLine(Reasons.of(cause))));
+  }
+
+  private static IOException refusal(String url, AwsServiceException answer) {
+    int status = answer.statusCode();
+    String code =
+        Objects.requireNonNullElse(answer.awsErrorDetails().errorCode(), "HTTP " + status);
+    if (code.equals("NoSuchKey")) {
+      return new NoSuchFileException(url);
+    }
+    if (status == HttpURLConnection.HTTP_PRECON_FAILED) {
+      return new FileAlreadyExistsException(url);
+    }
+    boolean mayPass =
+        status >= HttpURLConnection.HTTP_INTERNAL_ERROR
+            || status == HttpURLConnection.HTTP_CONFLICT
+            || answer.isThrottlingException()
+            || code.equals("RequestTimeout")
+            || code.equals("NoSuchUpload");
+    String said = Objects.requireNonNullElse(answer.awsErrorDetails().errorMessage(), "no reason");
+    String line = url + ": the object store refuses with " + code + " (" + oneLine(said) + ")";
+    return mayPass ? StoreFailure.passing(line) : StoreFailure.lasting(line);
+  }
+
+  private static String oneLine(String text) {
+    return text.replaceAll("\\s+", " ").strip();
+  }
+
+  private S3Client connect() {
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .credentialsProvider(credentials.get())
+            .region(region())
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(READ_TIMEOUT))
+            // Many other servers reject the SDK's trailing checksums. Uploads carry Content-MD5.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
+            .overrideConfiguration(
+                calls ->
+                    calls
+                        .apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
+                        .retryStrategy(
+                            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(attempts)
+                                .circuitBreakerEnabled(false)
+                                .build()));
+    return endpoint
+        .map(own -> builder.endpointOverride(own).forcePathStyle(true))
+        .orElseGet(() -> builder.crossRegionAccessEnabled(true))
+        .build();
+  }
+
+  /** Without keys in the environment, the SDK tries web identity, profiles and the host's role. */
+  private AwsCredentialsProvider credentials() {
+    Optional<String> id = variable("AWS_ACCESS_KEY_ID");
+    Optional<String> secret = variable("AWS_SECRET_ACCESS_KEY");
+    if (id.isEmpty() && secret.isEmpty()) {
+      return DefaultCredentialsProvider.builder().build();
+    }
+    if (id.isEmpty() || secret.isEmpty()) {
+      throw CopyFailure.badInput(
+          "set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither");
+    }
+    Optional<String> token = variable("AWS_SESSION_TOKEN");
+    return StaticCredentialsProvider.create(
+        token.isPresent()
+            ? AwsSessionCredentials.create(id.get(), secret.get(), token.get())
+            : AwsBasicCredentials.create(id.get(), secret.get()));
+  }
+
+  /** Any region will do for a start, because S3 redirects to that of the bucket. */
+  private Region region() {
+    try {
+      return variable("AWS_REGION", "AWS_DEFAULT_REGION")
+          .map(Region::of)
+          .orElseGet(() -> new AwsProfileRegionProvider().getRegion());
+    } catch (SdkException noProfile) {
+      return Region.US_EAST_1;
+    }
+  }
+
+  private Optional<String> variable(String... names) {
+    return Stream.of(names)
+        .map(each -> env.getOrDefault(each, "").strip())
+        .filter(value -> !value.isEmpty())
+        .findFirst();
+  }
+
+  private static int attempts(String text) {
+    Integer number = Ints.tryParse(text);
+    if (number == null || number < 1) {
+      throw CopyFailure.badInput("AWS_MAX_ATTEMPTS must be a number of at least 1");
+    }
+    return number;
+  }
+
+  /** The message does not quote the text, which could hold a password. */
+  private static URI endpoint(String text) {
+    CopyFailure wrong =
+        CopyFailure.badInput("AWS_ENDPOINT_URL must look like https://HOST or http://HOST:PORT");
+    try {
+      URI uri = new URI(text);
+      if (!text.matches("https?://.+") || uri.getHost() == null || uri.getUserInfo() != null) {
+        throw wrong;
+      }
+      return uri;
+    } catch (URISyntaxException malformed) {
+      throw wrong;
+    }
+  }
+}
