@@ -9,6 +9,7 @@ import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bounds on the log that a restart replays, and on its disk space. */
@@ -62,6 +63,7 @@ final class LogBudgetTest {
   }
 
   @Test
+  @Tag("slow")
   void aDiskThatIsFullOfLogFreesItselfAndRefusesWritesMeanwhile() {
     begin(4);
     cluster.nodes().forEach(this::leaveLittleSpace);

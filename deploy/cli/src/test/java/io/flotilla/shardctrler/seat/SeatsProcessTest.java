@@ -34,7 +34,9 @@ final class SeatsProcessTest {
 
   @BeforeEach
   void start() throws IOException {
-    cluster = new RealCluster(4, 1, 3, 16, temp.resolve("cluster")).startProcesses();
+    cluster =
+        new RealCluster(4, 1, 3, 16, temp.resolve("cluster"))
+            .startProcesses("-XX:TieredStopAtLevel=1");
   }
 
   @AfterEach

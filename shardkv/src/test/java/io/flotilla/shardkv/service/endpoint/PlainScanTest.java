@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plain scans over many groups, which are all led from one node here. */
@@ -126,6 +127,7 @@ class PlainScanTest {
   }
 
   @Test
+  @Tag("slow")
   void longCountsDoNotDelayAScan() {
     Change put = new Change.Put(ByteString.EMPTY);
     for (int i = 0; i < 30_000; i++) {

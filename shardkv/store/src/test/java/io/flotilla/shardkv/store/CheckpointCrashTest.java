@@ -21,6 +21,7 @@ final class CheckpointCrashTest {
   }
 
   @Test
+  @Tag("slow")
   void aKilledProcessLeavesOneWholeState() throws Exception {
     long crashes = 0;
     while (crashAt(crashes + 1, false, 1)) {

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Corrupt bytes are reported and never served. */
@@ -29,6 +30,7 @@ final class CheckpointDamageTest {
   private final StoreWorld world = new StoreWorld(5);
 
   @Test
+  @Tag("slow")
   void everyFlippedBitOfAnOldTableIsReportedAtOpenWithTheNameOfTheFile() throws Exception {
     world.level = FeatureLevel.THIRD;
     StoreScript script = new StoreScript(world);

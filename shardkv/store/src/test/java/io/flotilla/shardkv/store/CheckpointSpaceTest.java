@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ final class CheckpointSpaceTest {
   /** Also while files are written and the old ones are still there. */
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 8, 30})
+  @Tag("slow")
   void overwritingManyTimesTakesAtMostTwiceAndAHalf(int parts) throws Exception {
     store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), "large");
     for (int i = 0; i < MANY_ROWS; i++) {

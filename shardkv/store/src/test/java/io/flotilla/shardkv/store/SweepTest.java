@@ -120,6 +120,7 @@ final class SweepTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void crashAtAnyStepLosesNothing(boolean isPowerLoss) throws Exception {
     for (int step = 1; ; step++) {
       begin(step);

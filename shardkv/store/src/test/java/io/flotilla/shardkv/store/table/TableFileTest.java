@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,6 +110,7 @@ final class TableFileTest {
   /** A table without blocks is verified when it is opened, so only later flips can reach it. */
   @ParameterizedTest
   @EnumSource(TableFormat.class)
+  @Tag("slow")
   void aFlippedBitNeverChangesARowAndInBlocksNeverHidesOne(TableFormat format) throws Exception {
     fill(60, 0, 4_000);
     TableFile whole = write(format);
