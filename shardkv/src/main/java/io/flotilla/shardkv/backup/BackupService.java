@@ -1,13 +1,11 @@
 package io.flotilla.shardkv.backup;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.InternalApi.Backup;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.ChangePage;
 import io.flotilla.internal.v1.BackupCloseRequest;
@@ -17,6 +15,7 @@ import io.flotilla.internal.v1.BackupOpenResponse;
 import io.flotilla.internal.v1.BackupPageRequest;
 import io.flotilla.internal.v1.BackupPageResponse;
 import io.flotilla.internal.v1.BackupRow;
+import io.flotilla.internal.v1.BackupRows;
 import io.flotilla.internal.v1.BackupRowsRequest;
 import io.flotilla.internal.v1.BackupShard;
 import io.flotilla.internal.v1.NotLeader;
@@ -32,30 +31,21 @@ import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.Scans;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.view.ViewPins;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Serves backups of the groups that this node leads. A backup is a fresh checkpoint, so it is
- * consistent and reading it does not block the group. The page calls also read views. Owned by the
- * loop.
+ * Opens the backup of one group, and reads the pages of all backups. The backup of a group is a
+ * fresh checkpoint, which {@link ViewPins} keeps as a view. Owned by the loop.
  */
 public final class BackupService {
-  private static final String SERVICE = "flotilla.internal.v1.Backup/";
-
-  /** Backups kept at once; each keeps the disk space of files that were replaced meanwhile. */
-  private static final int OPEN_MAX = 8;
-
-  /** A backup that is not read for this long is released. */
-  private static final long IDLE_NANOS = 60_000_000_000L;
-
   /** How often a salvage rechecks that the replica really has a leader before it is refused. */
   private static final int LEADER_CHECKS = 10;
 
@@ -64,49 +54,42 @@ public final class BackupService {
   /** The wait for locks ends, so that a healthy group can be saved while another is lost. */
   private static final long LOCKS_NANOS = 5_000_000_000L;
 
+  private static final MessageLite NO_PAGE = BackupPageResponse.getDefaultInstance();
+
   private final NodeAccess node;
   private final Operations operations;
-  private final ViewPins views;
-  private final TreeMap<Long, Kept> kept = new TreeMap<>();
+  private final ViewPins pins;
 
-  private static final class Kept {
-    private final PinnedGroup group;
-    private long readNanos;
+  /** Not the queue of the views of applications, which could keep a backup out. */
+  private final Scans pages;
 
-    Kept(PinnedGroup group, long readNanos) {
-      this.group = group;
-      this.readNanos = readNanos;
-    }
-  }
-
-  public BackupService(NodeAccess node, Operations operations, ViewPins views) {
-    this.views = views;
+  public BackupService(NodeAccess node, Operations operations, ViewPins pins) {
     this.node = node;
     this.operations = operations;
+    this.pins = pins;
+    this.pages = new Scans(node.seams().loop(), operations.traffic(), operations::level);
   }
 
   /** Binds the methods that operator tools call. */
-  public void bind(RpcServer server) {
-    LoopServer calls = new LoopServer(node.seams().loop(), server);
-    calls.bind(SERVICE + "Open", this::open);
-    calls.bind(SERVICE + "Page", this::page);
-    calls.bind(SERVICE + "Rows", this::rows);
-    calls.bind(SERVICE + "Close", this::close);
+  public void bind(LoopServer server) {
+    server.bind(Backup.OPEN, this::open);
+    server.bind(Backup.PAGE, this::page);
+    server.bind(Backup.ROWS, this::rows);
+    server.answer(Backup.CLOSE, this::close);
   }
 
   /**
    * Gets a read index first, so the backup includes every write acknowledged before the request.
    */
-  private void open(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    BackupOpenRequest request = BackupOpenRequest.parseFrom(call.request());
+  private void open(BackupOpenRequest request, Reply<BackupOpenResponse> reply) {
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
     Optional<OpenGroup> group = operations.group(id);
     if (group.isEmpty()) {
       reply.answer(notLeader(0));
       return;
     }
-    if (kept.size() >= OPEN_MAX) {
-      fail(reply, RpcFailure.Code.BUSY, "too many backups are open");
+    if (!pins.hasRoomForBackup()) {
+      reply.fail(RpcFailure.Code.BUSY, "too many backups are open");
     } else if (request.getAlone()) {
       salvage(group.get(), LEADER_CHECKS, reply);
     } else {
@@ -118,11 +101,11 @@ public final class BackupService {
    * Backs up one replica of a group without a majority, treating its whole log as committed. A read
    * makes the replica forget a leader that no longer exists.
    */
-  private void salvage(OpenGroup group, int checksLeft, RpcReply reply) {
+  private void salvage(OpenGroup group, int checksLeft, Reply<BackupOpenResponse> reply) {
     GroupId id = group.raft().id();
     if (group.raft().status().leader() != 0) {
       if (checksLeft == 0) {
-        fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "group " + id + " has a leader");
+        reply.fail(RpcFailure.Code.INVALID_ARGUMENT, "group " + id + " has a leader");
       } else {
         group.raft().readAnywhere(read -> {});
         node.seams()
@@ -137,33 +120,43 @@ public final class BackupService {
         pinned -> {
           List<Entry> log = node.host().probe(id).map(GroupProbe::window).orElse(List.of());
           long commitIndex = group.raft().status().commitIndex();
-          node.seams().fileLoop().execute(() -> replay(pinned, log, commitIndex, reply));
+          node.seams().fileLoop().execute(() -> replay(id.gid(), pinned, log, commitIndex, reply));
         });
   }
 
-  private void replay(PinnedGroup pinned, List<Entry> log, long commitIndex, RpcReply reply) {
+  private void replay(
+      int gid,
+      PinnedGroup pinned,
+      List<Entry> log,
+      long commitIndex,
+      Reply<BackupOpenResponse> reply) {
     try {
       long from = pinned.position().index();
       pinned.replay(log.stream().filter(entry -> entry.index() > from).toList(), commitIndex);
-      node.seams().loop().execute(() -> keep(pinned, pinned.complete(), false, reply));
+      node.seams().loop().execute(() -> salvaged(gid, pinned, reply));
     } catch (StoreDamage damage) {
       pinned.close();
-      fail(reply, RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
+      reply.fail(RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
     }
   }
 
-  private void allowed(OpenGroup group, ReadResult read, RpcReply reply) {
+  private void salvaged(int gid, PinnedGroup pinned, Reply<BackupOpenResponse> reply) {
+    long id = pins.keepGroup(gid, pinned, /* isSalvage= */ true);
+    reply.answer(describe(pinned, pinned.complete()).setBackup(id).build());
+  }
+
+  private void allowed(OpenGroup group, ReadResult read, Reply<BackupOpenResponse> reply) {
     if (read instanceof ReadResult.NotLeader refused) {
       reply.answer(notLeader(refused.leader()));
     } else if (read instanceof ReadResult.Busy) {
-      fail(reply, RpcFailure.Code.BUSY, "too many reads are pending");
+      reply.fail(RpcFailure.Code.BUSY, "too many reads are pending");
     } else {
       awaitLocks(group, reply);
     }
   }
 
   /** A locked write may already be acknowledged, so the checkpoint waits for it. */
-  private void awaitLocks(OpenGroup group, RpcReply reply) {
+  private void awaitLocks(OpenGroup group, Reply<BackupOpenResponse> reply) {
     TransactionRows rows = group.machine().transactions();
     long arrivals = rows.arrivals();
     List<Lock> locks = rows.locks().stream().filter(Lock::mayWrite).toList();
@@ -171,7 +164,12 @@ public final class BackupService {
         (pinned, isLate) -> {
           // SAFETY arrived-locks-are-awaited: a shard may bring the lock of an acknowledged write
           if (rows.arrivals() == arrivals) {
-            keep(pinned, pinned.served(), isLate, reply);
+            long id = pins.keepGroup(group.raft().id().gid(), pinned, /* isSalvage= */ false);
+            reply.answer(
+                describe(pinned, pinned.served())
+                    .setBackup(id)
+                    .setUnresolvedWrites(isLate)
+                    .build());
           } else {
             pinned.close();
             awaitLocks(group, reply);
@@ -188,13 +186,14 @@ public final class BackupService {
                 case FREED -> written(group, reply, pinned -> opened.accept(pinned, false));
                 case LATE -> written(group, reply, pinned -> opened.accept(pinned, true));
                 case DEPOSED -> reply.answer(notLeader(0));
-                case BUSY -> fail(reply, RpcFailure.Code.BUSY, "too many reads are pending");
+                case BUSY -> reply.fail(RpcFailure.Code.BUSY, "too many reads are pending");
               }
             });
   }
 
   /** Checkpoints at least the applied state and, on success, passes it to {@code then}. */
-  private static void written(OpenGroup group, RpcReply reply, Consumer<PinnedGroup> then) {
+  private static void written(
+      OpenGroup group, Reply<BackupOpenResponse> reply, Consumer<PinnedGroup> then) {
     long index = group.machine().applied().index();
     group
         .raft()
@@ -212,26 +211,20 @@ public final class BackupService {
                             .checkpointFailure()
                             .map(failure -> ": " + failure.getMessage())
                             .orElse("");
-                fail(reply, RpcFailure.Code.UNAVAILABLE, why);
+                reply.fail(RpcFailure.Code.UNAVAILABLE, why);
               }
             });
   }
 
-  private void keep(
-      PinnedGroup pinned, List<Integer> shards, boolean hasUnresolvedWrites, RpcReply reply) {
-    long id = node.seams().random().nextLong();
-    kept.put(id, new Kept(pinned, node.seams().loop().nanoTime()));
-    node.seams().loop().schedule(IDLE_NANOS, () -> releaseIfIdle(id));
+  private BackupOpenResponse.Builder describe(PinnedGroup pinned, List<Integer> shards) {
     BackupOpenResponse.Builder response =
         BackupOpenResponse.newBuilder()
-            .setBackup(id)
-            .setUnresolvedWrites(hasUnresolvedWrites)
             .setNode(node.self().node())
             .setTerm(pinned.position().term())
             .setIndex(pinned.position().index());
     shards.forEach(shard -> response.addShards(describe(pinned, shard)));
     pinned.partial().forEach(shard -> response.addPartial(describe(pinned, shard)));
-    reply.answer(response.build().toByteString());
+    return response;
   }
 
   private static BackupShard describe(PinnedGroup pinned, int shard) {
@@ -247,64 +240,63 @@ public final class BackupService {
         .build();
   }
 
-  private void releaseIfIdle(long id) {
-    Kept one = kept.get(id);
-    if (one == null) {
-      return;
-    }
-    long left = one.readNanos + IDLE_NANOS - node.seams().loop().nanoTime();
-    if (left > 0) {
-      node.seams().loop().schedule(left, () -> releaseIfIdle(id));
-    } else {
-      kept.remove(id);
-      one.group.close();
+  private void page(BackupPageRequest request, Reply<BackupPageResponse> reply) {
+    Read<BackupPageResponse> read =
+        new Read<>(
+            request.getBackup(),
+            request.getShard(),
+            request.getAfter(),
+            group -> readPage(group, request));
+    if (!pages.add(over -> begin(read, reply, over))) {
+      reply.fail(RpcFailure.Code.BUSY, "too many reads of backups wait on this node");
     }
   }
 
-  private void page(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    BackupPageRequest request = BackupPageRequest.parseFrom(call.request());
-    int shard = request.getShard();
-    ByteString after = request.getAfter();
-    read(request.getBackup(), shard, after, reply, group -> readPage(group, request));
-  }
-
-  private void rows(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    BackupRowsRequest request = BackupRowsRequest.parseFrom(call.request());
+  /** These reads are not paced, because the shards of a lost group wait for them. */
+  private void rows(BackupRowsRequest request, Reply<BackupRows> reply) {
     int shard = request.getShard();
     ByteString after = request.getAfter();
     RowKind kind = request.getSessions() ? RowKind.SESSION : RowKind.DATA;
-    read(request.getBackup(), shard, after, reply, group -> group.rows(shard, kind, after));
+    begin(
+        new Read<>(request.getBackup(), shard, after, group -> group.rows(shard, kind, after)),
+        reply,
+        page -> {});
   }
 
   /** Reads one page, on the file loop. */
-  private interface PageReader {
-    MessageLite read(PinnedGroup group) throws StoreDamage;
+  private interface PageReader<R> {
+    R read(PinnedGroup group) throws StoreDamage;
   }
 
-  private void read(long backup, int shard, ByteString after, RpcReply reply, PageReader reader) {
-    Optional<Kept> own = Optional.ofNullable(kept.get(backup));
-    Optional<PinnedGroup> group = own.map(one -> one.group).or(() -> views.groupOf(backup, shard));
-    if (group.isEmpty()) {
-      String why = views.ending(backup).orElse("this backup is no longer open");
-      fail(reply, RpcFailure.Code.INVALID_ARGUMENT, why);
+  private record Read<R>(long backup, int shard, ByteString after, PageReader<R> reader) {}
+
+  /** The backup is looked up only now, because it may have ended while the read waited. */
+  private <R extends MessageLite> void begin(
+      Read<R> read, Reply<R> reply, Consumer<MessageLite> over) {
+    Optional<PinnedGroup> group = pins.groupOf(read.backup, read.shard);
+    if (group.isPresent()
+        && group.get().holds(read.shard)
+        && read.after.size() <= KeyLimits.KEY_BYTES_MAX) {
+      node.seams().fileLoop().execute(() -> answer(group.get(), read.reader, reply, over));
       return;
     }
-    if (!group.get().holds(shard) || after.size() > KeyLimits.KEY_BYTES_MAX) {
-      fail(
-          reply,
-          RpcFailure.Code.INVALID_ARGUMENT,
-          "the shard or start key is invalid for this backup");
-      return;
-    }
-    own.ifPresent(one -> one.readNanos = node.seams().loop().nanoTime());
-    node.seams().fileLoop().execute(() -> answer(group.get(), reader, reply));
+    reply.fail(
+        RpcFailure.Code.INVALID_ARGUMENT,
+        group.isPresent()
+            ? "the shard or start key is invalid for this backup"
+            : pins.ending(read.backup).orElse("this backup is no longer open"));
+    over.accept(NO_PAGE);
   }
 
-  private static void answer(PinnedGroup group, PageReader reader, RpcReply reply) {
+  private <R extends MessageLite> void answer(
+      PinnedGroup group, PageReader<R> reader, Reply<R> reply, Consumer<MessageLite> over) {
     try {
-      reply.answer(reader.read(group).toByteString());
+      R page = reader.read(group);
+      reply.answer(page);
+      node.seams().loop().execute(() -> over.accept(page));
     } catch (StoreDamage damage) {
-      fail(reply, RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
+      reply.fail(RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
+      node.seams().loop().execute(() -> over.accept(NO_PAGE));
     }
   }
 
@@ -327,22 +319,14 @@ public final class BackupService {
     return response.build();
   }
 
-  private void close(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    Kept one = kept.remove(BackupCloseRequest.parseFrom(call.request()).getBackup());
-    if (one != null) {
-      one.group.close();
-    }
-    reply.answer(BackupCloseResponse.getDefaultInstance().toByteString());
+  private BackupCloseResponse close(BackupCloseRequest request) {
+    pins.releaseGroup(request.getBackup());
+    return BackupCloseResponse.getDefaultInstance();
   }
 
-  private static void fail(RpcReply reply, RpcFailure.Code code, String why) {
-    reply.fail(new RpcFailure(code, why));
-  }
-
-  private static ByteString notLeader(int leader) {
+  private static BackupOpenResponse notLeader(int leader) {
     return BackupOpenResponse.newBuilder()
         .setNotLeader(NotLeader.newBuilder().setLeader(leader))
-        .build()
-        .toByteString();
+        .build();
   }
 }

@@ -1,2 +1,2 @@
-/** Keeps a group's data at one log position while a backup tool reads it. */
+/** Opens views of single groups for backups and recoveries, and reads the pages of backups. */
 package io.flotilla.shardkv.backup;

@@ -99,7 +99,7 @@ public final class DataNode {
             node.level(),
             watch::refresh);
     this.settler = new Settler(node, scope, operations, watch::refresh);
-    this.pins = new ViewPins(node, steady);
+    this.pins = new ViewPins(node, scope, steady);
     this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
     this.groups = new LocalGroups(node, scope, sizes, stores, new Replicas());
     this.memory = new MapMemory(seams, scope, groups::reconcile);
@@ -132,7 +132,7 @@ public final class DataNode {
     new DigestService(operations).bind(server);
     new PlainViews(node, scope, clientSeams, watch, operations).bind(server);
     new PinService(node, operations, pins).bind(server);
-    new BackupService(node, operations, pins).bind(seams.server());
+    new BackupService(node, operations, pins).bind(server);
   }
 
   /** Reopens the groups on disk and starts to follow the map. */
@@ -165,7 +165,6 @@ public final class DataNode {
 
   /** Stops the background work. */
   public void stop() {
-    pins.stop();
     scope.close();
   }
 

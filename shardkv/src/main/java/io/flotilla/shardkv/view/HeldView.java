@@ -9,6 +9,17 @@ import java.util.stream.Stream;
 
 /** The part of one view that this node keeps. Owned by the loop. */
 final class HeldView {
+  /** Where the states of a view come from. */
+  enum Kind {
+    /** The groups that this node led at a cut. */
+    CUT,
+    /** One group by itself, for a backup. */
+    GROUP,
+    /** One replica of a group that has lost its majority. */
+    SALVAGE
+  }
+
+  final Kind kind;
   final PinOrder order;
 
   /** This node's wall clock at the cut. */
@@ -19,7 +30,8 @@ final class HeldView {
 
   long endNanos;
 
-  HeldView(PinOrder order, long timeMillis, long endNanos) {
+  HeldView(Kind kind, PinOrder order, long timeMillis, long endNanos) {
+    this.kind = kind;
     this.order = order;
     this.timeMillis = timeMillis;
     this.endNanos = endNanos;

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.view;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.raft.LogPosition;
@@ -10,6 +11,7 @@ import io.flotilla.shardkv.cut.CutPins;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.view.HeldView.Kind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +20,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Keeps the states of groups at cuts. A group begins a checkpoint in the loop step of the cut, and
- * its files are pinned when it is written. So a view holds disk space, but no rows in memory. Owned
- * by the loop.
+ * Keeps all states of groups that are pinned for readers, and limits and ends them. For a cut, a
+ * group begins a checkpoint in the loop step of the cut, and its files are pinned when it is
+ * written. So a view holds disk space, but no rows in memory. A backup of one group is a view of
+ * that group alone. Owned by the loop.
  */
 public final class ViewPins implements CutPins {
   private static final int VIEWS_MAX = 64;
@@ -53,11 +56,12 @@ public final class ViewPins implements CutPins {
   /** Why the latest views have ended, oldest first. */
   private final Map<Long, String> endings = new LinkedHashMap<>();
 
-  public ViewPins(NodeAccess node, WallClock clock) {
+  public ViewPins(NodeAccess node, Scope scope, WallClock clock) {
     this.node = node;
-    this.loop = node.seams().loop();
+    this.loop = scope;
     this.clock = clock;
     this.toleratedBytes = node.config().quota().map(DiskQuota::marginBytes).orElse(0L);
+    scope.onClose(() -> List.copyOf(views.keySet()).forEach(id -> end(id, "the node stops")));
   }
 
   @Override
@@ -78,7 +82,9 @@ public final class ViewPins implements CutPins {
   public Optional<String> pin(OpenGroup group, PinOrder order) {
     Optional<String> refusal = refusal(order);
     if (refusal.isEmpty()) {
-      HeldView view = Optional.ofNullable(views.get(order.getId())).orElseGet(() -> begin(order));
+      HeldView view =
+          Optional.ofNullable(views.get(order.getId()))
+              .orElseGet(() -> begin(Kind.CUT, order, UNCLAIMED_NANOS));
       LogPosition cut = group.machine().applied();
       view.groups.put(group.raft().id().gid(), Optional.empty());
       group.raft().checkpointNow(() -> written(view, group.machine(), cut));
@@ -100,17 +106,32 @@ public final class ViewPins implements CutPins {
     }
   }
 
-  /** Ends all views. */
-  public void stop() {
-    List.copyOf(views.keySet()).forEach(id -> end(id, "the node stops"));
+  /** Whether this node may keep one more backup, of a cut or of one group. */
+  public boolean hasRoomForBackup() {
+    return views.values().stream().filter(view -> view.order.getIsBackup()).count() < BACKUPS_MAX;
+  }
+
+  /** Takes over a pinned group as a view of its own, and returns the id of that view. */
+  public long keepGroup(int gid, PinnedGroup pinned, boolean isSalvage) {
+    long id = node.seams().random().nextLong();
+    PinOrder order = PinOrder.newBuilder().setId(id).setIsBackup(true).build();
+    HeldView view = begin(isSalvage ? Kind.SALVAGE : Kind.GROUP, order, IDLE_NANOS);
+    view.groups.put(gid, Optional.of(pinned));
+    return id;
+  }
+
+  /** Ends a view of one group. The view of a cut stays, because it has other groups too. */
+  public void releaseGroup(long id) {
+    find(id).filter(view -> view.kind != Kind.CUT).ifPresent(view -> release(id));
   }
 
   /**
-   * The group that served a shard in a view. A read that is given to the file loop in this step
-   * runs before the pin ends.
+   * The group that served a shard at a cut, or the only group of another view. A read that is given
+   * to the file loop in this step runs before the pin ends.
    */
   public Optional<PinnedGroup> groupOf(long id, int shard) {
-    return find(id).flatMap(view -> view.groupOf(shard));
+    return find(id)
+        .flatMap(view -> view.kind == Kind.CUT ? view.groupOf(shard) : view.pinned().findFirst());
   }
 
   /** Says why a view has ended, if it has ended lately. */
@@ -136,7 +157,7 @@ public final class ViewPins implements CutPins {
             .filter(other -> other.getIsBackup() == order.getIsBackup())
             .toList();
     long own = alike.stream().filter(other -> other.getUser().equals(order.getUser())).count();
-    if (order.getIsBackup() && alike.size() >= BACKUPS_MAX) {
+    if (order.getIsBackup() && !hasRoomForBackup()) {
       return tooMany(BACKUPS_MAX + " backups");
     } else if (alike.size() >= VIEWS_MAX) {
       return tooMany(VIEWS_MAX + " views");
@@ -150,8 +171,8 @@ public final class ViewPins implements CutPins {
     return Optional.of(what + " are open on node " + node.self().node() + ", which is the limit");
   }
 
-  private HeldView begin(PinOrder order) {
-    HeldView view = new HeldView(order, clock.millis(), loop.nanoTime() + UNCLAIMED_NANOS);
+  private HeldView begin(Kind kind, PinOrder order, long nanos) {
+    HeldView view = new HeldView(kind, order, clock.millis(), loop.nanoTime() + nanos);
     views.put(order.getId(), view);
     node.seams().meter().gauge("flotilla_cut_views_open", views.size());
     loop.schedule(REVIEW_NANOS, () -> review(view));
@@ -179,12 +200,17 @@ public final class ViewPins implements CutPins {
     Optional<String> shortage = node.host().space().shortage();
     if (loop.nanoTime() - view.endNanos >= 0) {
       end(view.order.getId(), "it was not kept alive");
-    } else if (shortage.isPresent()
-        && view.pinned().mapToLong(PinnedGroup::replacedBytes).sum() > toleratedBytes) {
+    } else if (shortage.isPresent() && mustGiveSpace(view)) {
       end(view.order.getId(), shortage.get() + ", and needs the space of the view's files");
     } else {
       loop.schedule(REVIEW_NANOS, () -> review(view));
     }
+  }
+
+  /** A salvage stays, because it may hold the last copy of its data. */
+  private boolean mustGiveSpace(HeldView view) {
+    return view.kind != Kind.SALVAGE
+        && view.pinned().mapToLong(PinnedGroup::replacedBytes).sum() > toleratedBytes;
   }
 
   private boolean isOpen(HeldView view) {

@@ -77,7 +77,7 @@ final class BackupRulesTest {
       page(backup, 0);
     }
     scene.pass(61 * SECOND);
-    assertThatThrownBy(() -> page(backup, 0)).hasMessageContaining("no longer open");
+    assertThatThrownBy(() -> page(backup, 0)).hasMessageContaining("not kept alive");
   }
 
   @Test

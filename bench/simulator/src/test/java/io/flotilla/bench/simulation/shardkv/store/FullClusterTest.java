@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.Noise;
 import io.flotilla.bench.simulation.scene.PlacedCluster;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.GroupBackup;
 import io.flotilla.client.Range;
 import io.flotilla.client.View;
 import io.flotilla.raft.DiskState;
@@ -93,12 +96,16 @@ final class FullClusterTest {
   }
 
   @Test
-  void aFullClusterGivesAViewAndEndsItForItsSpace() {
+  void aFullClusterGivesAViewAndABackupAndEndsThemForTheirSpace() {
     start(1);
     fill();
     View view = scene.await(client.view());
+    ShardMap map = scene.await(client.admin().query(-1));
+    GroupMembers group = map.groups().get(map.shard(0).owner());
+    GroupBackup backup = scene.await(client.replicas().openBackup(group));
     scene.pass(STAYS_FULL_NANOS);
     assertThat(scene.await(view.count(Range.all()))).isEqualTo(stored.size());
+    scene.await(client.replicas().page(backup, 0, ByteString.EMPTY));
 
     stored.forEach(key -> scene.await(client.delete(key(key))));
     int capacity = stored.size();
@@ -107,6 +114,8 @@ final class FullClusterTest {
     writeMore(capacity * 9 / 10);
 
     assertThatThrownBy(() -> scene.await(view.count(Range.all())))
+        .hasMessageContaining("needs the space of the view's files");
+    assertThatThrownBy(() -> scene.await(client.replicas().page(backup, 0, ByteString.EMPTY)))
         .hasMessageContaining("needs the space of the view's files");
   }
 
