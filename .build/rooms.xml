@@ -61,7 +61,7 @@
            confidant                            preferred controller
            frontdesk                            GroupHandle
            keptlog                              RetainedLog
-           Parking                              ParkedCalls
+           Parking                              WaitingRoom
            Sleep, Asleep                        Quiesce, QuiesceReply
            ReadDesk                             ReadRequests
            Detour, Switchboard                  RelayProxy, MethodRouter

@@ -33,6 +33,9 @@ public interface Meter {
   /** Sets a value that goes up and down. */
   void gauge(String name, double value);
 
+  /** Sets a gauge that has one label. By default the value is discarded. */
+  default void gauge(String name, String labelValue, double value) {}
+
   /** Records one sample of a distribution. */
   void observe(String name, double value);
 

@@ -32,10 +32,12 @@ import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Scans;
+import io.flotilla.shardkv.service.WaitingCall;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.view.ViewPins;
+import io.flotilla.v1.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -175,20 +177,22 @@ public final class BackupService {
             awaitLocks(group, reply);
           }
         };
+    long deadline = node.seams().loop().nanoTime() + LOCKS_NANOS;
+    Consumer<Outcome> refused =
+        outcome -> {
+          switch (outcome.getRefusal().getCode()) {
+            case NOT_LEADER -> reply.answer(notLeader(0));
+            case BUSY -> reply.fail(RpcFailure.Code.BUSY, "too many reads are pending");
+            default -> written(group, reply, pinned -> opened.accept(pinned, true));
+          }
+        };
     operations
         .lockedReads()
         .await(
             group,
             locks,
-            node.seams().loop().nanoTime() + LOCKS_NANOS,
-            ending -> {
-              switch (ending) {
-                case FREED -> written(group, reply, pinned -> opened.accept(pinned, false));
-                case LATE -> written(group, reply, pinned -> opened.accept(pinned, true));
-                case DEPOSED -> reply.answer(notLeader(0));
-                case BUSY -> reply.fail(RpcFailure.Code.BUSY, "too many reads are pending");
-              }
-            });
+            new WaitingCall(0, now -> deadline <= now, refused),
+            () -> written(group, reply, pinned -> opened.accept(pinned, false)));
   }
 
   /** Checkpoints at least the applied state and, on success, passes it to {@code then}. */

@@ -101,7 +101,7 @@ public final class DataNode {
     this.settler = new Settler(node, scope, operations, watch::refresh);
     this.pins = new ViewPins(node, scope, steady);
     this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
-    this.groups = new LocalGroups(node, scope, sizes, stores, new Replicas());
+    this.groups = new LocalGroups(node, scope, sizes, stores, operations.room(), new Replicas());
     this.memory = new MapMemory(seams, scope, groups::reconcile);
     FlotillaClient scans = FlotillaClient.over(clientSeams, clientConfig);
     scope.onClose(scans::close);

@@ -15,6 +15,7 @@ import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.WaitingRoom;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.Parities;
 import io.flotilla.shardkv.store.SortedFileStore;
@@ -48,6 +49,7 @@ final class LocalGroups {
   private final Scope scope;
   private final MoveSizes sizes;
   private final StoreSeams stores;
+  private final WaitingRoom room;
   private final GroupFile files;
   private final Listener listener;
   private final TreeMap<GroupId, OpenGroup> open = new TreeMap<>();
@@ -67,11 +69,18 @@ final class LocalGroups {
   private Optional<ShardMap> newest = Optional.empty();
   private boolean isRead;
 
-  LocalGroups(NodeAccess node, Scope scope, MoveSizes sizes, StoreSeams stores, Listener listener) {
+  LocalGroups(
+      NodeAccess node,
+      Scope scope,
+      MoveSizes sizes,
+      StoreSeams stores,
+      WaitingRoom room,
+      Listener listener) {
     this.node = node;
     this.scope = scope;
     this.sizes = sizes;
     this.stores = stores;
+    this.room = room;
     this.files = new GroupFile(node.seams().disk());
     this.listener = listener;
   }
@@ -287,7 +296,7 @@ final class LocalGroups {
     machine.onDamage(damage -> scope.execute(() -> damaged(group, id, machine, damage)));
     RaftGroup<KvResult> raft =
         node.host().open(specOf(group), machine, status -> listener.roleChanged(group.gid()));
-    OpenGroup opened = new OpenGroup(raft, machine);
+    OpenGroup opened = new OpenGroup(raft, machine, room);
     open.put(id, opened);
     listener.opened(opened);
   }

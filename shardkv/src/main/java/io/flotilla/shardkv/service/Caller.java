@@ -8,7 +8,7 @@ public interface Caller {
   /** Called exactly once, even if the client has gone. */
   void answer(Outcome outcome);
 
-  /** Whether the client has stopped waiting, so that reads can be skipped. */
+  /** Whether the client has stopped waiting, so that a read or a call that waits can be dropped. */
   default boolean isGone() {
     return false;
   }

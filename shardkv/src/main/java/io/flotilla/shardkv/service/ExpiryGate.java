@@ -32,7 +32,7 @@ import io.flotilla.v1.ScanResponse;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
@@ -43,13 +43,14 @@ import java.util.stream.Stream;
  */
 final class ExpiryGate {
   private static final long MILLI_NANOS = 1_000_000;
+  private static final Optional<Now> NO_TIME = Optional.of(Now.UNKNOWN);
 
   private final EventLoop loop;
   private final GroupTime time;
   private final IntSupplier level;
   private final Meter meter;
-  private final Consumer<PendingOperation> readmit;
-  private final ExpiryWaits waits;
+  private final Admission admission;
+  private final WaitQueue waits;
   private final TreeMap<Integer, Reaper> reapers = new TreeMap<>();
   private final TreeMap<Integer, GroupClock> clocks = new TreeMap<>();
 
@@ -58,13 +59,14 @@ final class ExpiryGate {
       GroupTime time,
       IntSupplier level,
       Meter meter,
-      Consumer<PendingOperation> readmit) {
+      WaitQueue waits,
+      Admission admission) {
     this.level = level;
     this.loop = loop;
     this.time = time;
     this.meter = meter;
-    this.readmit = readmit;
-    this.waits = new ExpiryWaits(loop, readmit);
+    this.waits = waits;
+    this.admission = admission;
   }
 
   void opened(OpenGroup group) {
@@ -100,9 +102,18 @@ final class ExpiryGate {
   private Optional<Now> timeFor(OpenGroup group, PendingOperation operation) {
     Optional<Now> now = clock(group).now();
     if (now.isEmpty()) {
-      waits.add(group, operation, () -> clock(group).now().isPresent());
+      await(group, operation, () -> clock(group).now().isPresent());
     }
     return now;
+  }
+
+  /** Admits the call again when it is ready, or when its group is no longer led here. */
+  private void await(OpenGroup group, PendingOperation operation, BooleanSupplier isReady) {
+    waits.hold(
+        WaitQueue.ANYWHERE,
+        WaitingCall.of(operation),
+        () -> !group.takesCalls() || isReady.getAsBoolean(),
+        () -> admission.admit(operation, true));
   }
 
   /** The command as the cluster's feature level lets it go into the log. */
@@ -116,11 +127,14 @@ final class ExpiryGate {
    */
   Optional<Now> timeOfWrite(OpenGroup group, PendingOperation operation) {
     Operation request = operation.request();
+    if (request.hasPut() || request.hasReservedStep()) {
+      return NO_TIME; // A plain put replaces its key, due or not.
+    }
     boolean isTimed = Intake.isTimed(request);
     if (!isTimed && !clock(group).dates() && !reapAhead(group, operation)) {
       return Optional.empty();
     }
-    Optional<Now> now = Optional.of(Now.UNKNOWN);
+    Optional<Now> now = NO_TIME;
     if (isTimed || TransactionIntake.isTimed(request) || operation.needsTime()) {
       now = timeFor(group, operation);
     } else if (group.machine().hasDeadlines()) {
@@ -159,7 +173,7 @@ final class ExpiryGate {
       // SAFETY overdue-keys-get-no-lock: locks that overlap would keep them forever
       if (isOverdue) {
         if (LockQueues.mayWait(operation)) {
-          waits.add(group, operation, () -> true);
+          await(group, operation, () -> true);
         } else {
           operation.complete(TransactionAnswers.LOCKED);
         }
@@ -263,9 +277,9 @@ final class ExpiryGate {
   private void reaped(OpenGroup group, PendingOperation operation, ProposeResult<KvResult> result) {
     if (result instanceof ProposeResult.Applied<KvResult> applied
         && applied.result().equals(new KvResult.Reaped(1))) {
-      readmit.accept(operation);
+      admission.admit(operation, true);
     } else {
-      waits.add(group, operation, () -> true);
+      await(group, operation, () -> true);
     }
   }
 
@@ -299,7 +313,7 @@ final class ExpiryGate {
     // SAFETY scans-see-no-due-key: the reaper may be behind
     if (arrival.isPresent() && deadlines.anyDue(arrival.get())) {
       int gid = group.raft().id().gid();
-      waits.add(
+      await(
           group,
           operation,
           () -> reaper(gid).map(reaper -> reaper.catchUp(arrival.get())).orElse(true));

@@ -14,7 +14,6 @@ import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.service.ParkedCalls.Place;
 import io.flotilla.shardkv.service.WaitingLines.Waiter;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
  * Holds writes that a lock would refuse, in one queue for each shard. When the shard's locks
@@ -37,18 +35,22 @@ import java.util.function.Function;
  * <p>This only orders proposals. The rules check the locks again. Owned by the loop.
  */
 public final class LockQueues {
-  /** A timer finds the calls whose deadline has passed, or whose leader or shard has gone. */
-  private static final long REVIEW_NANOS = 50_000_000;
-
-  private static final int CALLS_MAX = 65_536;
-  private static final long BYTES_MAX = 64L << 20;
-
   /** A decide over several shards aborts after so many queues, or locks could alternate forever. */
   private static final int QUEUES_MAX = 3;
 
+  /** A shard in one group. */
+  private record Place(int gid, int shard) implements Comparable<Place> {
+    @Override
+    public int compareTo(Place other) {
+      int byGroup = Integer.compare(gid, other.gid);
+      return byGroup != 0 ? byGroup : Integer.compare(shard, other.shard);
+    }
+  }
+
   private final EventLoop loop;
+  private final WaitQueue waits;
   private final Meter meter;
-  private final Writes.Admission admission;
+  private final Admission admission;
   private final ExpiryGate expiry;
   private final Priorities priorities;
   private final TreeMap<Place, WaitingLines> queued = new TreeMap<>();
@@ -63,16 +65,16 @@ public final class LockQueues {
   private final TreeSet<Lock.Id> resolving = new TreeSet<>();
 
   private long turns;
-  private int waitingCalls;
-  private long waitingBytes;
-  private boolean isReviewing;
 
-  LockQueues(EventLoop loop, Meter meter, Writes.Admission admission, ExpiryGate expiry) {
+  LockQueues(EventLoop loop, WaitQueue waits, Meter meter, Admission admission, ExpiryGate expiry) {
     this.expiry = expiry;
     this.loop = loop;
     this.meter = meter;
     this.admission = admission;
     this.priorities = new Priorities(loop);
+    this.waits = waits;
+    // This finds the calls whose leader or shard has gone, or that were behind a refused one.
+    waits.afterReview(() -> List.copyOf(queued.keySet()).forEach(this::release));
   }
 
   /** Proposes steps, and behind them the calls that waited for their locks. */
@@ -276,74 +278,49 @@ public final class LockQueues {
       Part.Claim awaited,
       List<Part.Claim> claims,
       Optional<Lock.Id> lock) {
-    if (waitingCalls >= CALLS_MAX || waitingBytes + operation.sizeBytes() > BYTES_MAX) {
-      operation.complete(Refusals.busy());
+    Optional<WaitQueue.Wait> entry = waits.hold(operation, () -> admission.admit(operation, false));
+    if (entry.isEmpty()) {
       return;
     }
-    waitingCalls++;
-    waitingBytes += operation.sizeBytes();
     if (operation.lockQueues() == 0) {
       meter.count("flotilla_txn_lock_waits_total", 1);
     }
-    int shard = awaited.key().shard();
-    operation.queuedAt(shard, ++turns);
-    queued
-        .computeIfAbsent(place(group, shard), any -> new WaitingLines())
-        .add(new Waiter(operation, operation.turnAt(shard), awaited, claims, lock));
-    reviewLater();
-  }
-
-  private void reviewLater() {
-    if (!isReviewing && !queued.isEmpty()) {
-      isReviewing = true;
-      loop.schedule(REVIEW_NANOS, this::review);
-    }
-  }
-
-  private void review() {
-    isReviewing = false;
-    for (Place place : List.copyOf(queued.keySet())) {
-      take(place, lines -> lines.late(loop.nanoTime()))
-          .forEach(waiter -> waiter.operation().complete(Refusals.outOfTime()));
-      release(place);
-    }
-    reviewLater();
+    Place place = place(group, awaited.key().shard());
+    operation.queuedAt(place.shard(), ++turns);
+    Waiter waiter =
+        new Waiter(operation, entry.get(), operation.turnAt(place.shard()), awaited, claims, lock);
+    WaitingLines lines = queued.computeIfAbsent(place, any -> new WaitingLines());
+    lines.add(waiter);
+    entry
+        .get()
+        .onLeave(
+            () -> {
+              lines.remove(waiter);
+              if (lines.isEmpty()) {
+                queued.remove(place);
+              }
+            });
   }
 
   /** A call that must still wait is the first of its line again, which ends that line's release. */
   private void release(Place place) {
-    for (List<Waiter> next = takeFirstAfter(place, 0);
-        !next.isEmpty();
-        next = takeFirstAfter(place, next.get(0).turn())) {
-      admission.admit(next.get(0).operation(), false);
+    for (Optional<Waiter> next = firstAfter(place, 0);
+        next.isPresent();
+        next = firstAfter(place, next.get().turn())) {
+      next.get().entry().wake();
     }
   }
 
-  private List<Waiter> takeFirstAfter(Place place, long turn) {
-    return take(place, lines -> lines.firstAfter(turn).map(List::of).orElse(List.of()));
+  private Optional<Waiter> firstAfter(Place place, long turn) {
+    return Optional.ofNullable(queued.get(place)).flatMap(lines -> lines.firstAfter(turn));
   }
 
   /** Later, a repeated prepare would take the lock again, and keep it until its time is up. */
   private void releaseRepeats(Place place, Lock.Id lock) {
-    take(place, lines -> lines.askingFor(lock))
-        .forEach(waiter -> admission.admit(waiter.operation(), false));
-  }
-
-  private List<Waiter> take(Place place, Function<WaitingLines, List<Waiter>> choice) {
     WaitingLines lines = queued.get(place);
-    if (lines == null) {
-      return List.of();
+    if (lines != null) {
+      lines.askingFor(lock).forEach(waiter -> waiter.entry().wake());
     }
-    List<Waiter> chosen = choice.apply(lines);
-    for (Waiter waiter : chosen) {
-      lines.remove(waiter);
-      waitingCalls--;
-      waitingBytes -= waiter.operation().sizeBytes();
-    }
-    if (lines.isEmpty()) {
-      queued.remove(place);
-    }
-    return chosen;
   }
 
   private static Place place(OpenGroup group, int shard) {

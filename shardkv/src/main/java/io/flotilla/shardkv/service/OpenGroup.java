@@ -12,12 +12,17 @@ import io.flotilla.shardkv.rules.KvResult;
  */
 public record OpenGroup(PausableGroup raft, KvMachine machine) {
   /** Wraps a replica, so that a cut can pause its proposals. */
-  public OpenGroup(RaftGroup<KvResult> raft, KvMachine machine) {
-    this(new PausableGroup(raft), machine);
+  public OpenGroup(RaftGroup<KvResult> raft, KvMachine machine, WaitingRoom room) {
+    this(new PausableGroup(raft, room), machine);
   }
 
   /** Whether the local replica considers itself the leader. */
   public boolean isLedHere() {
     return raft.isLeader();
+  }
+
+  /** Whether the replica is open and leads, so that a call has a reason to wait for it. */
+  boolean takesCalls() {
+    return machine.isOpen() && isLedHere();
   }
 }

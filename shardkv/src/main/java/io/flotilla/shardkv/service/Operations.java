@@ -6,7 +6,10 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.Outage;
+import io.flotilla.shardkv.service.WaitingRoom.Reason;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
@@ -18,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * Holds this node's open groups and admits client calls to them. A valid call that passes the
- * {@link ShardGate} goes to {@link Reads} or {@link Writes}. Owned by the loop.
+ * Holds this node's open groups and admits client calls to them. A valid call that passes the gates
+ * goes to {@link Reads} or {@link Writes}. Owned by the loop.
  *
  * <p>Admission only saves work. Safety rests on checking ownership again when a command is applied,
  * and in the same step in which a read is evaluated.
@@ -27,8 +30,11 @@ import java.util.function.IntSupplier;
 public final class Operations {
   private final EventLoop loop;
   private final IntSupplier level;
-  private final ParkedCalls parkedCalls;
-  private final ShardGate gate;
+  private final WaitingRoom room;
+  private final WaitQueue parked;
+  private final ShardGate shards;
+  private final WriteBrake brake;
+  private final SpaceGate space;
   private final Shortages shortages;
   private final Traffic traffic;
   private final OperationStats stats;
@@ -38,6 +44,7 @@ public final class Operations {
   private final LockQueues locks;
   private final LockedReads lockedReads;
   private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
+  private final Admission admission = this::admit;
   private Optional<ShardMap> map = Optional.empty();
   private Runnable beforeWrite = () -> {};
 
@@ -66,21 +73,24 @@ public final class Operations {
     this.level = level;
     this.shortages = shortages;
     this.loop = loop;
-    this.parkedCalls = new ParkedCalls(loop);
-    this.gate = new ShardGate(parkedCalls, this::map);
+    this.room = new WaitingRoom(loop);
+    this.parked = room.queue(Reason.MOVE);
+    this.shards = new ShardGate(parked, this::map, this::isLedHere, admission);
+    this.brake =
+        new WriteBrake(loop, room.queue(Reason.BRAKE), shortages.pressure(), meter, admission);
+    this.space = new SpaceGate(shortages, admission, meter);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter);
-    this.expiry = new ExpiryGate(loop, time, level, meter, this::admit);
-    this.locks = new LockQueues(loop, meter, this::admit, expiry);
-    this.lockedReads = new LockedReads(loop, meter);
-    this.reads = new Reads(loop, gate, expiry, traffic, lockedReads, level);
-    this.writes = new Writes(loop, expiry, this::admit, locks, shortages, meter, level);
+    this.expiry = new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), admission);
+    this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry);
+    this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
+    this.reads = new Reads(loop, shards, expiry, traffic, lockedReads, level);
+    this.writes = new Writes(loop, expiry, admission, locks, space, meter, level);
   }
 
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
-    int gid = group.raft().id().gid();
-    groups.put(gid, group);
+    groups.put(group.raft().id().gid(), group);
     group
         .machine()
         .listeners()
@@ -90,10 +100,7 @@ public final class Operations {
               lockedReads.changed(shard);
             });
     expiry.opened(group);
-    group
-        .machine()
-        .listeners()
-        .onShard((shard, before, after) -> loop.execute(() -> release(gid, shard)));
+    group.machine().listeners().onShard((shard, before, after) -> parked.changed(shard));
   }
 
   /** Sets the only listener that runs before a new write is admitted. */
@@ -105,17 +112,13 @@ public final class Operations {
   public void closed(int gid) {
     groups.remove(gid);
     expiry.closed(gid);
-    parkedCalls.takeAll(gid).forEach(waiting -> waiting.complete(Refusals.notLeader(0)));
+    parked.review();
   }
 
   /** Refuses a group's parked calls if its replica has lost the leadership. */
   public void roleChanged(int gid) {
     expiry.roleChanged(gid);
-    OpenGroup group = groups.get(gid);
-    if (group != null && !group.isLedHere()) {
-      Outcome refusal = Refusals.notLeader(group.raft().status().leader());
-      parkedCalls.takeAll(gid).forEach(waiting -> waiting.complete(refusal));
-    }
+    parked.review();
   }
 
   /** Has a group's leader set back the time of shards that are far ahead of its voters' clocks. */
@@ -132,7 +135,7 @@ public final class Operations {
   public void mapChanged(ShardMap newer) {
     map = Optional.of(newer);
     traffic.cover(newer.shardCount());
-    parkedCalls.places().forEach(place -> release(place.gid(), place.shard()));
+    parked.review();
   }
 
   /** The feature level that proposals may use. */
@@ -165,9 +168,9 @@ public final class Operations {
     return groups.values();
   }
 
-  /** Calls waiting for a move, for metrics. */
-  public int parkedCalls() {
-    return parkedCalls.calls();
+  /** The calls that wait. */
+  public WaitingRoom room() {
+    return room;
   }
 
   /** The writes that wait for locks. */
@@ -215,17 +218,13 @@ public final class Operations {
       if (!Intake.isRead(request)) {
         beforeWrite.run();
       }
-      admit(operation);
+      admit(operation, true);
     }
   }
 
   /** Serves a linearizable get on any replica. The answer is empty if only the leader can. */
   public void getOnFollower(OpenGroup group, Operation get, Consumer<Optional<Outcome>> answer) {
     reads.getOnFollower(group, get, answer);
-  }
-
-  private void admit(PendingOperation operation) {
-    admit(operation, true);
   }
 
   private void admit(PendingOperation operation, boolean mayDelay) {
@@ -242,6 +241,11 @@ public final class Operations {
     }
   }
 
+  /**
+   * Lists the gates in their order. A gate that does not let the call pass has refused it, or holds
+   * it in the {@link WaitingRoom} and admits it again from the start. After these gates, a proposal
+   * may still wait in its {@link PausableGroup}, and a read in {@link LockedReads}.
+   */
   private void admitOnLeader(OpenGroup group, PendingOperation operation, boolean mayDelay) {
     long now = loop.nanoTime();
     if (operation.deadlineNanos() <= now) {
@@ -252,12 +256,22 @@ public final class Operations {
       // SAFETY new-calls-wait-for-level: an older replica would stop at the command
     } else if (LevelGate.levelOf(operation.request()) > level()) {
       operation.complete(Refusals.unsupported(LevelGate.levelOf(operation.request()), level()));
-    } else if (gate.pass(group, operation)) {
-      if (!Intake.isRead(operation.request())) {
-        writes.write(group, operation, mayDelay);
-      } else if (!isForPriority(operation.request()) || locks.passGet(group, operation)) {
+    } else if (Intake.isRead(operation.request())) {
+      if (shards.pass(group, operation)
+          && (!isForPriority(operation.request()) || locks.passGet(group, operation))) {
         operation.admitted(now);
         reads.readOnLeader(group, operation);
+      }
+    } else if (shards.pass(group, operation)
+        && (!mayDelay || brake.pass(group, operation))
+        && space.pass(group, operation)
+        && group.raft().passDrain(operation, admission)) {
+      Optional<Now> time = expiry.timeOfWrite(group, operation);
+      if (time.isPresent()) {
+        KvCommand command = writes.command(group, operation, time.get());
+        if (locks.pass(group, operation, command.bare())) {
+          writes.propose(group, operation, command);
+        }
       }
     }
   }
@@ -267,11 +281,7 @@ public final class Operations {
     return request.getPriority() != 0 && request.hasGet() && level() >= FeatureLevel.THIRD;
   }
 
-  /** Readmits the shard's parked calls, if it is now served or has moved away. */
-  private void release(int gid, int shard) {
-    OpenGroup group = groups.get(gid);
-    if (group == null || !gate.parks(group, shard)) {
-      parkedCalls.take(gid, shard).forEach(this::admit);
-    }
+  private boolean isLedHere(OpenGroup group) {
+    return group.equals(groups.get(group.raft().id().gid())) && group.isLedHere();
   }
 }

@@ -8,19 +8,17 @@ import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.RoundTiming;
 import io.flotilla.shardkv.rules.KvResult;
-import java.util.ArrayList;
-import java.util.List;
+import io.flotilla.shardkv.service.WaitingRoom.Reason;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /**
  * A replica whose proposals can wait while a cut is taken. Reads never wait. The pause only makes a
  * cut likely to succeed, so it may end at any time. Owned by the loop.
  */
 public final class PausableGroup implements RaftGroup<KvResult> {
-  /** Above either bound the pause ends, because a cut must not make a write fail. */
-  private static final int WAITING_MAX = 16_384;
-
-  private static final long WAITING_BYTES_MAX = 16 << 20;
+  /** A group takes this much at once by default. The pause ends above it, so no write fails. */
+  private static final long HELD_BYTES_MAX = 16 << 20;
 
   /** What must wait. Each constant includes those before it. */
   public enum Pause {
@@ -33,14 +31,16 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   }
 
   private final RaftGroup<KvResult> raft;
-  private List<Runnable> proposals = new ArrayList<>();
-  private List<Runnable> decides = new ArrayList<>();
+  private final WaitQueue proposals;
+  private final WaitQueue decides;
   private Runnable onWait = () -> {};
-  private long waitingBytes;
+  private long heldBytes;
   private Pause pause = Pause.NOTHING;
 
-  PausableGroup(RaftGroup<KvResult> raft) {
+  PausableGroup(RaftGroup<KvResult> raft, WaitingRoom room) {
     this.raft = raft;
+    this.proposals = room.queue(Reason.CUT_HOLD);
+    this.decides = room.queue(Reason.CUT_DRAIN);
   }
 
   /** Whether {@code what} must wait now. */
@@ -62,30 +62,47 @@ public final class PausableGroup implements RaftGroup<KvResult> {
 
   /** Ends the pause. The proposals keep their order, and the decides are admitted after them. */
   public void resume() {
-    List<Runnable> waiting = proposals;
-    waiting.addAll(decides);
-    proposals = new ArrayList<>();
-    decides = new ArrayList<>();
-    waitingBytes = 0;
+    heldBytes = 0;
     pause = Pause.NOTHING;
-    waiting.forEach(Runnable::run);
+    proposals.review(id().gid());
+    decides.review(id().gid());
   }
 
-  /** Keeps a decide of {@code bytes} until the pause ends, and then runs {@code admit}. */
-  void postpone(int bytes, Runnable admit) {
-    decides.add(admit);
-    charge(bytes);
+  /** Returns true unless the write is a decide that must wait. It is then admitted again later. */
+  boolean passDrain(PendingOperation operation, Admission admission) {
+    if (!pauses(Pause.DECIDES) || operation.request().getDecide().getParticipantsCount() == 0) {
+      return true;
+    }
+    hold(decides, WaitingCall.of(operation), () -> admission.admit(operation, true));
+    return false;
   }
 
   @Override
   public void propose(ByteString command, ProposeCallback<KvResult> callback) {
-    if (pause != Pause.ALL) {
+    if (pause == Pause.ALL) {
+      holdProposal(command, now -> false, callback);
+    } else {
       raft.propose(command, callback);
-      return;
     }
+  }
+
+  /** Proposes a client's write. The result is {@code Busy} if the call is over while it is held. */
+  void propose(PendingOperation operation, ByteString command, ProposeCallback<KvResult> callback) {
+    if (pause == Pause.ALL) {
+      holdProposal(command, operation::isOver, callback);
+    } else {
+      raft.propose(command, callback);
+    }
+  }
+
+  private void holdProposal(
+      ByteString command, LongPredicate isOver, ProposeCallback<KvResult> callback) {
     long term = raft.status().term();
-    proposals.add(() -> proposeIn(term, command, callback));
-    charge(command.size());
+    hold(
+        proposals,
+        new WaitingCall(
+            command.size(), isOver, any -> callback.onResult(new ProposeResult.Busy<>())),
+        () -> proposeIn(term, command, callback));
   }
 
   /** A command may rest on what its leader knew, so it must not enter the log of a later term. */
@@ -98,10 +115,13 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     }
   }
 
-  private void charge(int bytes) {
+  /** A full queue ends the pause, because a cut must not make a write fail. */
+  private void hold(WaitQueue queue, WaitingCall call, Runnable then) {
     onWait.run();
-    waitingBytes += bytes;
-    if (proposals.size() + decides.size() > WAITING_MAX || waitingBytes > WAITING_BYTES_MAX) {
+    heldBytes += call.bytes();
+    boolean fits = queue.hasRoom(call) && heldBytes <= HELD_BYTES_MAX;
+    queue.add(id().gid(), call, () -> pause == Pause.NOTHING, then);
+    if (!fits) {
       resume();
     }
   }

@@ -15,6 +15,7 @@ public final class PendingOperation {
   private final OperationStats stats;
   private boolean needsTime;
   private boolean hasHadPriority;
+  private boolean wasExecuted;
   private short lockQueues;
   private short lockShard = -1;
   private long lockTurn;
@@ -114,6 +115,15 @@ public final class PendingOperation {
 
   boolean hasHadPriority() {
     return hasHadPriority;
+  }
+
+  /** An earlier attempt of the write has taken effect, so this one needs no space. */
+  void foundExecuted() {
+    wasExecuted = true;
+  }
+
+  boolean wasExecuted() {
+    return wasExecuted;
   }
 
   boolean isRefused() {

@@ -138,7 +138,7 @@ final class Reads {
       locked.await(
           group,
           writers,
-          operation,
+          WaitingCall.of(operation),
           () -> {
             if (gate.pass(group, operation)) {
               getNow(group, operation, isByLease);
@@ -176,7 +176,8 @@ final class Reads {
           }
         };
     List<Lock> writers = rows.index().writing(scans.query(operation.request().getScan()).range());
-    locked.await(group, writers, operation, () -> scans.read(group, operation, answer));
+    locked.await(
+        group, writers, WaitingCall.of(operation), () -> scans.read(group, operation, answer));
   }
 
   private void look(OpenGroup group, PendingOperation operation) {
@@ -187,7 +188,7 @@ final class Reads {
     locked.await(
         group,
         writers,
-        operation,
+        WaitingCall.of(operation),
         () ->
             group
                 .machine()

@@ -6,6 +6,7 @@ import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.message.Refusals;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -13,12 +14,23 @@ import java.util.function.Supplier;
  * moves, or redirects it to the owner. Owned by the loop.
  */
 final class ShardGate {
-  private final ParkedCalls parked;
+  private final WaitQueue parked;
   private final Supplier<Optional<ShardMap>> map;
+  private final Predicate<OpenGroup> isLedHere;
+  private final Admission admission;
 
-  ShardGate(ParkedCalls parked, Supplier<Optional<ShardMap>> map) {
+  /**
+   * @param isLedHere whether the node still has a replica, and leads with it
+   */
+  ShardGate(
+      WaitQueue parked,
+      Supplier<Optional<ShardMap>> map,
+      Predicate<OpenGroup> isLedHere,
+      Admission admission) {
     this.parked = parked;
     this.map = map;
+    this.isLedHere = isLedHere;
+    this.admission = admission;
   }
 
   /** Returns true if the shard is served here. Otherwise the call has been parked or refused. */
@@ -36,14 +48,18 @@ final class ShardGate {
     } else if (hasMovedAway(group, shard)) {
       ShardEntry entry = map.get().orElseThrow().shard(shard);
       operation.complete(Refusals.wrongOwner(new ShardState.Forward(entry.owner(), entry.epoch())));
-    } else if (!parked.park(group.raft().id().gid(), shard, operation)) {
-      operation.complete(Refusals.busy());
+    } else {
+      parked.hold(
+          shard,
+          WaitingCall.of(operation),
+          () -> !isLedHere.test(group) || !parks(group, shard),
+          () -> admission.admit(operation, true));
     }
     return false;
   }
 
   /** Whether calls for the shard must still wait for its move to be decided. */
-  boolean parks(OpenGroup group, int shard) {
+  private boolean parks(OpenGroup group, int shard) {
     return group.machine().shard(shard).phase().parks() && !hasMovedAway(group, shard);
   }
 

@@ -22,29 +22,31 @@ import java.util.Optional;
  */
 final class SpaceGate {
   private final Shortages shortages;
-  private final Writes.Admission admission;
+  private final Admission admission;
   private final Meter meter;
 
   /** By shard, counts the writes that add data, from their proposal until its result. */
   private int[] proposed = new int[0];
 
-  SpaceGate(Shortages shortages, Writes.Admission admission, Meter meter) {
+  SpaceGate(Shortages shortages, Admission admission, Meter meter) {
     this.shortages = shortages;
     this.admission = admission;
     this.meter = meter;
   }
 
-  /** Runs {@code write} now or later, or answers the call. */
-  void pass(OpenGroup group, PendingOperation operation, Runnable write) {
+  /** Returns true if the write may go on. Otherwise it was refused, or is admitted again later. */
+  boolean pass(OpenGroup group, PendingOperation operation) {
+    if (operation.wasExecuted()) {
+      return true;
+    }
     Operation request = operation.request();
     Optional<String> shortage = addsData(request) ? shortages.of(group.raft()) : Optional.empty();
     if (shortage.isEmpty()) {
       Optional<String> fullLog = shortages.ofLog(group.raft());
-      if (fullLog.isPresent()) {
-        operation.complete(Refusals.busy(fullLog.get()));
-      } else {
-        write.run();
+      if (fullLog.isEmpty()) {
+        return true;
       }
+      operation.complete(Refusals.busy(fullLog.get()));
     } else if (request.getOp().getSession() == 0) {
       refuse(operation, shortage.get());
       // SAFETY no-space-waits-for-the-log: an earlier attempt of this write may still commit
@@ -52,8 +54,9 @@ final class SpaceGate {
       operation.complete(Refusals.busy(shortage.get()));
     } else {
       // An earlier attempt may have been committed by another leader.
-      group.raft().readIndex(read -> confirmed(read, group, operation, write, shortage.get()));
+      group.raft().readIndex(read -> confirmed(read, group, operation, shortage.get()));
     }
+    return false;
   }
 
   /** The write was proposed. */
@@ -77,8 +80,7 @@ final class SpaceGate {
     return shard < proposed.length && proposed[shard] > 0;
   }
 
-  private void confirmed(
-      ReadResult read, OpenGroup group, PendingOperation operation, Runnable write, String why) {
+  private void confirmed(ReadResult read, OpenGroup group, PendingOperation operation, String why) {
     if (read instanceof ReadResult.NotLeader refused) {
       operation.complete(Refusals.notLeader(refused.leader()));
     } else if (read instanceof ReadResult.Busy) {
@@ -87,7 +89,8 @@ final class SpaceGate {
       admission.admit(operation, false);
       // SAFETY executed-writes-get-no-no-space: the caller would believe that nothing was changed
     } else if (isOver(group, operation.request())) {
-      write.run();
+      operation.foundExecuted();
+      admission.admit(operation, false);
     } else {
       refuse(operation, why);
     }

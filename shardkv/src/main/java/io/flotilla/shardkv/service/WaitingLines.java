@@ -21,12 +21,14 @@ final class WaitingLines {
   /**
    * A waiting call.
    *
+   * @param entry wakes it
    * @param turn its place in the queue, see {@link KeyUses}
    * @param awaited the one of its {@code claims} that has to wait
    * @param lock the lock that it asks for, if it is a prepare
    */
   record Waiter(
       PendingOperation operation,
+      WaitQueue.Wait entry,
       long turn,
       Part.Claim awaited,
       List<Part.Claim> claims,
@@ -94,14 +96,6 @@ final class WaitingLines {
   /** The prepares that ask for {@code lock}. */
   List<Waiter> askingFor(Lock.Id lock) {
     return List.copyOf(prepares.getOrDefault(lock, List.of()));
-  }
-
-  /** The calls whose deadline has passed. */
-  List<Waiter> late(long nowNanos) {
-    return lines.values().stream()
-        .flatMap(line -> line.values().stream())
-        .filter(waiter -> waiter.operation.deadlineNanos() <= nowNanos)
-        .toList();
   }
 
   /** Whether a call before {@code turn} has a use that conflicts with {@code claim}. */

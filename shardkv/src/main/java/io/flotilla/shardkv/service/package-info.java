@@ -5,9 +5,11 @@
  * <pre>
  * Operations, OpenGroup        admit calls to the local groups
  * ├ PendingOperation, Caller   a call; the receiver of its outcome
+ * ├ Admission                  takes a call through the gates again
+ * ├ WaitingRoom, WaitQueue     hold each WaitingCall, by reason and within bounds
  * ├ PausableGroup              holds proposals while a cut is taken
  * ├ LevelGate                  refuses calls above the feature level
- * ├ ShardGate, ParkedCalls     check ownership; hold calls during a move
+ * ├ ShardGate                  checks ownership; holds calls during a move
  * ├ Reads, Scans               serve gets and pages
  * ├ Writes, WriteBrake         propose; slow writes during an export
  * ├ SpaceGate, Shortages       refuse new data above a disk's quota
@@ -15,7 +17,7 @@
  * │ ├ WaitingLines             the calls that wait in one shard
  * │ └ AwaitedKeys, Priorities  what a call waits for; keys kept for a caller that lost
  * ├ LockedReads                holds reads that meet a lock
- * ├ ExpiryGate, ExpiryWaits    remove due keys first; hold calls meanwhile
+ * ├ ExpiryGate                 removes due keys first; holds calls meanwhile
  * │ └ Deadlines                tells due keys from those that a lock keeps alive
  * ├ Traffic                    counts calls by shard
  * └ OperationStats             measures calls; reports each SlowOperation

@@ -18,6 +18,7 @@ import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.WaitingRoom;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
 import io.flotilla.sim.IoKind;
@@ -240,6 +241,7 @@ class LocalGroupsTest {
                 access.seams().readLoop(),
                 StoreSizes.DEFAULT,
                 access.seams().meter()),
+            new WaitingRoom(access.seams().loop()),
             new LocalGroups.Listener() {
               @Override
               public void opened(OpenGroup group) {

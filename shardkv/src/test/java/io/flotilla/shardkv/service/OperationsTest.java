@@ -164,7 +164,7 @@ class OperationsTest {
     freeze();
     group.commit();
     assertThat(outcomes).isEmpty();
-    assertThat(operations.parkedCalls()).isEqualTo(1);
+    assertThat(parkedCalls()).isEqualTo(1);
   }
 
   @Test
@@ -174,7 +174,7 @@ class OperationsTest {
     freeze();
     group.grantReads();
     assertThat(outcomes).isEmpty();
-    assertThat(operations.parkedCalls()).isEqualTo(1);
+    assertThat(parkedCalls()).isEqualTo(1);
     group.apply(new KvCommand.Release(group.stamp(2, shard, 2), 9));
     settle();
     assertThat(outcomes.get(0).getRefusal().getOwner()).isEqualTo(9);
@@ -215,7 +215,7 @@ class OperationsTest {
     operations.execute(put("a").build(), loop.nanoTime() + MINUTE / 60, outcomes::add);
     simulation.runFor(MINUTE / 30);
     assertThat(refusal()).isEqualTo(Refusal.Code.UNAVAILABLE);
-    assertThat(operations.parkedCalls()).isZero();
+    assertThat(parkedCalls()).isZero();
     group.apply(new KvCommand.End(group.stamp(2, shard, 3)));
     settle();
     assertThat(group.proposals).isZero();
@@ -229,20 +229,7 @@ class OperationsTest {
     group.isLeader = false;
     operations.roleChanged(1);
     assertThat(refusal()).isEqualTo(Refusal.Code.NOT_LEADER);
-    assertThat(operations.parkedCalls()).isZero();
-  }
-
-  @Test
-  void parkingIsBoundedInBytes() {
-    map(1, 1);
-    freeze();
-    Operation.Builder large =
-        put("a").setPut(PutRequest.newBuilder().setKey(KEY).setValue(value(1 << 20)));
-    for (int i = 0; i < 70; i++) {
-      execute(large);
-    }
-    assertThat(operations.parkedCalls()).isBetween(50, 64);
-    assertThat(refusal()).isEqualTo(Refusal.Code.BUSY);
+    assertThat(parkedCalls()).isZero();
   }
 
   @Test
@@ -336,6 +323,10 @@ class OperationsTest {
         .isEqualTo(new SlowOperation.Stages(1, 5, 0, 4));
     assertThat(SlowOperation.Stages.of(0, 1, 3, never, 10))
         .isEqualTo(new SlowOperation.Stages(1, 2, 7, 0));
+  }
+
+  private int parkedCalls() {
+    return operations.room().queue(WaitingRoom.Reason.MOVE).calls();
   }
 
   private void freeze() {

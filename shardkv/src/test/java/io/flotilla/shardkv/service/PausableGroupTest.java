@@ -3,24 +3,27 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.Meter;
 import io.flotilla.raft.ProposeResult;
-import io.flotilla.shardkv.group.QueueLoop;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.service.PausableGroup.Pause;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.DecideRequest;
+import io.flotilla.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of proposals during a pause. */
 final class PausableGroupTest {
-  private final SoloGroup log = new SoloGroup(1, new QueueLoop());
+  private final SoloGroup log = new SoloGroup(1, new Simulation(1).node("node").loop("main"));
   private final PausableGroup group = log.open().raft();
   private final List<ProposeResult<KvResult>> results = new ArrayList<>();
 
   @Test
   void proposalsWaitOnlyForAHoldAndKeepTheirOrderBeforeTheDecides() {
     group.pause(Pause.DECIDES, () -> {});
-    group.postpone(1, () -> propose("decide"));
+    group.passDrain(decide(), (operation, mayDelay) -> propose("decide"));
     propose("first");
     group.pause(Pause.ALL, () -> {});
     propose("second");
@@ -52,6 +55,17 @@ final class PausableGroupTest {
     group.resume();
     assertThat(log.proposals).isZero();
     assertThat(results).singleElement().isInstanceOf(ProposeResult.NotLeader.class);
+  }
+
+  private static PendingOperation decide() {
+    DecideRequest.Builder decide =
+        DecideRequest.newBuilder().addParticipants(DecideRequest.Participant.getDefaultInstance());
+    return new PendingOperation(
+        Operation.newBuilder().setDecide(decide).build(),
+        0,
+        Long.MAX_VALUE,
+        outcome -> {},
+        new OperationStats(() -> 0, Meter.NONE));
   }
 
   private void propose(String command) {

@@ -31,6 +31,7 @@ import java.util.List;
 public final class SoloGroup implements RaftGroup<KvResult> {
   private record Proposal(ByteString command, ProposeCallback<KvResult> callback) {}
 
+  private final EventLoop loop;
   private final GroupId id;
   private final KvMachine machine;
   private final ArrayDeque<Proposal> proposed = new ArrayDeque<>();
@@ -53,12 +54,18 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   }
 
   public SoloGroup(int gid, EventLoop loop, MoveSizes sizes) {
+    this.loop = loop;
     this.id = new GroupId(gid, 1);
     this.machine = new KvMachine(id, new MemoryStore(new MemoryCheckpoints(), loop, loop), sizes);
   }
 
+  /** For a test in which the calls that a cut holds need not be counted with the others. */
   public OpenGroup open() {
-    return new OpenGroup(this, machine);
+    return open(new WaitingRoom(loop));
+  }
+
+  OpenGroup open(WaitingRoom room) {
+    return new OpenGroup(this, machine, room);
   }
 
   public KvMachine machine() {

@@ -14,6 +14,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.node.DataNode;
+import io.flotilla.shardkv.service.WaitingRoom.Reason;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -208,13 +209,18 @@ public final class NodeMonitor {
     meter.gauge("flotilla_disk_above_quota", node.host().space().shortage().isPresent() ? 1 : 0);
     meter.gauge("flotilla_disk_headroom_bytes", (double) node.host().space().headroomBytes());
     meter.gauge("flotilla_wal_write_delay_seconds", node.host().writeDelayMillis() / 1e3);
-    meter.gauge(
-        "flotilla_shard_operations_parked",
-        data.map(running -> running.operations().parkedCalls()).orElse(0));
+    meter.gauge("flotilla_shard_operations_parked", waiting(Reason.MOVE));
+    for (Reason reason : Reason.values()) {
+      meter.gauge("flotilla_shard_operations_waiting", reason.name(), waiting(reason));
+    }
     meter.gauge("flotilla_controller_leader", controller.leads() ? 1 : 0);
     meter.gauge(
         "flotilla_controller_moves",
         controller.state().map(state -> state.moves().size()).orElse(0));
+  }
+
+  private int waiting(Reason reason) {
+    return data.map(running -> running.operations().room().queue(reason).calls()).orElse(0);
   }
 
   private void updateReadiness() {

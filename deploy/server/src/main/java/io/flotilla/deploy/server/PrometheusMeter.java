@@ -7,6 +7,7 @@ import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleConsumer;
 import java.util.regex.Matcher;
@@ -66,6 +67,14 @@ final class PrometheusMeter implements Meter {
   }
 
   @Override
+  public void gauge(String name, String labelValue, double value) {
+    Gauge gauge = gauges.get(name);
+    if (gauge != null) {
+      gauge.labelValues(labelValue).set(value);
+    }
+  }
+
+  @Override
   public void observe(String name, double value) {
     histogram(name).accept(value);
   }
@@ -86,11 +95,20 @@ final class PrometheusMeter implements Meter {
     Check.that(metric.matches(), "malformed declaration of a metric: %s", line);
     String name = metric.group("name");
     String help = metric.group("help");
+    boolean hasLabel = metric.group("label") != null;
+    String[] labels = hasLabel ? new String[] {metric.group("label")} : new String[0];
+    List<String> values = hasLabel ? List.of(metric.group("values").split("\\|", -1)) : List.of();
     switch (metric.group("type")) {
-      case "counter" -> counters.put(name, counter(metric, registry));
-      case "gauge" ->
-          gauges.put(
-              name, Gauge.builder().name(name).help(help).withoutExemplars().register(registry));
+      case "counter" -> {
+        Counter.Builder counter = Counter.builder().name(name).help(help).labelNames(labels);
+        counters.put(name, counter.withoutExemplars().register(registry));
+        values.forEach(value -> count(name, value, 0));
+      }
+      case "gauge" -> {
+        Gauge.Builder gauge = Gauge.builder().name(name).help(help).labelNames(labels);
+        gauges.put(name, gauge.withoutExemplars().register(registry));
+        values.forEach(value -> gauge(name, value, 0));
+      }
       default -> {
         Histogram histogram =
             Histogram.builder()
@@ -103,18 +121,5 @@ final class PrometheusMeter implements Meter {
         histograms.put(name, histogram::observe);
       }
     }
-  }
-
-  private static Counter counter(Matcher metric, PrometheusRegistry registry) {
-    Counter.Builder builder =
-        Counter.builder().name(metric.group("name")).help(metric.group("help")).withoutExemplars();
-    if (metric.group("label") == null) {
-      return builder.register(registry);
-    }
-    Counter counter = builder.labelNames(metric.group("label")).register(registry);
-    for (String value : metric.group("values").split("\\|", -1)) {
-      counter.initLabelValues(value);
-    }
-    return counter;
   }
 }

@@ -184,17 +184,11 @@ final class BatchConnection implements RpcStream.Listener {
   /** Only scans are cancellable. Other operations are as cheap to finish as to cancel. */
   private Caller caller(Operation operation, int bytes) {
     if (!operation.hasScan()) {
-      return outcome -> answered(outcome, bytes);
+      return new StreamCaller(bytes);
     }
     ScanCaller scan = new ScanCaller(bytes);
     scans.put(operation.getCall(), scan);
     return scan;
-  }
-
-  private void answered(Outcome outcome, int requestBytes) {
-    unreportedBytes -= requestBytes;
-    unanswered--;
-    send(outcome);
   }
 
   private void send(Outcome outcome) {
@@ -256,23 +250,42 @@ final class BatchConnection implements RpcStream.Listener {
     }
   }
 
-  private final class ScanCaller implements Caller {
+  private class StreamCaller implements Caller {
     private final int requestBytes;
-    private boolean isCancelled;
 
-    ScanCaller(int requestBytes) {
+    StreamCaller(int requestBytes) {
       this.requestBytes = requestBytes;
     }
 
     @Override
     public void answer(Outcome outcome) {
-      scans.remove(outcome.getCall(), this);
-      answered(outcome, requestBytes);
+      unreportedBytes -= requestBytes;
+      unanswered--;
+      send(outcome);
     }
 
     @Override
     public boolean isGone() {
-      return isCancelled || isClosed;
+      return isClosed;
+    }
+  }
+
+  private final class ScanCaller extends StreamCaller {
+    private boolean isCancelled;
+
+    ScanCaller(int requestBytes) {
+      super(requestBytes);
+    }
+
+    @Override
+    public void answer(Outcome outcome) {
+      scans.remove(outcome.getCall(), this);
+      super.answer(outcome);
+    }
+
+    @Override
+    public boolean isGone() {
+      return isCancelled || super.isGone();
     }
   }
 }

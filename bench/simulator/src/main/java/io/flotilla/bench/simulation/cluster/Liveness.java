@@ -14,6 +14,8 @@ import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.WaitQueue;
+import io.flotilla.shardkv.service.WaitingRoom.Reason;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -108,6 +110,23 @@ public final class Liveness {
         .map(
             rows ->
                 new Problem("locks or decisions stay", List.of(rows.locks(), rows.decisions())));
+  }
+
+  /** Runs until no node counts a call or a byte as waiting, at most for {@code nanosMax}. */
+  public void awaitNoWaitingCalls(long nanosMax) {
+    within(nanosMax, this::waitingCalls);
+  }
+
+  private Optional<Problem> waitingCalls() {
+    for (ClusterNode node : cluster.nodes()) {
+      for (Reason reason : Reason.values()) {
+        Optional<WaitQueue> queue = node.operations().map(open -> open.room().queue(reason));
+        if (queue.filter(waits -> waits.calls() != 0 || waits.bytes() != 0).isPresent()) {
+          return Problem.of("node" + node.id() + " still counts calls that wait for", reason);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private void within(long nanosMax, Condition condition) {

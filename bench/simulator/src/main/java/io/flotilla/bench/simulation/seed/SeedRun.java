@@ -259,6 +259,7 @@ public final class SeedRun {
     Moment calm = ledger.now();
     simulation.runFor(REAPED_NANOS);
     run.liveness.awaitNoTransactions();
+    run.liveness.awaitNoWaitingCalls(HEAL_NANOS_MAX);
     workload.recorder().judge();
     ReferenceModel model =
         ReferenceModel.judge(ledger, run.load.history(), run.applied.allowances());

@@ -1,0 +1,163 @@
+package io.flotilla.shardkv.service;
+
+import io.flotilla.base.runtime.Alarm;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.service.message.Refusals;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The calls that wait for one reason. It refuses a call above its bounds, and one whose deadline
+ * has passed or whose caller has gone. Owned by the loop.
+ *
+ * <p>A gate files each call under a place, such as its shard, and asks for a review of that place
+ * when something has changed there. The calls that are ready then go on in the order in which they
+ * came. A timer reviews all places.
+ */
+public final class WaitQueue {
+  /** The place of calls whose gate needs no places. */
+  static final int ANYWHERE = 0;
+
+  private final EventLoop loop;
+  private final int callsMax;
+  private final long bytesMax;
+  private final long reviewNanos;
+  private final Alarm alarm;
+  private final TreeMap<Integer, Set<Wait>> places = new TreeMap<>();
+  private final TreeSet<Integer> changed = new TreeSet<>();
+  private Runnable afterReview = () -> {};
+  private int calls;
+  private long bytes;
+
+  WaitQueue(EventLoop loop, int callsMax, long bytesMax, long reviewNanos) {
+    this.loop = loop;
+    this.callsMax = callsMax;
+    this.bytesMax = bytesMax;
+    this.reviewNanos = reviewNanos;
+    this.alarm = new Alarm(loop, this::review);
+  }
+
+  /** How many calls wait. */
+  public int calls() {
+    return calls;
+  }
+
+  /** The size of their requests. */
+  public long bytes() {
+    return bytes;
+  }
+
+  boolean holds(int place) {
+    return places.containsKey(place);
+  }
+
+  boolean hasRoom(WaitingCall call) {
+    return calls < callsMax && bytes + call.bytes() <= bytesMax;
+  }
+
+  /** Runs {@code then} when a review finds the call ready. Empty if the call was refused. */
+  Optional<Wait> hold(int place, WaitingCall call, BooleanSupplier isReady, Runnable then) {
+    if (!hasRoom(call)) {
+      call.refuse().accept(Refusals.busy());
+      return Optional.empty();
+    }
+    return Optional.of(add(place, call, isReady, then));
+  }
+
+  /** Holds a call until its gate calls {@link Wait#wake}. Empty if the call was refused. */
+  Optional<Wait> hold(PendingOperation operation, Runnable then) {
+    return hold(ANYWHERE, WaitingCall.of(operation), () -> false, then);
+  }
+
+  /** Holds a call even without room. Its gate must then let it go at once. */
+  Wait add(int place, WaitingCall call, BooleanSupplier isReady, Runnable then) {
+    Wait wait = new Wait(place, call, isReady, then);
+    places.computeIfAbsent(place, any -> new LinkedHashSet<>()).add(wait);
+    calls++;
+    bytes += call.bytes();
+    alarm.ringWithin(reviewNanos);
+    return wait;
+  }
+
+  /** Sets the only listener that runs after each review of all places. */
+  void afterReview(Runnable listener) {
+    afterReview = listener;
+  }
+
+  /** Reviews a place in a later task, because its replica may be in the middle of a change. */
+  void changed(int place) {
+    if (holds(place) && changed.add(place)) {
+      loop.execute(
+          () -> {
+            changed.remove(place);
+            review(place);
+          });
+    }
+  }
+
+  /** Ends the waits of all calls that are ready or over. */
+  void review() {
+    List.copyOf(places.keySet()).forEach(this::review);
+    afterReview.run();
+    if (calls > 0) {
+      alarm.ringWithin(reviewNanos);
+    }
+  }
+
+  /** Ends the waits of the calls at one place that are ready or over. */
+  void review(int place) {
+    if (holds(place)) {
+      long now = loop.nanoTime();
+      for (Wait wait : List.copyOf(places.get(place))) {
+        if (wait.call.isOver().test(now) || wait.isReady.getAsBoolean()) {
+          wait.wake();
+        }
+      }
+    }
+  }
+
+  /** One call in the queue. */
+  final class Wait {
+    private final int place;
+    private final WaitingCall call;
+    private final BooleanSupplier isReady;
+    private final Runnable then;
+    private Runnable onLeave = () -> {};
+
+    private Wait(int place, WaitingCall call, BooleanSupplier isReady, Runnable then) {
+      this.place = place;
+      this.call = call;
+      this.isReady = isReady;
+      this.then = then;
+    }
+
+    /** Sets the only listener that runs before the call goes on or is refused. */
+    void onLeave(Runnable listener) {
+      onLeave = listener;
+    }
+
+    /** Lets the call go on, or refuses it if it is over. Does nothing if the call has left. */
+    void wake() {
+      Set<Wait> waits = places.get(place);
+      if (waits == null || !waits.remove(this)) {
+        return;
+      }
+      if (waits.isEmpty()) {
+        places.remove(place);
+      }
+      calls--;
+      bytes -= call.bytes();
+      onLeave.run();
+      if (call.isOver().test(loop.nanoTime())) {
+        call.refuse().accept(Refusals.outOfTime());
+      } else {
+        then.run();
+      }
+    }
+  }
+}
