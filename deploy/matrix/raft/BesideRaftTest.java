@@ -5,14 +5,14 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.internal.v1.HelloResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -35,14 +35,10 @@ class BesideRaftTest {
       host.open();
 
       long timeout = TimeUnit.MINUTES.toNanos(1);
-      Replies.Result<HelloResponse> result =
-          Replies.future(
-                  HelloResponse.parser(),
-                  reply ->
-                      rpc.askWhenConnected(
-                          host.address(), METHOD, ByteString.EMPTY, timeout, reply))
-              .join();
-      assertEquals(Optional.of(hello), result.response(), result.toString());
+      CompletableFuture<Object> answer = new CompletableFuture<>();
+      RpcReply reply = RpcReply.of(answer::complete, answer::complete);
+      rpc.askWhenConnected(host.address(), METHOD, ByteString.EMPTY, timeout, reply);
+      assertEquals(hello.toByteString(), answer.join());
     }
   }
 }

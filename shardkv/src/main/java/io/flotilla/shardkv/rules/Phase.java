@@ -47,10 +47,6 @@ public enum Phase {
     return code;
   }
 
-  static boolean isCode(int code) {
-    return code >= 0 && code < values().length;
-  }
-
   static Phase ofCode(int code) {
     for (Phase phase : values()) {
       if (phase.code == code) {

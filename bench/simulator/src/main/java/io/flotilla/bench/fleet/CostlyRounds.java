@@ -2,7 +2,6 @@ package io.flotilla.bench.fleet;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
@@ -30,7 +29,7 @@ final class CostlyRounds implements Rpc {
   public void ask(
       String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
     if (method.equals(InternalApi.Cuts.ROUND.name())) {
-      RpcReply costly = Replies.of(answer -> inTurn(() -> reply.answer(answer)), reply::fail);
+      RpcReply costly = RpcReply.of(answer -> inTurn(() -> reply.answer(answer)), reply::fail);
       inTurn(() -> rpc.ask(address, method, request, timeoutNanos, costly));
     } else {
       rpc.ask(address, method, request, timeoutNanos, reply);

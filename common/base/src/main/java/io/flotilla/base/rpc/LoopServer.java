@@ -52,23 +52,4 @@ public final class LoopServer {
       reply.fail(MALFORMED);
     }
   }
-
-  /** Serves one method by its bytes. */
-  public interface Untyped {
-    /** Takes {@code call}, on the loop; {@code reply} must be completed exactly once. */
-    void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException;
-  }
-
-  /** Binds a unary method by its name. */
-  public void bind(String name, Untyped method) {
-    server.bind(name, (call, reply) -> loop.execute(() -> serve(method, call, reply)));
-  }
-
-  private static void serve(Untyped method, Call call, RpcReply reply) {
-    try {
-      method.serve(call, reply);
-    } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(MALFORMED);
-    }
-  }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.base.rpc;
 
+import com.google.errorprone.annotations.RestrictedApi;
 import com.google.protobuf.ByteString;
 
 /**
@@ -11,13 +12,21 @@ import com.google.protobuf.ByteString;
  * most once, because only the caller knows whether a retry is safe.
  */
 public interface Rpc {
+  /** What the build says to any other caller. */
+  String TYPED_CALLS = "Declare a Method, and send it with Caller or Retry.";
+
+  /** The files that may send bytes: the call layer, transports, and the tools that test them. */
+  String TRANSPORTS = ".*/io/flotilla/(base/(rpc|grpc|port)|raft/detour|sim|bench)/.*";
+
   /** Sends {@code request}; {@code reply} is called exactly once. Any thread. */
+  @RestrictedApi(explanation = TYPED_CALLS, allowedOnPath = TRANSPORTS)
   void ask(String address, String method, ByteString request, long timeoutNanos, RpcReply reply);
 
   /**
    * Like {@link #ask}, for a caller that has no other node to try: it waits for a connection that
    * is being made until its timeout. {@code ask} may fail as unsent sooner.
    */
+  @RestrictedApi(explanation = TYPED_CALLS, allowedOnPath = TRANSPORTS)
   default void askWhenConnected(
       String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
     ask(address, method, request, timeoutNanos, reply);

@@ -5,7 +5,7 @@
  * <pre>
  * Method, Right                 a call's name, its messages, and who may make it
  * ├ InternalApi                 declares the internal methods
- * ├ Caller                      sends a request once
+ * ├ Caller, LocalCaller         send a request once: to another node, or to this one
  * ├ Retry                       sends it until a deadline, to Endpoints in turn, with a Backoff
  * ├ GroupCalls, Leaders         send it once to each member of a group, to find the leader
  * └ LoopServer, Reply           serve it on a loop

@@ -22,10 +22,6 @@ public enum RowKind {
     return code;
   }
 
-  static boolean isCode(byte code) {
-    return code >= DATA.code && code <= values().length;
-  }
-
   public static RowKind ofCode(byte code) {
     return values()[code - DATA.code];
   }
