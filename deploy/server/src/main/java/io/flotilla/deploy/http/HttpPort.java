@@ -24,6 +24,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -39,6 +40,7 @@ public final class HttpPort implements AutoCloseable {
   private final Tls tls;
   private final PortGuard guard;
   private final Consumer<Exchange> handler;
+  private volatile Optional<Channel> listening = Optional.empty();
 
   /** {@code handler} runs on the port's loop and must not block. */
   public HttpPort(Tls tls, PortGuard guard, Consumer<Exchange> handler) {
@@ -72,10 +74,14 @@ public final class HttpPort implements AutoCloseable {
           Objects.requireNonNullElse(bound.cause().getMessage(), "the host name does not resolve");
       throw new IOException("cannot listen on " + address + ": " + reason, bound.cause());
     }
+    listening = Optional.of(bound.channel());
   }
 
   @Override
   public void close() {
+    // A loop that is told to stop in the middle of a turn may end without closing its channels.
+    listening.ifPresent(channel -> channel.close().awaitUninterruptibly(5, TimeUnit.SECONDS));
+    listening = Optional.empty();
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
   }
 
