@@ -1,6 +1,7 @@
 package io.flotilla.deploy.lock;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,11 +35,11 @@ final class Guard {
   void watch(Process program) {
     try {
       if (shell.isPresent()) {
-        shell
-            .get()
-            .getOutputStream()
-            .write((program.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
-        shell.get().getOutputStream().flush();
+        // The program is unguarded until this is sent, and the first + of strings takes long.
+        OutputStream pipe = shell.get().getOutputStream();
+        pipe.write(Long.toString(program.pid()).getBytes(StandardCharsets.US_ASCII));
+        pipe.write('\n');
+        pipe.flush();
       }
     } catch (IOException gone) {
       // Somebody has killed the shell. The program still runs under its lock.

@@ -84,7 +84,9 @@ final class LockCommandTest {
   @Test
   void theCommandAndItsChildrenEndWhenFlotillaIsKilled() throws Exception {
     Path pid = temp.resolve("orphan");
-    String script = "trap '' TERM; sleep 120 & echo $! > \"$0.new\"; mv \"$0.new\" \"$0\"; wait";
+    // The guard hears of the command only just after it has started.
+    String script =
+        "trap '' TERM; sleep 2; sleep 120 & echo $! > \"$0.new\"; mv \"$0.new\" \"$0\"; wait";
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
