@@ -5,12 +5,14 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.internal.v1.SeatsResponse;
 import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.RebuiltState;
 import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.v1.MovesRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -83,11 +85,36 @@ public final class ControllerRebuild {
     return calls
         .pause()
         .thenCompose(onLoop -> survey.discover(endpoints))
-        .thenApply(
+        .thenCompose(
             found ->
                 found.hasController()
-                    ? Optional.empty()
-                    : Optional.of(RebuildPlan.of(found, found.incarnation() + 1, holders)));
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : requireLost(found)
+                        .thenApply(
+                            lost ->
+                                Optional.of(
+                                    RebuildPlan.of(found, found.incarnation() + 1, holders))));
+  }
+
+  /** A firewall may hide the controller's nodes from this machine, and not from the other nodes. */
+  private CompletableFuture<?> requireLost(Inventory found) {
+    return NodeCalls.all(
+        found.nodes().stream().map(Inventory.NodeReport::address).map(this::requireLost));
+  }
+
+  private CompletableFuture<Boolean> requireLost(NodeAddress node) {
+    return calls
+        .isAnswered(node.client(), PublicApi.Controller.MOVES, MovesRequest.getDefaultInstance())
+        .thenApply(
+            isAnswered -> {
+              if (isAnswered) {
+                throw RebuildFailure.refused(
+                    "the controller works, and node "
+                        + node.node()
+                        + " reaches it; only this machine cannot reach its nodes");
+              }
+              return true;
+            });
   }
 
   private CompletableFuture<RebuildPlan> rebuild(

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /** Idempotent calls to single nodes, retried until a deadline. Owned by the loop. */
 final class NodeCalls {
   private static final long RETRY_NANOS = 250_000_000L;
+  private static final long PROBE_NANOS = 2_000_000_000L;
 
   private final EventLoop loop;
   private final Retry retry;
@@ -61,6 +62,15 @@ final class NodeCalls {
                 result
                     .response()
                     .orElseThrow(() -> failureOf(address, result.failure().orElseThrow())));
+  }
+
+  /** Whether a call succeeds within a few seconds. */
+  <Q extends MessageLite, R extends MessageLite> CompletableFuture<Boolean> isAnswered(
+      String address, Method<Q, R> method, Q request) {
+    Retry.Time time = Retry.Time.until(loop.nanoTime() + PROBE_NANOS, PROBE_NANOS / 2);
+    return retry
+        .ask(new Endpoints(List.of(address)), method, request, time)
+        .thenApply(result -> result.response().isPresent());
   }
 
   private static RuntimeException failureOf(String address, RpcFailure failure) {

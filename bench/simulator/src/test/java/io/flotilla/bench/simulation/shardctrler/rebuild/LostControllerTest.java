@@ -284,6 +284,20 @@ final class LostControllerTest {
   }
 
   @Test
+  void aControllerThatIsHiddenOnlyFromTheOperatorIsNotReplaced() {
+    begin(1);
+    SimNode machine = scene.simulation().node("behind a firewall");
+    scene.simulation().network().partition(List.of(machine), scene.nodes(1, 3));
+    ControllerRebuild tool = tool(machine, scene.simulation().network().rpc(machine));
+
+    assertThatThrownBy(() -> scene.await(tool.run(List.of(1, 2, 3), line -> {})))
+        .hasMessageContaining("the controller works");
+
+    end();
+    assertThat(state().rebuilds()).isZero();
+  }
+
+  @Test
   void aControllerOnTheLastNodeGrowsAsNodesComeBackEmpty() {
     scene = new Scene(new Simulation(1), 3);
     scene.begin();
