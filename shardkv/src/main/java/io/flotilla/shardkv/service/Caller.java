@@ -1,10 +1,27 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.v1.Outcome;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Receives the outcome of an operation. On the loop. */
 @FunctionalInterface
 public interface Caller {
+  /** A caller that can tell whether its client has gone. */
+  static Caller of(Consumer<Outcome> answer, BooleanSupplier isGone) {
+    return new Caller() {
+      @Override
+      public void answer(Outcome outcome) {
+        answer.accept(outcome);
+      }
+
+      @Override
+      public boolean isGone() {
+        return isGone.getAsBoolean();
+      }
+    };
+  }
+
   /** Called exactly once, even if the client has gone. */
   void answer(Outcome outcome);
 

@@ -64,7 +64,7 @@ public final class SoloGroup implements RaftGroup<KvResult> {
     return open(new WaitingRoom(loop));
   }
 
-  OpenGroup open(WaitingRoom room) {
+  public OpenGroup open(WaitingRoom room) {
     return new OpenGroup(this, machine, room);
   }
 

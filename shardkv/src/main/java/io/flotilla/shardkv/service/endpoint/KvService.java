@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -94,7 +96,7 @@ public final class KvService {
   }
 
   private void unary(Operation.Builder operation, Reply<?> reply) {
-    Caller caller = outcome -> reply(fitted(outcome, reply), reply.bytes());
+    Caller caller = callerOf(reply, outcome -> reply(fitted(outcome, reply), reply.bytes()));
     // The transport has counted the request already.
     if (reply.bytes().memory().hasRoom(0)) {
       start(operation, reply.call().remainingNanos(), caller);
@@ -192,7 +194,7 @@ public final class KvService {
     operations.execute(
         operation,
         Intake.deadline(loop.nanoTime(), remainingNanos),
-        outcome -> finish(outcome, caller));
+        Caller.of(outcome -> finish(outcome, caller), caller::isGone));
   }
 
   private void forward(
@@ -247,10 +249,18 @@ public final class KvService {
     operations.execute(
         operation,
         Intake.deadline(loop.nanoTime(), reply.call().remainingNanos()),
-        outcome -> {
-          operations.stats().flush();
-          reply.answer(fitted(outcome, reply));
-        });
+        callerOf(
+            reply,
+            outcome -> {
+              operations.stats().flush();
+              reply.answer(fitted(outcome, reply));
+            }));
+  }
+
+  private static Caller callerOf(Reply<?> reply, Consumer<Outcome> answer) {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    reply.bytes().onCancelled(() -> isCancelled.set(true));
+    return Caller.of(answer, isCancelled::get);
   }
 
   /** Refuses a call that has not reached {@link Operations}, which counts its own refusals. */

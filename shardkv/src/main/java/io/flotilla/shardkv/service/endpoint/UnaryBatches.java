@@ -111,7 +111,10 @@ final class UnaryBatches {
       } else if (operation.hasGet() && valueBytes > VALUE_BYTES_MAX) {
         ended(index, Refusals.busy());
       } else {
-        router.start(operation.toBuilder(), left, outcome -> ended(index, outcome));
+        router.start(
+            operation.toBuilder(),
+            left,
+            Caller.of(outcome -> ended(index, outcome), () -> isCancelled));
       }
     }
 

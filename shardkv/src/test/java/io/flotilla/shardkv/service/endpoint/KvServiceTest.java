@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -40,6 +44,7 @@ import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,7 +74,7 @@ class KvServiceTest {
   void serve() {
     new KvService(loop, own, operations, scans, Set::of)
         .bind(new LoopServer(loop, simulation.network().server(node, ADDRESS)));
-    operations.opened(group.open());
+    operations.opened(group.open(operations.room()));
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));
     TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
@@ -163,6 +168,50 @@ class KvServiceTest {
     assertThat(answers).hasSize(1);
     assertThat(Outcome.parseFrom(answers.get(0)).getRefusal().getCode())
         .isEqualTo(Refusal.Code.BUSY);
+  }
+
+  @Test
+  void aUnaryCallStopsWaitingWhenItIsCancelled() {
+    Map<String, RpcHandler> handlers = new TreeMap<>();
+    RpcServer server =
+        new RpcServer() {
+          @Override
+          public void bind(String method, RpcHandler handler) {
+            handlers.put(method, handler);
+          }
+
+          @Override
+          public void bindStream(String method, StreamHandler handler) {}
+        };
+    new KvService(loop, own, operations, scans, Set::of).bind(new LoopServer(loop, server));
+    group.apply(new KvCommand.BeginExport(group.stamp(2, 0, 2), 9, 1));
+    group.apply(new KvCommand.Freeze(group.stamp(2, 0, 2)));
+    String put = PublicApi.Kv.PUT.name();
+    ByteString request = PutRequest.newBuilder().setKey(bytes("key")).build().toByteString();
+
+    handlers.get(put).handle(new Call(put, request, 10 * SECOND, "asker"), new CancelledLater());
+
+    simulation.runFor(SECOND / 4);
+    assertThat(failures).isEmpty();
+    simulation.runFor(SECOND / 2);
+    assertThat(failures).extracting(RpcFailure::code).containsExactly(RpcFailure.Code.UNAVAILABLE);
+  }
+
+  private final class CancelledLater implements RpcReply {
+    @Override
+    public void answer(ByteString response) {
+      answers.add(response);
+    }
+
+    @Override
+    public void fail(RpcFailure failure) {
+      failures.add(failure);
+    }
+
+    @Override
+    public void onCancelled(Runnable action) {
+      loop.schedule(SECOND / 2, action);
+    }
   }
 
   @Test
