@@ -8,6 +8,7 @@ import io.flotilla.base.FeatureLevel;
  */
 public final class ClusterLevel {
   private int value = FeatureLevel.FIRST;
+  private boolean isKnown;
   private long controllerRebuilds;
 
   /** The level that proposals may use: every replica of every group supports it. */
@@ -15,9 +16,15 @@ public final class ClusterLevel {
     return value;
   }
 
+  /** Whether the controller has told a level. Until then, the value is the first one. */
+  public boolean isKnown() {
+    return isKnown;
+  }
+
   /** Records a level from the controller. Reports may be reordered; the level never falls. */
   public void learn(int level) {
     value = Math.max(value, level);
+    isKnown = true;
   }
 
   /** A controller that knows of fewer rebuilds was replaced, and its commands are refused. */

@@ -137,6 +137,10 @@ public final class CutService {
     if (operations.map().isEmpty()) {
       return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, "the node has no map yet"));
     }
+    if (!node.level().isKnown()) {
+      String reason = "the node has not heard from the controller yet";
+      return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, reason));
+    }
     if (operations.level() < FeatureLevel.FOURTH) {
       String reason =
           "cuts need feature level 4, and the cluster is at level "
