@@ -16,7 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,7 +92,7 @@ final class BackupSeriesTest {
   }
 
   @Test
-  void runningBackupKeepsItsBaseFromAnotherThatPrunes() throws IOException {
+  void overtakenBackupKeepsItsBaseAndDoesNotDisplaceTheLaterOne() throws IOException {
     job.addTo(bucket(), Optional.of(1));
     Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
     Place overtaken =
@@ -104,7 +107,9 @@ final class BackupSeriesTest {
 
     SavedBackup saved = job.addTo(overtaken, Optional.of(1));
 
-    assertPoolHoldsOnly(saved);
+    List<SavedBackup> kept = List.copyOf(BackupSeries.byCut(bucket()).values());
+    assertThat(kept).hasSize(2).first().hasToString(saved.toString());
+    assertPoolHoldsOnly(kept.get(0), kept.get(1));
   }
 
   @Test
@@ -139,9 +144,13 @@ final class BackupSeriesTest {
     }
   }
 
-  private void assertPoolHoldsOnly(SavedBackup backup) {
-    CommandResult.run("ctl", "verify-backup", backup.toString()).succeeded();
-    assertThat(backup.checksums().files().keySet())
+  private void assertPoolHoldsOnly(SavedBackup... backups) {
+    Set<String> listed = new TreeSet<>();
+    for (SavedBackup backup : backups) {
+      CommandResult.run("ctl", "verify-backup", backup.toString()).succeeded();
+      listed.addAll(backup.checksums().files().keySet());
+    }
+    assertThat(listed)
         .filteredOn(StoredFile::isPooled)
         .map(file -> file.substring(StoredFile.IN_POOL.length()))
         .containsExactlyInAnyOrder(temp.resolve(StoredFile.POOL).toFile().list());

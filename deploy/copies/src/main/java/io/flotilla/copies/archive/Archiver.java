@@ -98,6 +98,7 @@ public final class Archiver {
                 + " ("
                 + Reasons.of(failure)
                 + "); taking a new backup");
+        // SAFETY a-gap-needs-a-backup: no later piece can be restored without one
         from = source.backUp();
       }
     }

@@ -2,11 +2,29 @@ package io.flotilla.copies.archive;
 
 import io.flotilla.client.cut.Cut;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /** Compares the cuts of one cluster. Each was true at some instant, so they have one order. */
-final class CutOrder {
+public final class CutOrder {
   private CutOrder() {}
+
+  /**
+   * Moves each cut before those that it precedes. A cut with a clearly later time stays where it
+   * is, because the positions go back when all disks are restored from a copy.
+   */
+  public static void sort(List<Cut> cuts) {
+    for (int next = 1; next < cuts.size(); next++) {
+      for (int at = next; at > 0 && precedes(cuts.get(at), cuts.get(at - 1)); at--) {
+        Collections.swap(cuts, at, at - 1);
+      }
+    }
+  }
+
+  private static boolean precedes(Cut one, Cut other) {
+    return isAtOrBefore(one, other) && CutTimes.stepBack(one, other).isEmpty();
+  }
 
   /** Whether {@code later} holds every change that {@code earlier} holds. */
   static boolean isWithin(Cut earlier, Cut later) {

@@ -159,11 +159,11 @@ public final class Replay {
     reach = piece.head().reach();
     highestEpoch = Math.max(highestEpoch, piece.tail().highestEpoch());
     noteVersions(piece.to());
-    // A piece that ends before the backup would undo later writes.
+    // SAFETY older-pieces-are-skipped: they would undo writes that the backup has
     if (CutOrder.isAtOrBefore(piece.to(), reached)) {
       return true;
     }
-    // If the piece begins later, the changes before it are in no piece.
+    // SAFETY replays-cross-no-gap: if the piece begins later, the changes before it are in no piece
     boolean isUnbroken = CutOrder.isWithin(piece.from(), reached);
     if (isUnbroken && CutOrder.isAtOrBefore(reached, piece.from())) {
       if (isTooLate(piece.from(), piece)) {

@@ -1,5 +1,6 @@
 package io.flotilla.copies.archive;
 
+import com.google.common.collect.Comparators;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.storage.Damaged;
@@ -93,8 +94,9 @@ public final class Survey {
             .filter(
                 last -> CutOrder.isSame(last, cut) || !last.time().plus(reach).isBefore(cut.time()))
             .isPresent();
-    Instant first = extendsSpan ? spans.remove(spans.size() - 1).first() : cut.time();
-    spans.add(new Span(first, cut.time()));
+    Span span = extendsSpan ? spans.remove(spans.size() - 1) : new Span(cut.time(), cut.time());
+    // A slow reading of the clocks may have given the cut before this one a later time.
+    spans.add(new Span(span.first(), Comparators.max(span.last(), cut.time())));
     reached = Optional.of(cut);
   }
 }

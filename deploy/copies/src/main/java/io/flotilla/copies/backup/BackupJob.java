@@ -11,6 +11,7 @@ import io.flotilla.copies.storage.Place;
 import io.flotilla.copies.storage.Storage;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -31,6 +32,9 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
   /** Takes a backup into {@code target}, which must be empty or absent. */
   public SavedBackup save(Place target, Optional<Place> since) throws IOException {
     String cluster = seams.await(client.admin().status()).getCluster();
+    if (since.isPresent() && !Checksums.isIn(since.get())) {
+      throw Checksums.absent(since.get());
+    }
     Optional<SavedBackup> base = base(since, cluster, target);
     create(target.storage());
     if (!target.storage().list().isEmpty()) {
@@ -50,11 +54,17 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       BackupSeries.newestReadable(parent).ifPresent(last -> requireCluster(last, cluster));
       BackupWriter writer = series.begin(base(BackupSeries.newest(parent), cluster, parent));
       boolean isGood = take(cluster, writer, series::home);
-      SavedBackup saved = SavedBackup.open(series.commit(isGood));
+      Place home = series.commit(isGood);
+      SavedBackup saved =
+          SavedBackup.find(home)
+              .orElseThrow(
+                  () -> CopyFailure.unavailable("%s: a later backup has pruned this one", home));
       if (keep.isPresent()) {
         series.prune(keep.get());
       }
       return saved;
+    } catch (FileAlreadyExistsException taken) {
+      throw CopyFailure.unavailable("%s: another backup has taken this one's name", parent);
     }
   }
 
@@ -81,17 +91,17 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
     if (last.isEmpty()) {
       return Optional.empty();
     }
-    SavedBackup base;
+    Optional<SavedBackup> base;
     try {
-      base = SavedBackup.open(last.get());
+      base = SavedBackup.find(last.get());
     } catch (Damaged damage) {
       seams.say("%s; taking a full backup", Reasons.of(damage));
       return Optional.empty();
     }
-    requireCluster(base, cluster);
-    Optional<String> reason = whyExhausted(base, target);
-    reason.ifPresent(text -> seams.say("%s: %s; taking a full backup", base, text));
-    return reason.isEmpty() ? Optional.of(base) : Optional.empty();
+    base.ifPresent(found -> requireCluster(found, cluster));
+    Optional<String> reason = base.flatMap(found -> whyExhausted(found, target));
+    reason.ifPresent(text -> seams.say("%s: %s; taking a full backup", last.get(), text));
+    return base.filter(found -> reason.isEmpty());
   }
 
   private static void requireCluster(SavedBackup backup, String cluster) {

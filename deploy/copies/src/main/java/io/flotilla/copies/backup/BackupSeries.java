@@ -1,8 +1,11 @@
 package io.flotilla.copies.backup;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.archive.CutOrder;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Directory;
 import io.flotilla.copies.storage.Place;
@@ -60,25 +63,33 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** The good backups below {@code parent} that can be opened, newest first. */
   public static List<SavedBackup> good(Place parent) throws IOException {
     List<SavedBackup> good = new ArrayList<>();
-    for (String name : complete(parent)) {
-      try {
-        if (isGood(name)) {
-          good.add(SavedBackup.open(parent.child(name)));
-        }
-      } catch (Damaged unusable) {
-        // An older backup can still serve. ctl verify-backup names the damage.
+    for (String name : names(parent)) {
+      if (isGood(name)) {
+        readable(parent.child(name)).ifPresent(good::add);
       }
     }
     return good;
   }
 
+  private static Optional<SavedBackup> readable(Place backup) throws IOException {
+    try {
+      return SavedBackup.find(backup);
+    } catch (Damaged unusable) {
+      // An older backup can still serve. ctl verify-backup names the damage.
+      return Optional.empty();
+    }
+  }
+
   /** Those of the {@link #good} backups that hold one moment, oldest first. */
   static Map<Cut, SavedBackup> byCut(Place parent) throws IOException {
-    Map<Cut, SavedBackup> byCut = new LinkedHashMap<>();
+    Map<Cut, SavedBackup> byNumber = new LinkedHashMap<>();
     for (SavedBackup backup : Lists.reverse(good(parent))) {
-      backup.cut().ifPresent(cut -> byCut.put(cut, backup));
+      backup.cut().ifPresent(cut -> byNumber.put(cut, backup));
     }
-    return byCut;
+    List<Cut> cuts = new ArrayList<>(byNumber.keySet());
+    // SAFETY backups-follow-their-cuts: a backup that began later may have been completed first
+    CutOrder.sort(cuts);
+    return Maps.toMap(cuts, byNumber::get);
   }
 
   /** The newest good backup below {@code parent}. */
@@ -94,12 +105,9 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** The newest backup below {@code parent} that can be opened, be it good or marked. */
   static Optional<SavedBackup> newestReadable(Place parent) throws IOException {
     for (String name : names(parent)) {
-      try {
-        if (Checksums.isIn(parent.child(name))) {
-          return Optional.of(SavedBackup.open(parent.child(name)));
-        }
-      } catch (Damaged unusable) {
-        // An older backup is of the same cluster.
+      Optional<SavedBackup> backup = readable(parent.child(name));
+      if (backup.isPresent()) {
+        return backup;
       }
     }
     return Optional.empty();
@@ -127,7 +135,8 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
 
   /**
    * Keeps the newest {@code count} good backups, and a few marked ones that are newer than all of
-   * them. While there is such a marked one, it keeps every good one.
+   * them. While there is such a marked one, it keeps every good one. The backup of the latest
+   * moment stays too, because a slower one can get a higher number.
    */
   final void prune(int count) throws IOException {
     List<String> names = complete(parent);
@@ -138,8 +147,12 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
             .filter(BackupSeries::isGood)
             .limit(marked.isEmpty() ? count : names.size())
             .toList();
+    Optional<String> latest =
+        Streams.findLast(byCut(parent).values().stream()).map(Object::toString);
     for (String name : names) {
-      if (!marked.contains(name) && !good.contains(name)) {
+      // SAFETY the-latest-backup-stays: the archive may have been pruned up to it
+      boolean isLatest = latest.equals(Optional.of(parent.child(name).toString()));
+      if (!marked.contains(name) && !good.contains(name) && !isLatest) {
         delete(name);
       }
     }

@@ -163,7 +163,7 @@ final class BackupWriter implements Closeable {
     write(home, all, BackupIndex.NAME, described.encode());
     write(home, all, SavedBackup.USERS, users.toByteArray());
     write(home, all, Manifest.NAME, Manifest.encode(cluster, map, home.encoding().id(), coverage));
-    // The list may arrive even if its upload seems to fail, so its files must stay from now on.
+    // SAFETY listed-files-stay: the list may arrive even if its upload seems to fail
     unsealed.clear();
     home.write(Checksums.NAME, all.encode());
   }

@@ -7,10 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Gathers the next batch of a restore while the cluster stores the last one. Only one batch is
- * under way, because a retry could reorder two changes of a key. One thread.
- */
+/** Gathers the next batch of a restore while the cluster stores the last one. One thread. */
 final class Batches {
   private static final int ROWS_MAX = 512;
   private static final int BYTES_MAX = 512 << 10;
@@ -46,6 +43,7 @@ final class Batches {
   }
 
   private void send() {
+    // SAFETY one-batch-at-a-time: a retry could reorder two changes of a key
     awaitSent();
     sent = destination.write(next.values());
     sentRows = next.size();

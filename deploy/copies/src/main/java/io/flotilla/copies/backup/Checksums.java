@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -39,23 +40,28 @@ record Checksums(SortedMap<String, String> files) {
     }
   }
 
-  /** Reads the list of a backup. */
-  static Checksums read(Place backup) throws IOException {
-    if (!isIn(backup)) {
-      throw CopyFailure.badInput(
-          "%s: is not a complete backup: it has no %s", backup.storage(), NAME);
+  /** The failure for a place without the list. */
+  static CopyFailure absent(Place backup) {
+    return CopyFailure.badInput("%s: is not a complete backup: it has no %s", backup, NAME);
+  }
+
+  /** Reads the list of a backup. Empty if the backup is not complete, or has been deleted. */
+  static Optional<Checksums> find(Place backup) throws IOException {
+    String text;
+    try {
+      text = new String(backup.read(NAME), ISO_8859_1);
+    } catch (NoSuchFileException absent) {
+      return Optional.empty();
     }
     SortedMap<String, String> files = new TreeMap<>();
-    try (InputStream in = backup.open(NAME)) {
-      for (String line : new String(in.readAllBytes(), ISO_8859_1).lines().toList()) {
-        if (!LINE.matcher(line).matches()) {
-          throw new StoredFile(backup, NAME)
-              .damaged("malformed checksum line: " + Ascii.truncate(line, SHOWN_MAX, "..."));
-        }
-        files.put(line.substring(HEX_DIGITS + 2), line.substring(0, HEX_DIGITS));
+    for (String line : text.lines().toList()) {
+      if (!LINE.matcher(line).matches()) {
+        throw new StoredFile(backup, NAME)
+            .damaged("malformed checksum line: " + Ascii.truncate(line, SHOWN_MAX, "..."));
       }
+      files.put(line.substring(HEX_DIGITS + 2), line.substring(0, HEX_DIGITS));
     }
-    return new Checksums(files);
+    return Optional.of(new Checksums(files));
   }
 
   byte[] encode() {

@@ -154,6 +154,11 @@ final class ClusterDestination implements Destination {
     if (standing.rows() == 0 || options.accepts(Risk.OVERWRITE)) {
       return;
     }
+    if (standing.purpose().isEmpty() && standing.memo().equals(memo)) {
+      throw CopyFailure.refused(
+          "the cluster holds data, because this restore has written all its keys before;"
+              + " --overwrite writes them again, and adds the users if they are missing");
+    }
     if (standing.purpose().isEmpty()) {
       throw holdsData();
     }

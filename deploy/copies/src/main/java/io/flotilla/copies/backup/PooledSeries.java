@@ -63,6 +63,7 @@ final class PooledSeries extends BackupSeries {
   @Override
   void delete(String old) throws IOException {
     Storage backup = parent.storage().child(old);
+    // SAFETY the-list-goes-first: a part of a backup must not look complete
     backup.delete(Checksums.NAME);
     backup.deleteAll();
   }
@@ -72,14 +73,16 @@ final class PooledSeries extends BackupSeries {
     // What appears after these two looks belongs to a backup that began later.
     Set<String> unused = pooled(BackupWriter.PREFIX);
     List<String> names = names(parent);
+    // SAFETY sweeps-spare-running-backups: no list names their files or their base yet
     if (isAnotherRunning()) {
       return;
     }
     List<String> complete = complete(parent);
     for (String backup : complete) {
       try {
-        for (String file : Checksums.read(parent.child(backup)).files().keySet()) {
-          unused.remove(StoredFile.of(parent.child(backup), file).name());
+        Place place = parent.child(backup);
+        for (Checksums list : Checksums.find(place).stream().toList()) {
+          list.files().keySet().forEach(file -> unused.remove(StoredFile.of(place, file).name()));
         }
       } catch (Damaged unknown) {
         return; // It may need any file, until it is pruned itself.

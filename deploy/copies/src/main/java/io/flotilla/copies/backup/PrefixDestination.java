@@ -63,6 +63,7 @@ final class PrefixDestination implements Destination {
     while (token.isPresent()) {
       Range range = Range.prefix(prefix).keysOnly().after(token.get()).pageSize(PAGE_ROWS);
       ScanPage page = ScanPage.of(seams.await(client.scan(range.request())));
+      // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
       deleted += deleteOld(page.rows());
       token = page.next();
     }

@@ -6,6 +6,7 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
@@ -25,9 +26,9 @@ public final class SavedBackup {
   private final Optional<BackupIndex> index;
   private final UserList users;
 
-  private SavedBackup(Place place) throws IOException {
+  private SavedBackup(Place place, Checksums checksums) throws IOException {
     this.place = place;
-    this.checksums = Checksums.read(place);
+    this.checksums = checksums;
     this.manifest = Manifest.parse(bytesOf(Manifest.NAME));
     if (manifest.format() > Manifest.FORMAT) {
       throw CopyFailure.badInput("%s: was written by a newer release", place.storage());
@@ -48,7 +49,22 @@ public final class SavedBackup {
 
   /** Reads and checks the small files that describe the backup at {@code place}. */
   public static SavedBackup open(Place place) throws IOException {
-    return new SavedBackup(place);
+    return find(place).orElseThrow(() -> Checksums.absent(place));
+  }
+
+  /** Empty if there is no complete backup, also if another command has just pruned it. */
+  static Optional<SavedBackup> find(Place place) throws IOException {
+    Optional<Checksums> checksums = Checksums.find(place);
+    try {
+      return checksums.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new SavedBackup(place, checksums.get()));
+    } catch (Damaged damage) {
+      if (Checksums.isIn(place)) {
+        throw damage;
+      }
+      return Optional.empty();
+    }
   }
 
   /** The moment that it holds. Marked backups and those of earlier releases have none. */

@@ -54,10 +54,15 @@ final class ShardChanges {
       page = seams.await(next);
     }
     compare(page, after);
+    // SAFETY increments-hold-deletions: the keys of the base after the last row are gone
+    deleteRest();
+    return page.version();
+  }
+
+  private void deleteRest() throws IOException {
     while (saved.isPresent()) {
       deleteSaved();
     }
-    return page.version();
   }
 
   private void compare(ChangePage page, ByteString after) throws IOException {

@@ -179,6 +179,15 @@ class ArchiveTest {
   }
 
   @Test
+  void spanNeverEndsBeforeItBegins() throws IOException {
+    Instant backup = cluster.backUp().time();
+    cluster.now = cluster.now.minus(FakeCluster.INTERVAL).minusSeconds(1);
+    cluster.archive(1, tick -> cluster.write());
+
+    assertThat(cluster.spans()).containsExactly(new Survey.Span(backup, backup));
+  }
+
+  @Test
   void restorePassesCutsWhoseTimesWereAhead() throws IOException {
     cluster.archive(2, tick -> cluster.write());
     cluster.now = cluster.now.plusSeconds(3_600);
