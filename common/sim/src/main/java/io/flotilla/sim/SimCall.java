@@ -6,9 +6,13 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
+import java.util.Optional;
 
 /** One unary call: delivered at most once, completed exactly once. */
 final class SimCall {
+  /** The pings of a real connection notice within this time that its other end has gone silent. */
+  private static final long KEEPALIVE_NANOS = 15_000_000_000L;
+
   private final SimNetwork network;
   private final Simulation simulation;
   private final SimNode caller;
@@ -19,6 +23,7 @@ final class SimCall {
   private final RpcReply reply;
   private final long timeoutNanos;
   private final long deadlineNanos;
+  private Optional<Answering> answering = Optional.empty();
   private boolean settled;
 
   /** The reply that the server's handler completes. It fails the call if the server dies first. */
@@ -77,6 +82,10 @@ final class SimCall {
     @Override
     public void cut(int from, int to) {}
 
+    boolean isAtWork() {
+      return !completed && serverLife.isAlive();
+    }
+
     private void complete(ByteString response, Runnable outcome) {
       Check.that(!completed, "%s answered twice", method);
       completed = true;
@@ -114,6 +123,7 @@ final class SimCall {
         "ask timeout",
         0,
         () -> settle(() -> reply.fail(noAnswer("timed out"))));
+    keepAlive();
     if (!network.isLost()) {
       long arrival =
           simulation.now()
@@ -121,6 +131,22 @@ final class SimCall {
               + network.longDelayNanos()
               + network.callJitterNanos();
       network.carry(callerLife, arrival, "ask", request, this::arrived);
+    }
+  }
+
+  /** A call with a long timeout ends early if its request or its answer is lost. */
+  private void keepAlive() {
+    long checkNanos = simulation.now() + KEEPALIVE_NANOS;
+    if (checkNanos < deadlineNanos && !settled) {
+      simulation.schedule(checkNanos, callerLife, "keepalive", 0, this::checkAlive);
+    }
+  }
+
+  private void checkAlive() {
+    if (answering.filter(Answering::isAtWork).isPresent()) {
+      keepAlive();
+    } else {
+      settleSoon(noAnswer("keepalive failed"));
     }
   }
 
@@ -140,14 +166,15 @@ final class SimCall {
     if (!server.isOpen()) {
       refused(server);
     } else if (server.handler(method).isEmpty()) {
-      RpcFailure unknown = new RpcFailure(RpcFailure.Code.UNIMPLEMENTED, method);
+      RpcFailure unknown = server.unbound(method);
       back(server.node(), server.life(), ByteString.EMPTY, () -> reply.fail(unknown));
     } else {
-      Answering answering = new Answering(server.node(), server.life());
-      server.life().keep(answering);
+      Answering served = new Answering(server.node(), server.life());
+      answering = Optional.of(served);
+      server.life().keep(served);
       // The timeout is sent as a duration, so a delayed request arrives with all of it left.
       Call call = new Call(method, request, timeoutNanos, caller.name());
-      server.node().transport().arrive(() -> server.handler(method).get().handle(call, answering));
+      server.node().transport().arrive(() -> server.handler(method).get().handle(call, served));
     }
   }
 

@@ -1,11 +1,14 @@
 package io.flotilla.sim;
 
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** The RPC server of a simulated process at one address. */
 public final class SimRpcServer implements RpcServer {
@@ -14,6 +17,7 @@ public final class SimRpcServer implements RpcServer {
   private final String address;
   private final Map<String, RpcHandler> handlers = new TreeMap<>();
   private final Map<String, StreamHandler> streams = new TreeMap<>();
+  private BooleanSupplier isReady = () -> true;
   private boolean closed;
 
   SimRpcServer(SimNode node, String address) {
@@ -30,6 +34,11 @@ public final class SimRpcServer implements RpcServer {
   @Override
   public void bindStream(String method, StreamHandler handler) {
     streams.put(method, handler);
+  }
+
+  /** Until then, a method without a handler is unavailable and not unknown, as on a real node. */
+  public void readyWhen(BooleanSupplier hasBoundAll) {
+    isReady = hasBoundAll;
   }
 
   /** Stops listening: new calls are refused, and open streams break. */
@@ -57,6 +66,10 @@ public final class SimRpcServer implements RpcServer {
 
   ProcessRun life() {
     return life;
+  }
+
+  RpcFailure unbound(String method) {
+    return new RpcFailure(isReady.getAsBoolean() ? Code.UNIMPLEMENTED : Code.UNAVAILABLE, method);
   }
 
   Optional<RpcHandler> handler(String method) {

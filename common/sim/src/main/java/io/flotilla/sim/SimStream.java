@@ -209,7 +209,7 @@ final class SimStream {
     } else if (!server.isOpen()) {
       refused(new RpcFailure(RpcFailure.Code.UNSENT, "connection refused"));
     } else if (server.stream(method).isEmpty()) {
-      refused(new RpcFailure(RpcFailure.Code.UNIMPLEMENTED, method));
+      refused(server.unbound(method));
     } else {
       accept(server, method);
     }

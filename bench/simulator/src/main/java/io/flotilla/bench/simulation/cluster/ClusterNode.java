@@ -37,6 +37,7 @@ import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
+import io.flotilla.sim.SimRpcServer;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
@@ -348,12 +349,7 @@ public final class ClusterNode {
     RunningNode.Wrappers wrappers =
         new RunningNode.Wrappers(
             (rpc, loop) -> rpcWrapper.apply(frames.client(rpc, loop, process), loop),
-            (server, loop) ->
-                new CutRounds(
-                    new RelaySwitch(
-                        serverWrapper.apply(frames.server(server, loop, process)),
-                        () -> isRelaying),
-                    this),
+            this::clientPort,
             wire -> new TappedWire(wire, item -> tap.sent(this, item)));
     Seams seams = RunningNode.seams(simulation, process, listening, wrappers, simulation.meter());
     ControllerRole controller =
@@ -364,6 +360,12 @@ public final class ClusterNode {
     redis = servesRedis ? Optional.of(openRedis(seams, data)) : Optional.empty();
     running =
         Optional.of(RunningNode.start(seams, nodeConfig, controller, data, redis, new Listener()));
+  }
+
+  private RpcServer clientPort(RpcServer server, EventLoop loop) {
+    ((SimRpcServer) server).readyWhen(this::isStarted);
+    RpcServer wrapped = serverWrapper.apply(frames.server(server, loop, process));
+    return new CutRounds(new RelaySwitch(wrapped, () -> isRelaying), this);
   }
 
   /** Simulated connections have no TLS, so nobody logs in. */
