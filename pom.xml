@@ -722,7 +722,7 @@
               <cacheFile>${project.build.directory}/checkstyle-determinism-cache</cacheFile>
               <!-- The rooms that touch the real world: nothing here runs in the simulator,
                    except LoopPool and CurrentRun, whose lock and thread-local have no effect in
-                   one thread. -->
+                   one thread, and SimThread, whose threads take turns. -->
               <excludes>
                 io/flotilla/base/runtime/ThreadEventLoop.java,
                 io/flotilla/base/runtime/BriefLock.java,
@@ -735,6 +735,7 @@
                 io/flotilla/client/blocking/**,
                 io/flotilla/copies/storage/DirectoryStorage.java,
                 io/flotilla/copies/storage/S3*,
+                io/flotilla/bench/simulation/copies/SimThread.java,
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,
                 io/flotilla/bench/measure/**,

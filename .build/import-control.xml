@@ -187,6 +187,10 @@
       <subpackage name="cluster">
         <disallow pkg="io\.flotilla\.bench\.simulation\.(fault|workload|mix|seed)" regex="true"/>
       </subpackage>
+      <subpackage name="copies">
+        <allow class="java\.nio\.file\.\w+Exception" regex="true"/>
+        <disallow pkg="io\.flotilla\.bench\.simulation\.(fault|workload|mix|seed)" regex="true"/>
+      </subpackage>
       <subpackage name="fault">
         <disallow pkg="io\.flotilla\.bench\.simulation\.(workload|mix|seed)" regex="true"/>
       </subpackage>

@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.fault;
 
+import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.judge.Judge;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.judge.Truth;
@@ -166,7 +167,7 @@ public final class Timeline implements Judge, Truth.Listener {
   }
 
   private void happened(String node, String label, long digest) {
-    if (told.contains(label)) {
+    if (told.contains(label) || label.startsWith(SimProcess.SAYS)) {
       line(node, label + (digest == 0 ? "" : " " + digest));
     }
   }

@@ -24,4 +24,7 @@ public interface Activity {
 
   /** Judges what the model does not, and {@linkplain Run#reached counts} what has happened. */
   void judge(Run run, ReferenceModel model);
+
+  /** The run is over, perhaps by a failure. Frees what the garbage collector cannot. */
+  default void close() {}
 }

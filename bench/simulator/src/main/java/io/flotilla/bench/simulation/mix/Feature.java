@@ -36,7 +36,8 @@ public enum Feature {
   CUTS(35),
   REDIS(25),
   LARGE_VALUES(20),
-  FRAMES(60);
+  FRAMES(60),
+  ARCHIVE(20);
 
   private final int percent;
 
@@ -72,6 +73,7 @@ public enum Feature {
       case FEED -> new Feeds(random);
       case USERS -> new Users(random);
       case BACKUPS -> new Backups(random);
+      case ARCHIVE -> new Archives(random);
       case PLACEMENT -> new Placement(random);
       case WRONG_CLOCK -> new WrongClock(random);
       case SESSION_EXPIRY -> new ShortSessions(random);

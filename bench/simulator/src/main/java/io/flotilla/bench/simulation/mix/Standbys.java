@@ -2,8 +2,6 @@ package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -12,16 +10,12 @@ import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.Promotion;
-import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
-import io.flotilla.v1.KeyValue;
-import io.flotilla.v1.ScanRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -39,8 +33,7 @@ final class Standbys implements Activity, MirrorListener {
   private final List<Cut> cuts = new ArrayList<>();
   private Optional<SimStandby> standby = Optional.empty();
   private Optional<Promotion.Reached> promoted = Optional.empty();
-  private List<KeyValue> rows = List.of();
-  private long readMillis;
+  private Optional<CopiedRows> rows = Optional.empty();
 
   Standbys(RandomGenerator random) {
     this.random = random;
@@ -115,17 +108,7 @@ final class Standbys implements Activity, MirrorListener {
     run.await("the standby has started", cluster.nodes().get(0)::isStarted);
     run.awaitSlowly("the standby is promoted", () -> isPromoted(run));
     run.await(cluster.operator().put("after the promotion", ""));
-    rows =
-        run.await(
-                cluster
-                    .operator()
-                    .scan(
-                        ScanRequest.newBuilder()
-                            .setLimit(KeyLimits.SCAN_ROWS_MAX)
-                            .setWithLockKeys(true)
-                            .build()))
-            .getRowsList();
-    readMillis = cluster.trueMillis();
+    rows = Optional.of(CopiedRows.read(run, cluster));
   }
 
   /** Only a standby that is in the middle of a copy gets a mirror again. */
@@ -145,43 +128,15 @@ final class Standbys implements Activity, MirrorListener {
   public void judge(Run run, ReferenceModel model) {
     int shards = run.cluster.config().shards();
     long[] positions = promoted.orElseThrow().token().positions(run.cluster.id(), 0, shards);
-    SortedMap<ByteString, Row> expected = new TreeMap<>(KeyOrder.UNSIGNED);
-    long highest = 0;
     for (int shard = 0; shard < shards; shard++) {
-      expected.putAll(run.applied.ledger().rows(shard, positions[shard]));
-      highest = Math.max(highest, run.applied.ledger().of(shard).size());
       for (Cut cut : cuts) {
         Check.that(cut.position(shard) <= positions[shard], "standby: it has lost the %s", cut);
       }
     }
+    SortedMap<ByteString, Row> expected = CopiedRows.originals(run, positions);
     expected.put(ByteString.copyFromUtf8("after the promotion"), Row.of(ByteString.EMPTY, 0));
-    for (KeyValue row : rows) {
-      Row original = expected.remove(row.getKey());
-      Check.that(
-          original != null && isCopy(row, original),
-          "standby: it has %s, and the cut has %s",
-          row,
-          String.valueOf(original));
-      Check.that(
-          row.getVersion() > highest, "standby: the primary has issued the version of %s", row);
-    }
-    expected.forEach(
-        (key, row) ->
-            Check.that(
-                mayHaveEnded(row.lifetime()), "standby: it lacks %s, which is %s", key, row));
+    rows.orElseThrow().requireEqual("standby", expected);
+    rows.orElseThrow().requireNewVersions("standby", run);
     run.reached("standby at a cut", cuts.size());
-  }
-
-  /** A leased key gets a deadline in place of its lease. */
-  private static boolean isCopy(KeyValue copy, Row row) {
-    return copy.getValue().equals(row.value())
-        && (row.lifetime().lease() != 0
-            ? copy.getExpiresAtMs() != 0
-            : copy.getExpiresAtMs() == row.lifetime().expiresAt());
-  }
-
-  private boolean mayHaveEnded(Lifetime lifetime) {
-    return lifetime.lease() != 0
-        || (lifetime.expiresAt() != 0 && lifetime.expiresAt() <= readMillis);
   }
 }

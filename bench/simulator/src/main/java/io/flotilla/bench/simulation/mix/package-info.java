@@ -10,6 +10,8 @@
  * ├ LargeDeletes                             deletes many keys of its own in several steps
  * ├ Watches, JudgedWatcher, Backups          features that read what it has written
  * ├ Feeds, JudgedFeed, Route                 feeds; library or plain gRPC, and the judge of gaps
+ * ├ Archives, Series, Restores               backups and the archive; their store; their judge
+ * ├ Standbys, CopiedRows                     a mirror; the judge of a second cluster's rows
  * ├ ListTransactions, TransactIds            transactions on keys of their own
  * ├ RedisClients                             clients of the Redis port, on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds

@@ -172,6 +172,8 @@ public final class SeedRun {
     } catch (AssertionError broken) {
       Simulation simulation = run.simulation;
       failure = Optional.of(Failure.of(seed, simulation.now(), simulation.trace(), broken));
+    } finally {
+      run.activities.values().forEach(Activity::close);
     }
     return new SeedResult(
         mix.option,

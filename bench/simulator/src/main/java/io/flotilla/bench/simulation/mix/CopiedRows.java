@@ -1,0 +1,81 @@
+package io.flotilla.bench.simulation.mix;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The rows of a second cluster, which a mirror or a restore has filled.
+ *
+ * @param readMillis the true time just after they were read
+ */
+record CopiedRows(List<KeyValue> rows, long readMillis) {
+  static CopiedRows read(Run run, SimCluster copy) {
+    ScanRequest all =
+        ScanRequest.newBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).setWithLockKeys(true).build();
+    return new CopiedRows(run.await(copy.operator().scan(all)).getRowsList(), copy.trueMillis());
+  }
+
+  /** The rows of the first cluster when its shards were at these positions. */
+  static SortedMap<ByteString, Row> originals(Run run, long[] positions) {
+    SortedMap<ByteString, Row> rows = new TreeMap<>(KeyOrder.UNSIGNED);
+    for (int shard = 0; shard < positions.length; shard++) {
+      rows.putAll(run.applied.ledger().rows(shard, positions[shard]));
+    }
+    return rows;
+  }
+
+  /** Only keys that may have expired may be missing. */
+  void requireEqual(String rule, SortedMap<ByteString, Row> originals) {
+    SortedMap<ByteString, Row> missing = new TreeMap<>(originals);
+    for (KeyValue row : rows) {
+      Row original = missing.remove(row.getKey());
+      Check.that(
+          original != null && isCopy(row, original),
+          "%s: it has %s, and the cut has %s",
+          rule,
+          row,
+          String.valueOf(original));
+    }
+    missing.forEach(
+        (key, row) ->
+            Check.that(
+                mayHaveEnded(row.lifetime()),
+                "%s: it lacks %s, which is %s",
+                rule,
+                key.toStringUtf8(),
+                row));
+  }
+
+  /** No version may be one that the first cluster has issued. */
+  void requireNewVersions(String rule, Run run) {
+    for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
+      long issued = run.applied.ledger().of(shard).size();
+      for (KeyValue row : rows) {
+        Check.that(row.getVersion() > issued, "%s: the version of %s is not new", rule, row);
+      }
+    }
+  }
+
+  /** A leased key gets a deadline in place of its lease. */
+  private static boolean isCopy(KeyValue copy, Row row) {
+    return copy.getValue().equals(row.value())
+        && (row.lifetime().lease() != 0
+            ? copy.getExpiresAtMs() != 0
+            : copy.getExpiresAtMs() == row.lifetime().expiresAt());
+  }
+
+  private boolean mayHaveEnded(Lifetime lifetime) {
+    return lifetime.lease() != 0
+        || (lifetime.expiresAt() != 0 && lifetime.expiresAt() <= readMillis);
+  }
+}
