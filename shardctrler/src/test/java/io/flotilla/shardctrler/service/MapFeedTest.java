@@ -20,7 +20,6 @@ import io.flotilla.client.MapWatch;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.ControllerAnswer;
-import io.flotilla.internal.v1.ControllerCall;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.MapChanges;
@@ -123,22 +122,18 @@ final class MapFeedTest {
     SimNode node = simulation.node("leader");
     LoopServer server =
         new LoopServer(node.loop("main"), simulation.network().server(node, "leader:1"));
+    server.bind(PublicApi.Controller.QUERY, (query, reply) -> reply.answer(since("", 0)));
+    server.bind(PublicApi.Controller.WATCH_AFTER, (watch, reply) -> reply.answer(poll(watch)));
     server.bind(
-        PublicApi.Controller.QUERY.name(), (call, reply) -> reply.answer(feed.since("", 0)));
-    server.bind(
-        PublicApi.Controller.WATCH_AFTER.name(),
-        (call, reply) -> reply.answer(poll(call.request())));
-    server.bind(
-        InternalApi.Forward.CONTROLLER.name(),
+        InternalApi.Forward.CONTROLLER,
         (call, reply) -> {
-          ByteString answer = poll(ControllerCall.parseFrom(call.request()).getRequest());
-          reply.answer(ControllerAnswer.newBuilder().setAnswer(answer).build().toByteString());
+          ByteString answer = poll(WatchRequest.parseFrom(call.getRequest())).toByteString();
+          reply.answer(ControllerAnswer.newBuilder().setAnswer(answer).build());
         });
   }
 
-  private ByteString poll(ByteString bytes) throws InvalidProtocolBufferException {
-    WatchRequest request = WatchRequest.parseFrom(bytes);
-    return feed.since(request.getKnownCluster(), request.getAfterVersion());
+  private QueryResponse poll(WatchRequest request) throws InvalidProtocolBufferException {
+    return since(request.getKnownCluster(), request.getAfterVersion());
   }
 
   private QueryResponse since(String cluster, long version) throws InvalidProtocolBufferException {
