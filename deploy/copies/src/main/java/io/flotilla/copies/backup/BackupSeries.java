@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -89,7 +90,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     List<Cut> cuts = new ArrayList<>(byNumber.keySet());
     // SAFETY backups-follow-their-cuts: a backup that began later may have been completed first
     CutOrder.sort(cuts);
-    return Maps.toMap(cuts, byNumber::get);
+    return Maps.toMap(cuts, cut -> Objects.requireNonNull(byNumber.get(cut)));
   }
 
   /** The newest good backup below {@code parent}. */

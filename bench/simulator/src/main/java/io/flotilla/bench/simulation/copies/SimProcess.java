@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -128,7 +129,7 @@ public final class SimProcess implements CopySeams {
     try {
       return call.join();
     } catch (CompletionException failed) {
-      Throwables.throwIfUnchecked(failed.getCause());
+      Throwables.throwIfUnchecked(Objects.requireNonNullElse(failed.getCause(), failed));
       throw failed;
     }
   }

@@ -106,8 +106,9 @@ final class Series {
   /** docs/run/backups.md, "When a command fails", has the exit codes of these failures. */
   private boolean mayPass(Throwable failure) {
     if (failure instanceof CopyFailure copy) {
+      Throwable cause = copy.getCause();
       return copy.kind() == CopyFailure.Kind.UNAVAILABLE
-          || (copy.kind() == CopyFailure.Kind.UNFINISHED && mayPass(copy.getCause()));
+          || (copy.kind() == CopyFailure.Kind.UNFINISHED && cause != null && mayPass(cause));
     }
     if (failure instanceof FlotillaException call) {
       return switch (call.code()) {
