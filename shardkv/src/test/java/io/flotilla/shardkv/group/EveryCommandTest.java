@@ -72,6 +72,16 @@ final class EveryCommandTest {
           new Step.End(SHARD, ID, 1),
           new Step.Forget(TRANSACTION));
 
+  private static final List<Part.Write> WRITES =
+      Stream.of(
+              new Change.Put(BYTES),
+              new Change.Append(BYTES),
+              new Change.Increment(-3),
+              new Change.Replace(OptionalLong.empty(), BYTES),
+              new Change.Delete())
+          .map(change -> new Part.Write(KEY, change))
+          .toList();
+
   private static final Part PART = new Part(COMPARES, List.of(), List.of(), List.of());
 
   private static final List<KvCommand> COMMANDS =
@@ -122,6 +132,16 @@ final class EveryCommandTest {
       assertThat(KvCommandCodec.isKnown(entry)).as(command.toString()).isTrue();
       assertThat(KvCommandCodec.decode(entry)).contains(command);
       assertThat(TestGroup.serving(1).apply(command)).isNotInstanceOf(KvResult.Refused.class);
+    }
+  }
+
+  @Test
+  void theWritesOfATransactionSurviveTheLog() {
+    for (Part.Write write : WRITES) {
+      Part part = new Part(List.of(), List.of(write), List.of(write), List.of());
+      KvCommand prepare = new KvCommand.Prepare(SHARD, 1, ID, 1, part);
+
+      assertThat(KvCommandCodec.decode(KvCommandCodec.encode(prepare))).contains(prepare);
     }
   }
 

@@ -9,6 +9,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.rules.ShardStatus.Verdict;
 import io.flotilla.shardkv.store.row.Namespace;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MoveRulesTest {
@@ -41,6 +42,25 @@ class MoveRulesTest {
     assertThat(target.value("a")).contains("1");
     assertThat(target.put(EARLY, 2, 1, "b", "2")).isEqualTo(written(2));
     assertThat(target.put(EARLY, 3, 1, "b", "3")).isEqualTo(written(3));
+  }
+
+  @Test
+  void aStatusNamesTheEpochOfTheMoveUntilTheShardIsServedAgain() {
+    assertThat(source.beginExport(2, 2, target).stamp().epoch()).isEqualTo(2);
+    assertThat(source.end(2, 3).stamp().epoch()).isEqualTo(3);
+  }
+
+  @Test
+  void aShardMovesAfterItsNotesWereDropped() {
+    Stream.of(
+            new ReservedStep.Reserve(Reservation.Use.STANDBY, 0, 0),
+            new ReservedStep.PutNote(1, TestGroup.bytes("staged")),
+            new ReservedStep.DropNotes())
+        .forEach(step -> source.apply(new KvCommand.Reserved(SHARD, OpId.NONE, 1, step)));
+    source.sendTo(target, 2, 2);
+
+    assertThat(target.activate(2, 2).phase()).isEqualTo(Phase.SERVING);
+    assertThat(target.state().tally().sessions()).isOne();
   }
 
   @Test

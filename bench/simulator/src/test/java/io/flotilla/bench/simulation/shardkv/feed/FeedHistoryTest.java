@@ -115,6 +115,7 @@ final class FeedHistoryTest extends WatchScene {
         .isBetween(100L << 10, 128L << 10);
     expectFailure(
         scene.await(client.feed(OFTEN.from(start.token()))).next(), FlotillaException.Code.TOO_OLD);
+    assertThat(scene.simulation().meter().counted("flotilla_feed_history_damaged_total")).isZero();
 
     scene.pass(30 * SECOND);
     assertThat(filesOn(disk)).isEmpty();
