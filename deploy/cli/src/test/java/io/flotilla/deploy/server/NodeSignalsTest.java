@@ -147,8 +147,9 @@ final class NodeSignalsTest {
     return new String(JsonText.bytes(new ClusterHealth(reports)), StandardCharsets.UTF_8);
   }
 
+  /** Until they are collected, the TLS contexts of earlier tests warn of their deleted files. */
   private String logged() {
-    return err.toString(StandardCharsets.UTF_8);
+    return err.toString(StandardCharsets.UTF_8).replaceAll("(?m)^.*\"flotilla-tls-.*\\R", "");
   }
 
   private static ServerNode started(ServerConfig config) throws Exception {

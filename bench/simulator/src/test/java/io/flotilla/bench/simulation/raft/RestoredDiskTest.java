@@ -151,6 +151,9 @@ final class RestoredDiskTest {
   @Test
   void aWitnessReportsTheWritesThatItsGroupHasLost() throws DiskException {
     begin(1);
+    // The copy must know the term of the lost write, or the fork takes the same term again.
+    transferLeadership(1);
+    pass(SECOND);
     DiskImage copy = writeWithoutNode3(0);
     pass(SECOND);
     simulation.network().isolate(node(1).process());

@@ -33,6 +33,11 @@ class RedisContentionTest {
 
   @Test
   void hotCounterIsNoSlowerThanSpreadOnes() {
+    // All keys must be equally far from the port.
+    for (int gid = 1; gid <= 2; gid++) {
+      redis.scene.await(redis.scene.operator().admin().transferLeader(gid, 2));
+    }
+    redis.scene.pass(1_000 * RedisScene.MILLI);
     Cost spread = run(1, number -> "INCR spread" + number);
     Cost hot = run(1, number -> "INCR hot");
 

@@ -121,6 +121,7 @@ final class RedisPortTest {
     Link link = new Link(doomed.id() % 3 + 1, false);
     int target = 3 - gid();
     long count = 0;
+    CompletableFuture<?> move = new CompletableFuture<>();
     for (int round = 0; round < 30 || gid() != target; round++) {
       assertThat(round).isLessThan(1_000);
       link.send("INCR key\r\n");
@@ -130,8 +131,9 @@ final class RedisPortTest {
         long before = group.raft().status().commitIndex();
         until(() -> group.raft().status().commitIndex() > before);
         doomed.process().crash(true);
-      } else if (round == 20) {
-        var unused = cluster.operator().admin().move(shard(), target);
+      } else if (round == 20 || move.isCompletedExceptionally()) {
+        // A request that goes to the dead node ends with an unknown outcome.
+        move = cluster.operator().admin().move(shard(), target);
       }
       assertThat(link.await(1)).containsExactly(Reply.of(++count));
       simulation.runFor(20 * MILLI);
