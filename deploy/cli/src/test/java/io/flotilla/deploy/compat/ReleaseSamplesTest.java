@@ -214,10 +214,8 @@ final class ReleaseSamplesTest {
     Map<String, String> env = new TreeMap<>(login);
     env.put("FLOTILLA_ENDPOINTS", node.endpoint());
     env.put("FLOTILLA_CA", path("certs/ca.crt"));
-    // Checking a password takes seconds on a busy machine.
-    CommandResult.run(env, new byte[0], "put", "--timeout=60s", prefix + "own", "v").succeeded();
-    CommandResult.run(env, new byte[0], "put", "--timeout=60s", "foreign", "v")
-        .refused("role write");
+    CommandResult.run(env, new byte[0], "put", prefix + "own", "v").succeeded();
+    CommandResult.run(env, new byte[0], "put", "foreign", "v").refused("role write");
   }
 
   private void assertHoldsTheRecords(SingleNode node) throws IOException {
