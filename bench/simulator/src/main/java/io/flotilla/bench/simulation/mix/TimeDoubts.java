@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
@@ -13,7 +14,9 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Judge;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.model.Allowances;
+import io.flotilla.internal.v1.RelayRequest;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.detour.Relay;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardListener;
 import io.flotilla.shardkv.rules.ShardState;
@@ -245,12 +248,25 @@ public final class TimeDoubts implements Judge {
     @Override
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+      RelayRequest meant = unwrapped(address, method, request);
+      boolean isReading = meant.getMethod().equals(CLOCK_READ);
       rpc.ask(
           address,
           method,
           request,
           timeoutNanos,
-          method.equals(CLOCK_READ) ? timed(address, reply) : reply);
+          isReading ? timed(meant.getAddress(), reply) : reply);
+    }
+
+    /** A reading counts as well if it goes through a third node. */
+    private static RelayRequest unwrapped(String address, String method, ByteString request) {
+      try {
+        return method.equals(Relay.CALL)
+            ? RelayRequest.parseFrom(request)
+            : RelayRequest.newBuilder().setAddress(address).setMethod(method).build();
+      } catch (InvalidProtocolBufferException malformed) {
+        throw new AssertionError(malformed);
+      }
     }
 
     private RpcReply timed(String address, RpcReply reply) {
