@@ -8,6 +8,9 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.DiskTiming;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -78,12 +82,13 @@ public final class StarvedMajority {
     Collections.rotate(members, random.nextInt(members.size()));
     ClusterNode third = members.remove(0);
     breakLink(members.get(0).process(), members.get(1).process());
+    long roundsBehind = roundsBetween(members.get(0), members.get(1));
     if (random.nextInt(3) == 0) {
       restart(members);
     }
     slowDown(stallNanos, connectNanos, new DiskTiming(0, 0, syncNanos / 2, syncNanos, 0));
     third.process().crash(random.nextBoolean());
-    requireService(map);
+    requireService(map, roundsBehind);
     slowDown(0, 0, DiskTiming.SSD);
     third.restart();
   }
@@ -100,6 +105,21 @@ public final class StarvedMajority {
     }
     simulation.runFor(random.nextLong(5 * SECOND, 20 * SECOND));
     network.heal(one, other);
+  }
+
+  /**
+   * How many full windows of entries one of the two lacks. docs/understand/raft.md: "If the
+   * majority needs a replica that is behind, that replica catches up first."
+   */
+  private long roundsBetween(ClusterNode one, ClusterNode other) {
+    Map<GroupId, GroupStatus> theirs = other.host().orElseThrow().statuses();
+    long entries = 0;
+    for (Map.Entry<GroupId, GroupStatus> own : one.host().orElseThrow().statuses().entrySet()) {
+      GroupStatus their = theirs.getOrDefault(own.getKey(), own.getValue());
+      entries = Math.max(entries, Math.abs(own.getValue().last().index() - their.last().index()));
+    }
+    RaftConfig raft = cluster.config().raft();
+    return entries / ((long) raft.maxEntriesPerMessage() * raft.maxInflightMessages());
   }
 
   /** Restarted nodes have no connections and no session ids yet. */
@@ -121,11 +141,11 @@ public final class StarvedMajority {
     }
   }
 
-  private void requireService(ShardMap map) {
+  private void requireService(ShardMap map, long roundsBehind) {
     long boundNanos =
         Liveness.SERVED_TIMEOUTS * cluster.config().raft().electionMaxNanos()
             + 2 * connectNanos
-            + SYNCS * commitNanos(syncNanos, stallNanos);
+            + (SYNCS + roundsBehind) * commitNanos(syncNanos, stallNanos);
     FlotillaClient client = cluster.client("late client", Duration.ofNanos(boundNanos));
     TreeMap<Integer, CompletableFuture<Boolean>> calls = new TreeMap<>();
     for (ByteString key : Demands.keyOfEachGroup(map, "starved-")) {
