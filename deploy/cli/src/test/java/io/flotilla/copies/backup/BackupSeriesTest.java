@@ -91,25 +91,26 @@ final class BackupSeriesTest {
     CommandResult.run("ctl", "verify-backup", copy).succeeded();
   }
 
-  @Test
-  void overtakenBackupKeepsItsBaseAndDoesNotDisplaceTheLaterOne() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void overtakenBackupKeepsItsBaseAndDisplacesNoLaterOne(int keep) throws IOException {
     job.addTo(bucket(), Optional.of(1));
     Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
     Place overtaken =
         FakeBucket.at(
             temp,
             name -> {
-              if (name.startsWith(BackupWriter.PREFIX)) {
-                job.addTo(compressed, Optional.of(1));
+              for (int i = 0; i < keep && name.startsWith(BackupWriter.PREFIX); i++) {
+                job.addTo(compressed, Optional.of(keep));
               }
             });
-    client.put("overtaken", "1").join();
+    client.put("overtaken", "by " + keep).join();
 
-    SavedBackup saved = job.addTo(overtaken, Optional.of(1));
+    SavedBackup saved = job.addTo(overtaken, Optional.of(keep));
 
     List<SavedBackup> kept = List.copyOf(BackupSeries.byCut(bucket()).values());
-    assertThat(kept).hasSize(2).first().hasToString(saved.toString());
-    assertPoolHoldsOnly(kept.get(0), kept.get(1));
+    assertThat(kept).hasSize(1 + keep).first().hasToString(saved.toString());
+    assertPoolHoldsOnly(kept.toArray(SavedBackup[]::new));
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.flotilla.copies.backup;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Streams;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.archive.CutOrder;
@@ -136,8 +135,8 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
 
   /**
    * Keeps the newest {@code count} good backups, and a few marked ones that are newer than all of
-   * them. While there is such a marked one, it keeps every good one. The backup of the latest
-   * moment stays too, because a slower one can get a higher number.
+   * them. While there is such a marked one, it keeps every good one. The backups of the {@code
+   * count} latest moments stay too, because a slower one can get a higher number.
    */
   final void prune(int count) throws IOException {
     List<String> names = complete(parent);
@@ -148,11 +147,14 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
             .filter(BackupSeries::isGood)
             .limit(marked.isEmpty() ? count : names.size())
             .toList();
-    Optional<String> latest =
-        Streams.findLast(byCut(parent).values().stream()).map(Object::toString);
+    List<String> latest =
+        Lists.reverse(List.copyOf(byCut(parent).values())).stream()
+            .limit(count)
+            .map(Object::toString)
+            .toList();
     for (String name : names) {
-      // SAFETY the-latest-backup-stays: the archive may have been pruned up to it
-      boolean isLatest = latest.equals(Optional.of(parent.child(name).toString()));
+      // SAFETY the-latest-backups-stay: the archive may begin at one of them
+      boolean isLatest = latest.contains(parent.child(name).toString());
       if (!marked.contains(name) && !good.contains(name) && !isLatest) {
         delete(name);
       }

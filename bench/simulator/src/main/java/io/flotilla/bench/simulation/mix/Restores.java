@@ -130,11 +130,15 @@ final class Restores {
   }
 
   /**
-   * docs/run/backups.md: the archiver "deletes only the changes before the oldest" backup. A slow
-   * backup of an earlier moment may be completed after that, and then stands alone.
+   * docs/run/backups.md: the archiver "deletes only the changes before the oldest" backup, and
+   * {@code --keep} may delete the backup at which the archive begins. A slow backup of an earlier
+   * moment may be completed after that, and then stands alone.
    */
   private Cut firstBackupWithArchive() {
-    List<Cut> deleted = series.cutsOfFiles(/* exist= */ false);
+    List<Cut> deleted = new ArrayList<>(series.cutsOfFiles(/* exist= */ false));
+    series.beginnings().stream()
+        .filter(cut -> backups.stream().noneMatch(backup -> Series.isSame(backup, cut)))
+        .forEach(deleted::add);
     return backups.stream()
         .filter(backup -> deleted.stream().allMatch(cut -> Series.holds(backup, cut.positions())))
         .min(ORDER)

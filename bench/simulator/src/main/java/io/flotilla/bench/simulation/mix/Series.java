@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.mix;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
 import io.flotilla.bench.simulation.copies.SimProcess;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -78,6 +80,19 @@ final class Series {
   /** The cuts at which the files of the archive begin and end: those that exist, or the others. */
   List<Cut> cutsOfFiles(boolean exist) {
     return List.copyOf(Multimaps.filterKeys(stored, path -> store.has(path) == exist).values());
+  }
+
+  /** The cuts at which a file of the archive begins, although no file ends there. */
+  List<Cut> beginnings() {
+    List<List<Cut>> files = Lists.partition(cutsOfFiles(/* exist= */ true), 2);
+    return files.stream()
+        .map(file -> file.get(0))
+        .filter(from -> files.stream().noneMatch(file -> isSame(file.get(1), from)))
+        .toList();
+  }
+
+  static boolean isSame(Cut one, Cut other) {
+    return Arrays.equals(one.positions(), other.positions());
   }
 
   /** Counts the situations that the commands have met. */
