@@ -82,6 +82,8 @@ public final class ChainWatch {
       }
     }
     questions.keySet().removeIf(peer -> peer == node.self().node() || node.find(peer).isEmpty());
+    // SAFETY unheard-peers-outvote-nobody: only Raft's link shows that a peer runs on an older disk
+    questions.keySet().removeAll(node.host().linksDown());
     Round round = new Round(questions.size());
     questions.forEach((peer, question) -> round.ask(node.find(peer).orElseThrow(), question));
   }

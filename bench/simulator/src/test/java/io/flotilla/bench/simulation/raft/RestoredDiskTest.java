@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
@@ -12,6 +13,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.rollback.LineageFile;
+import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
@@ -151,7 +153,7 @@ final class RestoredDiskTest {
   @Test
   void aWitnessReportsTheWritesThatItsGroupHasLost() throws DiskException {
     begin(1);
-    // The copy must know the term of the lost write, or the fork takes the same term again.
+    // The copy knows the term of the lost write, so the fork takes a later one.
     transferLeadership(1);
     pass(SECOND);
     DiskImage copy = writeWithoutNode3(0);
@@ -179,6 +181,30 @@ final class RestoredDiskTest {
     assertNoAlarm();
     node(3).process().crash(false);
     assertThat(get()).isEqualTo("forked");
+  }
+
+  @Test
+  void aWitnessKeepsItsWritesWhenTheForkTakesTheirTerm() {
+    begin(1);
+    transferLeadership(2);
+    pass(SECOND);
+    node(3).process().crash(false);
+    DiskImage copy = node(2).process().disk().image();
+    transferLeadership(1);
+    put("new");
+    node(2).process().crash(false);
+    simulation.network().isolate(node(1).process());
+    startOn(2, copy);
+    node(3).restart();
+    put("forked");
+    transferLeadership(3);
+
+    simulation.network().heal(node(1).process(), node(3).process());
+
+    until("the alarm", () -> hasSaid(1, "differ"));
+    pass(20 * SECOND);
+    assertThat(hasSaid(1, "there is no automatic repair")).isTrue();
+    assertThat(chainOf(1)).isNotEqualTo(chainOf(3));
   }
 
   @Test
@@ -297,7 +323,14 @@ final class RestoredDiskTest {
   }
 
   private void transferLeadership(int id) {
+    // A call that changes something is sent once, so this read first finds a node that answers.
+    await(cluster.operator().admin().status());
     await(cluster.operator().admin().transferLeader(1, id));
+  }
+
+  private long chainOf(int id) {
+    KvMachine machine = node(id).operations().orElseThrow().group(1).orElseThrow().machine();
+    return Iterables.getLast(machine.chainPoints()).chain();
   }
 
   private void startOn(int id, DiskImage image) {
