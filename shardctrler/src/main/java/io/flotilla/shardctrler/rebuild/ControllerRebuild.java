@@ -5,6 +5,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.internal.v1.SeatsResponse;
@@ -98,8 +99,8 @@ public final class ControllerRebuild {
 
   /** A firewall may hide the controller's nodes from this machine, and not from the other nodes. */
   private CompletableFuture<?> requireLost(Inventory found) {
-    return NodeCalls.all(
-        found.nodes().stream().map(Inventory.NodeReport::address).map(this::requireLost));
+    return Futures.all(
+        found.nodes().stream().map(Inventory.NodeReport::address).map(this::requireLost).toList());
   }
 
   private CompletableFuture<Boolean> requireLost(NodeAddress node) {
@@ -154,8 +155,8 @@ public final class ControllerRebuild {
 
   private CompletableFuture<List<SeatsResponse>> tell(
       Stream<NodeAddress> nodes, SeatsRequest seats) {
-    return NodeCalls.all(
-        nodes.map(node -> calls.ask(node.client(), InternalApi.Node.SEATS, seats)));
+    return Futures.all(
+        nodes.map(node -> calls.ask(node.client(), InternalApi.Node.SEATS, seats)).toList());
   }
 
   private static SeatsRequest.Builder seatsOf(RebuiltState state) {

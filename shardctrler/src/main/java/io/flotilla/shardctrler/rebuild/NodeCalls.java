@@ -10,7 +10,6 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** Idempotent calls to single nodes, retried until a deadline. Owned by the loop. */
 final class NodeCalls {
@@ -25,13 +24,6 @@ final class NodeCalls {
     this.loop = seams.loop();
     this.retry = new Retry(loop, seams.rpc(), seams.random());
     this.timeoutNanos = timeoutNanos;
-  }
-
-  /** The results of all {@code calls}, in their order. */
-  static <T> CompletableFuture<List<T>> all(Stream<CompletableFuture<T>> calls) {
-    List<CompletableFuture<T>> started = calls.toList();
-    return CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> started.stream().map(CompletableFuture::join).toList());
   }
 
   /** Completes on the loop, when the next attempt is due. Any thread. */

@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ShardMaps;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.internal.v1.GroupsReport;
 import io.flotilla.internal.v1.GroupsReportRequest;
 import io.flotilla.internal.v1.HelloRequest;
@@ -51,7 +52,8 @@ final class NodeSurvey {
   }
 
   private CompletableFuture<Boolean> visit(Stream<String> addresses) {
-    return NodeCalls.all(addresses.filter(asked::add).map(this::visit)).thenApply(all -> true);
+    return Futures.all(addresses.filter(asked::add).map(this::visit).toList())
+        .thenApply(all -> true);
   }
 
   /** A node that is silent, or has an empty disk, holds nothing to rebuild from. */
@@ -106,7 +108,7 @@ final class NodeSurvey {
 
   /** Only a leader knows what a group with a majority has committed. */
   private CompletableFuture<Inventory> collect(boolean settle, long deadline) {
-    return NodeCalls.all(reached.values().stream().map(found -> reportAgain(found, settle)))
+    return Futures.all(reached.values().stream().map(found -> reportAgain(found, settle)).toList())
         .thenApply(Inventory::new)
         .thenCompose(
             inventory -> {

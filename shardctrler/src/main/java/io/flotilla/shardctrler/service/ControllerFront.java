@@ -35,7 +35,8 @@ final class ControllerFront {
       server.bind(method, (call, reply) -> loop.execute(() -> route(call, reply)));
     }
     new LoopServer(loop, server).bind(InternalApi.Forward.CONTROLLER, this::serveForwarded);
-    server.bindStream(Controller.WATCH.name(), stream -> new WatchStream(loop, caller(), stream));
+    server.bindStream(
+        Controller.WATCH.name(), stream -> new WatchStream(loop, caller(), stream).listener());
     relay.start();
   }
 

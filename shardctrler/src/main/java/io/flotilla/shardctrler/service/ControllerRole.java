@@ -37,12 +37,7 @@ public final class ControllerRole implements NodeRole {
   private Optional<Scope> life = Optional.empty();
   private Runnable observer = () -> {};
 
-  /** A role that has not started. */
-  public ControllerRole(ControllerConfig config) {
-    this(config, Optional.empty());
-  }
-
-  /** A role that also keeps {@code users} current, as a node with TLS needs. */
+  /** A role that has not started. It keeps {@code users} current, as a node with TLS needs. */
   public ControllerRole(ControllerConfig config, Optional<LocalUsers> users) {
     this.users = users;
     this.config = config;

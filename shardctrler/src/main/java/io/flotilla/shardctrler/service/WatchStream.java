@@ -2,7 +2,7 @@ package io.flotilla.shardctrler.service;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.LocalCaller;
-import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.LoopListener;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.request.PublicApi.Controller;
@@ -13,7 +13,7 @@ import io.flotilla.v1.WatchRequest;
  * Streams maps to one client through successive long polls, which follow the leader. Nothing is
  * sent between maps, and at most one map is queued for a client that does not read.
  */
-final class WatchStream implements RpcStream.Listener {
+final class WatchStream {
   private static final long RETRY_NANOS = 200_000_000L;
 
   private final EventLoop loop;
@@ -30,29 +30,15 @@ final class WatchStream implements RpcStream.Listener {
     this.stream = stream;
   }
 
-  @Override
-  public void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          asked(frame);
-          taken.run();
-        });
+  RpcStream.Listener listener() {
+    return new LoopListener(loop, this::asked, this::ready, reason -> isClosed = true);
   }
 
-  @Override
-  public void onReady() {
-    loop.execute(
-        () -> {
-          if (isAwaitingReady) {
-            isAwaitingReady = false;
-            poll();
-          }
-        });
-  }
-
-  @Override
-  public void onClosed(RpcFailure reason) {
-    loop.execute(() -> isClosed = true);
+  private void ready() {
+    if (isAwaitingReady) {
+      isAwaitingReady = false;
+      poll();
+    }
   }
 
   private void asked(ByteString frame) {

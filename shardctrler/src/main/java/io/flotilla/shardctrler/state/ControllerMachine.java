@@ -2,7 +2,6 @@ package io.flotilla.shardctrler.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.rebalance.Load;
 import io.flotilla.shardctrler.rebalance.LoadRebalancer;
@@ -20,12 +19,9 @@ public final class ControllerMachine {
   private final int understood;
   private ControllerState state;
 
-  /** The machine of {@code cluster}, which has that many shards, before its first command. */
-  public ControllerMachine(String cluster, int shardCount) {
-    this(cluster, shardCount, FeatureLevel.LATEST);
-  }
-
-  /** The same on a node whose release understands levels up to {@code understood}. */
+  /**
+   * A machine before its first command, on a release that knows levels up to {@code understood}.
+   */
   public ControllerMachine(String cluster, int shardCount, int understood) {
     this.shardCount = shardCount;
     this.understood = understood;

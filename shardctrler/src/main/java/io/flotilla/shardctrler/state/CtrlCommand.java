@@ -16,23 +16,7 @@ public sealed interface CtrlCommand {
    */
   record Register(
       NodeAddress node, String zone, boolean holdsData, int featureLevel, String host, int process)
-      implements CtrlCommand {
-    /** The first or only node of a process. */
-    public Register(
-        NodeAddress node, String zone, boolean holdsData, int featureLevel, String host) {
-      this(node, zone, holdsData, featureLevel, host, 0);
-    }
-
-    /** A node without {@code node.host}. */
-    public Register(NodeAddress node, String zone, boolean holdsData, int featureLevel) {
-      this(node, zone, holdsData, featureLevel, "");
-    }
-
-    /** A data node of this release, without a zone. */
-    public Register(NodeAddress node) {
-      this(node, "", true, FeatureLevel.LATEST);
-    }
-  }
+      implements CtrlCommand {}
 
   /**
    * Raises the cluster's {@link FeatureLevel}.

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -62,7 +63,8 @@ final class MoveWalkTest {
 
   private static final class Walk {
     private final Random random;
-    private final ControllerMachine machine = new ControllerMachine("", SHARDS);
+    private final ControllerMachine machine =
+        new ControllerMachine("", SHARDS, FeatureLevel.LATEST);
     private final TreeMap<GroupId, GroupModel> groups = new TreeMap<>();
     private final List<Sent> sent = new ArrayList<>();
     private final List<Answer> answers = new ArrayList<>();
@@ -74,7 +76,9 @@ final class MoveWalkTest {
 
     Walk(int seed) {
       random = new Random(seed);
-      apply(new CtrlCommand.Register(new NodeAddress(1, 1, "a:1", "a:2")));
+      apply(
+          new CtrlCommand.Register(
+              new NodeAddress(1, 1, "a:1", "a:2"), "", true, FeatureLevel.LATEST, "", 0));
       join(1);
       join(2);
     }

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.sim.SimNode;
@@ -13,7 +14,7 @@ final class SessionExpiryTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final Simulation simulation = new Simulation(5);
-  private final ControllerMachine machine = new ControllerMachine("", 16);
+  private final ControllerMachine machine = new ControllerMachine("", 16, FeatureLevel.LATEST);
 
   private SessionExpiry expiry() {
     SimNode node = simulation.node("controller");

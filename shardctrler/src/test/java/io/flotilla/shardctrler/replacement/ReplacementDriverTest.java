@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.replacement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.runtime.Scope;
@@ -29,7 +30,7 @@ final class ReplacementDriverTest {
   private static final int SPARE = 9;
 
   private final Simulation simulation = new Simulation(3);
-  private final ControllerMachine machine = new ControllerMachine("", 16);
+  private final ControllerMachine machine = new ControllerMachine("", 16, FeatureLevel.LATEST);
   private final SimNode controller = simulation.node("controller");
   private final Scope leadership = new Scope(controller.loop("main"));
   private final ReplacementDriver driver = driver();
@@ -37,7 +38,9 @@ final class ReplacementDriverTest {
   ReplacementDriverTest() {
     for (int node = 1; node <= SPARE; node++) {
       String address = "node" + node + ":1";
-      apply(new CtrlCommand.Register(new NodeAddress(node, node, address, address)));
+      apply(
+          new CtrlCommand.Register(
+              new NodeAddress(node, node, address, address), "", true, FeatureLevel.LATEST, "", 0));
     }
     for (int gid = 1; gid <= GROUPS; gid++) {
       apply(new CtrlCommand.Join(List.of(new CtrlCommand.NewGroup(gid, List.of(gid))), true));

@@ -87,7 +87,7 @@ final class SimServer {
   private void boot() {
     isStarted = false;
     List<NodeRole> roles = new ArrayList<>();
-    ControllerRole role = new ControllerRole(config);
+    ControllerRole role = new ControllerRole(config, Optional.empty());
     controller = Optional.of(role);
     roles.add(role);
     roles.add(groups.role());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;
 import io.flotilla.shardctrler.state.CtrlCommand.Ack;
@@ -40,7 +41,7 @@ final class CodecTest {
   private static final MoveTally TALLY = new MoveTally(5, 6, 7, 8);
   private static final List<CtrlCommand> ALL =
       List.of(
-          new Register(new NodeAddress(3, -9, "a:1", "b:2"), "north", false, 1),
+          new Register(new NodeAddress(3, -9, "a:1", "b:2"), "north", false, 1, "", 0),
           new RaiseLevel(2, List.of(1, 3)),
           new Found(
               List.of(new NodeAddress(1, 5, "a:1", "b:2"), new NodeAddress(2, 6, "c:1", "d:2")),
@@ -132,7 +133,7 @@ final class CodecTest {
   void decodedStateIsEqualAndBehavesTheSame() {
     Random random = new Random(5);
     Controller controller = new Controller();
-    ControllerMachine twin = new ControllerMachine("", Controller.SHARDS);
+    ControllerMachine twin = new ControllerMachine("", Controller.SHARDS, FeatureLevel.LATEST);
     twin.decode(controller.machine.encode());
     for (int round = 0; round < 3_000; round++) {
       ByteString entry = CommandCodec.encode(anyCommand(random));
@@ -165,7 +166,14 @@ final class CodecTest {
       case 10 -> new Replace(gid, 1 + random.nextInt(9), 1 + random.nextInt(9));
       case 11 -> new Drain(1 + random.nextInt(9), random.nextInt(3) == 0);
       case 12 -> new GiveUp(move, "chance");
-      case 13 -> new Register(new NodeAddress(9, 109 + random.nextInt(3), "n9:1", "n9:2"));
+      case 13 ->
+          new Register(
+              new NodeAddress(9, 109 + random.nextInt(3), "n9:1", "n9:2"),
+              "",
+              true,
+              FeatureLevel.LATEST,
+              "",
+              0);
       default -> random.nextBoolean() ? new Rebalance() : new Pin(shard, random.nextBoolean());
     };
   }

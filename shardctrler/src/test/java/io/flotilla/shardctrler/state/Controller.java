@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.state.CtrlCommand.Ack;
@@ -18,11 +19,11 @@ final class Controller {
   static final int SHARDS = 16;
   static final int NODES = 9;
 
-  final ControllerMachine machine = new ControllerMachine("", SHARDS);
+  final ControllerMachine machine = new ControllerMachine("", SHARDS, FeatureLevel.LATEST);
 
   Controller() {
     for (int node = 1; node <= NODES; node++) {
-      changed(new CtrlCommand.Register(address(node)));
+      changed(new CtrlCommand.Register(address(node), "", true, FeatureLevel.LATEST, "", 0));
     }
   }
 

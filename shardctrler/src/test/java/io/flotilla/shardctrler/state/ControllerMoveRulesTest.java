@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;
@@ -228,7 +229,10 @@ final class ControllerMoveRulesTest {
     long version = controller.join(1);
     int member = Controller.group(1).nodes().get(0);
     NodeAddress moved = new NodeAddress(member, 100 + member, "new:1", "new:2");
-    assertThat(controller.changed(new CtrlCommand.Register(moved))).isEqualTo(version + 1);
+    assertThat(
+            controller.changed(
+                new CtrlCommand.Register(moved, "", true, FeatureLevel.LATEST, "", 0)))
+        .isEqualTo(version + 1);
     assertThat(controller.state().map().groups().get(1).nodes()).contains(moved);
   }
 
@@ -252,8 +256,10 @@ final class ControllerMoveRulesTest {
   void aClusterNeverIssuesTheSessionsOfAnother() {
     List<Long> blocks = new ArrayList<>();
     for (String cluster : List.of("b0", "b1", "another")) {
-      ControllerMachine machine = new ControllerMachine(cluster, Controller.SHARDS);
-      machine.apply(new CtrlCommand.Register(Controller.address(1)));
+      ControllerMachine machine =
+          new ControllerMachine(cluster, Controller.SHARDS, FeatureLevel.LATEST);
+      machine.apply(
+          new CtrlCommand.Register(Controller.address(1), "", true, FeatureLevel.LATEST, "", 0));
       CtrlResult leased = machine.apply(new CtrlCommand.LeaseBlock(1, 101, 0));
       blocks.add(((CtrlResult.Leased) leased).block());
     }

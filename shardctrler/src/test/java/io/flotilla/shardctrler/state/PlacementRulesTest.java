@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
 import java.util.List;
@@ -115,7 +116,9 @@ final class PlacementRulesTest {
     controller.changed(new CtrlCommand.Assign(14, GID));
     change(new PlacementCommand.KeepLeader(GID, 2));
     controller.join(5);
-    controller.changed(new CtrlCommand.Register(new NodeAddress(1, 77, "n1:1", "n1:2")));
+    controller.changed(
+        new CtrlCommand.Register(
+            new NodeAddress(1, 77, "n1:1", "n1:2"), "", true, FeatureLevel.LATEST, "", 0));
     change(new PlacementCommand.PlaceReplica(GID, 1, 4));
     PlacementState before = controller.state().placement();
 
@@ -136,7 +139,7 @@ final class PlacementRulesTest {
   }
 
   private void setHost(int node, String host) {
-    controller.changed(new CtrlCommand.Register(Controller.address(node), "", true, 2, host));
+    controller.changed(new CtrlCommand.Register(Controller.address(node), "", true, 2, host, 0));
   }
 
   private void change(PlacementCommand command) {

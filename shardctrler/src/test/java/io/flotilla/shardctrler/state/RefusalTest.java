@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.state.CtrlCommand.Assign;
 import io.flotilla.shardctrler.state.CtrlCommand.Cancel;
@@ -102,13 +103,25 @@ final class RefusalTest {
 
   @Test
   void invalidNodeIsRefused() {
-    assertThat(controller.refused(new Register(new NodeAddress(0, 1, "a:1", "a:2"))))
+    assertThat(
+            controller.refused(
+                new Register(
+                    new NodeAddress(0, 1, "a:1", "a:2"), "", true, FeatureLevel.LATEST, "", 0)))
         .contains("start at 1");
-    assertThat(controller.refused(new Register(new NodeAddress(20, 0, "a:1", "a:2"))))
+    assertThat(
+            controller.refused(
+                new Register(
+                    new NodeAddress(20, 0, "a:1", "a:2"), "", true, FeatureLevel.LATEST, "", 0)))
         .contains("start at 1");
-    assertThat(controller.refused(new Register(new NodeAddress(20, 5, "", "a:2"))))
+    assertThat(
+            controller.refused(
+                new Register(
+                    new NodeAddress(20, 5, "", "a:2"), "", true, FeatureLevel.LATEST, "", 0)))
         .contains("address");
-    assertThat(controller.refused(new Register(new NodeAddress(20, 101, "a:1", "a:2"))))
+    assertThat(
+            controller.refused(
+                new Register(
+                    new NodeAddress(20, 101, "a:1", "a:2"), "", true, FeatureLevel.LATEST, "", 0)))
         .contains("belongs to node 1");
     assertThat(controller.refused(new CtrlCommand.LeaseBlock(20, 5, 0))).contains("not registered");
     assertThat(controller.refused(new CtrlCommand.LeaseBlock(1, 5, 0))).contains("not registered");

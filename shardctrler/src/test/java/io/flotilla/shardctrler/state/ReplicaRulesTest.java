@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.raft.ReplicaNumber;
@@ -83,7 +84,7 @@ final class ReplicaRulesTest {
   void wipedNodeGetsNewReplicasInEveryGroup() {
     join(2, 2, 3, 4);
     NodeAddress wiped = new NodeAddress(3, 777, "n3:1", "n3:2");
-    controller.changed(new Register(wiped));
+    controller.changed(new Register(wiped, "", true, FeatureLevel.LATEST, "", 0));
     for (int gid = 1; gid <= 2; gid++) {
       GroupMembers group = controller.state().map().groups().get(gid);
       assertThat(group.nodes()).contains(wiped, new NodeAddress(3, 103, "n3:1", ""));
@@ -97,8 +98,10 @@ final class ReplicaRulesTest {
 
   @Test
   void lastRegisteredDiskWins() {
-    controller.changed(new Register(new NodeAddress(3, 777, "n3:1", "n3:2")));
-    controller.changed(new Register(Controller.address(3)));
+    controller.changed(
+        new Register(
+            new NodeAddress(3, 777, "n3:1", "n3:2"), "", true, FeatureLevel.LATEST, "", 0));
+    controller.changed(new Register(Controller.address(3), "", true, FeatureLevel.LATEST, "", 0));
     settle(live(1), 1, 2, 3);
     assertThat(controller.state().map().groups().get(1).replicas()).containsExactly(1, 2, 3);
     assertThat(controller.state().map().groups().get(1).nodes()).contains(Controller.address(3));
@@ -126,7 +129,8 @@ final class ReplicaRulesTest {
     List<String> zones =
         List.of("north", "south", "south", "south", "north", "north", "west", "north", "north");
     for (int node = 1; node <= zones.size(); node++) {
-      controller.changed(new Register(Controller.address(node), zones.get(node - 1), true, 1));
+      controller.changed(
+          new Register(Controller.address(node), zones.get(node - 1), true, 1, "", 0));
     }
     controller.changed(new Drain(3, true));
     assertThat(live(1).to()).as("neither with node 1 nor with node 2").isEqualTo(7);
@@ -135,13 +139,13 @@ final class ReplicaRulesTest {
   @Test
   void controllerOnlyNodesGetNoDataReplicas() {
     for (int node = 4; node <= Controller.NODES; node++) {
-      controller.changed(new Register(Controller.address(node), "", false, 1));
+      controller.changed(new Register(Controller.address(node), "", false, 1, "", 0));
     }
     assertThat(controller.refused(new Drain(1, true))).contains("group 1 has nowhere to go");
     assertThat(controller.refused(new Replace(1, 1, 4))).contains("node 4 holds no data");
     assertThat(controller.refused(new Join(List.of(new NewGroup(2, List.of(4))), false)))
         .contains("node 4 holds no data");
-    controller.changed(new Register(Controller.address(5), "", true, 1));
+    controller.changed(new Register(Controller.address(5), "", true, 1, "", 0));
     controller.changed(new Drain(1, true));
     assertThat(live(1).to()).isEqualTo(5);
   }
@@ -201,7 +205,7 @@ final class ReplicaRulesTest {
     found();
     Seats before = controller.state().seats().orElseThrow();
     NodeAddress wiped = new NodeAddress(3, 777, "n3:1", "n3:2");
-    controller.changed(new Register(wiped));
+    controller.changed(new Register(wiped, "", true, FeatureLevel.LATEST, "", 0));
     Seats after = controller.state().seats().orElseThrow();
     assertThat(after.version()).isGreaterThan(before.version());
     assertThat(after.members().replicaOn(wiped)).hasValue(ReplicaNumber.of(3, 1));

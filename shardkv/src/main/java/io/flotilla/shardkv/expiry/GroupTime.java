@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.expiry;
 
-import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.rules.Now;
 import java.util.Optional;
@@ -24,21 +23,5 @@ public interface GroupTime {
   /** The last span in which this node did not run. */
   default Optional<Downtime> lastPause() {
     return Optional.empty();
-  }
-
-  /** Trusts one clock. */
-  static GroupTime of(WallClock clock) {
-    return new GroupTime() {
-      @Override
-      public Optional<Now> now(RaftGroup<?> group) {
-        long millis = clock.millis();
-        return Optional.of(new Now(millis, millis));
-      }
-
-      @Override
-      public long localMillis() {
-        return clock.millis();
-      }
-    };
   }
 }

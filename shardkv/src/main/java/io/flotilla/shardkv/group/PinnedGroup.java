@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.group;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
@@ -99,13 +100,7 @@ public final class PinnedGroup implements AutoCloseable {
 
   /** The shards that were served then. */
   public List<Integer> served() {
-    List<Integer> served = new ArrayList<>();
-    for (int shard = 0; shard < states.bound(); shard++) {
-      if (states.get(shard).phase().serves()) {
-        served.add(shard);
-      }
-    }
-    return served;
+    return Ints.asList(states.served());
   }
 
   /** The shards whose rows are all present: served, ready or frozen. */

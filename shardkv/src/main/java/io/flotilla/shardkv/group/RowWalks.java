@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.group;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.digest.DigestRun;
 import io.flotilla.shardkv.rules.ExpiryIndex;
@@ -14,7 +15,6 @@ import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,13 +31,7 @@ final class RowWalks {
       ShardStates now = states.copy();
       return Optional.of(files -> new DigestRun(step.run()).step(now, files, step.from(), 0));
     } else if (command instanceof KvCommand.ExpireBefore expire) {
-      List<Integer> served = new ArrayList<>();
-      for (int shard = 0; shard < states.bound(); shard++) {
-        if (states.get(shard).phase().serves()) {
-          served.add(shard);
-        }
-      }
-      return Optional.of(sweep(served, states, expire.block()));
+      return Optional.of(sweep(Ints.asList(states.served()), states, expire.block()));
     } else if (command instanceof KvCommand.Activate activate) {
       List<Integer> shards = activate.stamps().stream().map(Stamp::shard).toList();
       return Optional.of(sweep(shards, states, states.expireBefore()));

@@ -24,6 +24,7 @@ import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.PausableGroup.Pause;
+import io.flotilla.shardkv.service.ShardPlace;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,11 +42,6 @@ import java.util.function.IntSupplier;
 final class Exporter {
   private static final long RETRY_NANOS = 50_000_000;
   private static final long COPY_BYTES_PER_SECOND = 48 << 20;
-
-  /** How long other copies yield to a frozen shard. A stalled move must not block them. */
-  private static final long YIELD_NANOS_MAX = 100_000_000;
-
-  private static final long YIELD_NANOS = 5_000_000;
 
   /** Retries back off, because every probe costs the destination a log entry. */
   private static final int DOUBLINGS_MAX = 4;
@@ -65,7 +61,7 @@ final class Exporter {
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
   private final TokenBucket pace = new TokenBucket();
-  private final TreeMap<ShardExport.Place, ShardExport> driven = new TreeMap<>();
+  private final TreeMap<ShardPlace, ShardExport> driven = new TreeMap<>();
 
   /** A moving average over the answered pieces of all shards. */
   private long usualTripNanos;
@@ -107,7 +103,7 @@ final class Exporter {
     if (!isOurs(gid, shard)) {
       return;
     }
-    ShardExport.Place place = new ShardExport.Place(gid, shard);
+    ShardPlace place = new ShardPlace(gid, shard);
     ShardExport export = driven.get(place);
     if (export == null) {
       export = new ShardExport(place);
@@ -234,7 +230,6 @@ final class Exporter {
             KvCommandCodec.encode(new KvCommand.Freeze(stamp(export, group, state))),
             result -> {
               if (result instanceof ProposeResult.Applied<KvResult>) {
-                export.frozenAtNanos = OptionalLong.of(loop.nanoTime());
                 step(export, Optional.of(heard));
               } else {
                 later(export); // A refusal is synchronous; retrying now would recurse forever.
@@ -251,7 +246,7 @@ final class Exporter {
   private void sendPaced(
       ShardExport export, OpenGroup group, GroupMembers to, Heard heard, KvCommand.Piece piece) {
     ShardState state = group.machine().shard(export.place.shard());
-    long delay = state.phase() == Phase.EXPORTING ? delayNanos() : 0;
+    long delay = state.phase() == Phase.EXPORTING ? pace.debtNanos(loop.nanoTime()) : 0;
     if (delay > 0) {
       again(export, delay, Optional.of(heard));
       return;
@@ -273,20 +268,7 @@ final class Exporter {
     return piece;
   }
 
-  private long delayNanos() {
-    long now = loop.nanoTime();
-    long others = driven.values().stream().anyMatch(each -> isUrgent(each, now)) ? YIELD_NANOS : 0;
-    return Math.max(others, pace.debtNanos(now));
-  }
-
-  /** Whether clients are waiting for the shard, so that it takes priority over other copies. */
-  private boolean isUrgent(ShardExport export, long now) {
-    return export.frozenAtNanos.isPresent()
-        && now - export.frozenAtNanos.getAsLong() < YIELD_NANOS_MAX
-        && isFrozen(export.place);
-  }
-
-  private boolean isFrozen(ShardExport.Place place) {
+  private boolean isFrozen(ShardPlace place) {
     return operations
         .group(place.gid())
         .filter(group -> group.machine().shard(place.shard()).phase() == Phase.FROZEN)

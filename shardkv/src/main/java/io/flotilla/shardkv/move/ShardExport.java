@@ -1,15 +1,15 @@
 package io.flotilla.shardkv.move;
 
 import io.flotilla.base.runtime.Timeout;
+import io.flotilla.shardkv.service.ShardPlace;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The progress of one shard's export. There is one per shard, however often it is woken. Owned by
  * the loop.
  */
 final class ShardExport {
-  final Place place;
+  final ShardPlace place;
   Optional<Timeout> timer = Optional.empty();
   int waits;
 
@@ -19,9 +19,6 @@ final class ShardExport {
   /** When the last response arrived. */
   long heardAtNanos;
 
-  /** When it was last frozen; empty if it never was. */
-  OptionalLong frozenAtNanos = OptionalLong.empty();
-
   /** How often the pause would have been too long. */
   int refusals;
 
@@ -30,16 +27,7 @@ final class ShardExport {
 
   boolean isTrimming;
 
-  ShardExport(Place place) {
+  ShardExport(ShardPlace place) {
     this.place = place;
-  }
-
-  /** A shard of a group. */
-  record Place(int gid, int shard) implements Comparable<Place> {
-    @Override
-    public int compareTo(Place other) {
-      int byGroup = Integer.compare(gid, other.gid);
-      return byGroup != 0 ? byGroup : Integer.compare(shard, other.shard);
-    }
   }
 }

@@ -25,12 +25,10 @@ public final class GroupRules {
   private final ReservationRows reservations;
   private final ReservationRules reserving;
 
-  /** Rules that read and change {@code states} and {@code rows} and nothing else. */
-  public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes) {
-    this(states, rows, sizes, KeyListener.NONE);
-  }
-
-  /** Also reports each change of a key to {@code listener}. */
+  /**
+   * Rules over {@code states} and {@code rows} that report each change of a key to {@code
+   * listener}.
+   */
   public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes, KeyListener listener) {
     ChangedKeys changes = new ChangedKeys(rows, sizes.changeBytes());
     KeyRules keys = new KeyRules(states, rows, changes, listener);

@@ -294,10 +294,5 @@ public sealed interface KvCommand {
       long counter,
       long expireBefore,
       long time,
-      long lastLease) {
-    /** The totals of a shard that has never used expiry. */
-    public FinalCounts(long rows, long bytes, long sessions, long counter, long expireBefore) {
-      this(rows, bytes, sessions, counter, expireBefore, 0, 0);
-    }
-  }
+      long lastLease) {}
 }

@@ -38,23 +38,14 @@ public final class LockQueues {
   /** A decide over several shards aborts after so many queues, or locks could alternate forever. */
   private static final int QUEUES_MAX = 3;
 
-  /** A shard in one group. */
-  private record Place(int gid, int shard) implements Comparable<Place> {
-    @Override
-    public int compareTo(Place other) {
-      int byGroup = Integer.compare(gid, other.gid);
-      return byGroup != 0 ? byGroup : Integer.compare(shard, other.shard);
-    }
-  }
-
   private final EventLoop loop;
   private final WaitQueue waits;
   private final Meter meter;
   private final Admission admission;
   private final ExpiryGate expiry;
   private final Priorities priorities;
-  private final TreeMap<Place, WaitingLines> queued = new TreeMap<>();
-  private final TreeSet<Place> changed = new TreeSet<>();
+  private final TreeMap<ShardPlace, WaitingLines> queued = new TreeMap<>();
+  private final TreeSet<ShardPlace> changed = new TreeSet<>();
 
   /** The keys of prepares that are proposed but not applied. */
   private final KeyUses locking = new KeyUses();
@@ -102,7 +93,7 @@ public final class LockQueues {
 
   /** Whether calls wait in the queue of a shard. */
   public boolean waitIn(int gid, int shard) {
-    return queued.containsKey(new Place(gid, shard));
+    return queued.containsKey(new ShardPlace(gid, shard));
   }
 
   /** Whether a transaction's call may wait for a lock. */
@@ -244,7 +235,7 @@ public final class LockQueues {
 
   /** The locks of a shard have changed. */
   void changed(OpenGroup group, int shard) {
-    Place place = place(group, shard);
+    ShardPlace place = place(group, shard);
     if (queued.containsKey(place) && changed.add(place)) {
       loop.execute(
           () -> {
@@ -285,7 +276,7 @@ public final class LockQueues {
     if (operation.lockQueues() == 0) {
       meter.count("flotilla_txn_lock_waits_total", 1);
     }
-    Place place = place(group, awaited.key().shard());
+    ShardPlace place = place(group, awaited.key().shard());
     operation.queuedAt(place.shard(), ++turns);
     Waiter waiter =
         new Waiter(operation, entry.get(), operation.turnAt(place.shard()), awaited, claims, lock);
@@ -303,7 +294,7 @@ public final class LockQueues {
   }
 
   /** A call that must still wait is the first of its line again, which ends that line's release. */
-  private void release(Place place) {
+  private void release(ShardPlace place) {
     for (Optional<Waiter> next = firstAfter(place, 0);
         next.isPresent();
         next = firstAfter(place, next.get().turn())) {
@@ -311,19 +302,19 @@ public final class LockQueues {
     }
   }
 
-  private Optional<Waiter> firstAfter(Place place, long turn) {
+  private Optional<Waiter> firstAfter(ShardPlace place, long turn) {
     return Optional.ofNullable(queued.get(place)).flatMap(lines -> lines.firstAfter(turn));
   }
 
   /** Later, a repeated prepare would take the lock again, and keep it until its time is up. */
-  private void releaseRepeats(Place place, Lock.Id lock) {
+  private void releaseRepeats(ShardPlace place, Lock.Id lock) {
     WaitingLines lines = queued.get(place);
     if (lines != null) {
       lines.askingFor(lock).forEach(waiter -> waiter.entry().wake());
     }
   }
 
-  private static Place place(OpenGroup group, int shard) {
-    return new Place(group.raft().id().gid(), shard);
+  private static ShardPlace place(OpenGroup group, int shard) {
+    return new ShardPlace(group.raft().id().gid(), shard);
   }
 }

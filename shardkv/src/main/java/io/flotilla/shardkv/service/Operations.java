@@ -48,26 +48,6 @@ public final class Operations {
   private Optional<ShardMap> map = Optional.empty();
   private Runnable beforeWrite = () -> {};
 
-  /** Reports no metrics. */
-  public Operations(EventLoop loop) {
-    this(loop, Meter.NONE);
-  }
-
-  /** Admits the calls of every feature level. */
-  public Operations(EventLoop loop, Meter meter) {
-    this(loop, meter, () -> FeatureLevel.LATEST);
-  }
-
-  /** Takes the loop's clock for the wall time. */
-  public Operations(EventLoop loop, Meter meter, IntSupplier level) {
-    this(loop, meter, level, GroupTime.of(() -> loop.nanoTime() / 1_000_000));
-  }
-
-  /** Admits writes however full the disks are. */
-  public Operations(EventLoop loop, Meter meter, IntSupplier level, GroupTime time) {
-    this(loop, meter, level, time, Shortages.NONE);
-  }
-
   public Operations(
       EventLoop loop, Meter meter, IntSupplier level, GroupTime time, Shortages shortages) {
     this.level = level;

@@ -28,11 +28,6 @@ public final class Scans {
   /** The rate limit for scans while the node also serves single keys. */
   private static final long SHARED_BYTES_PER_SECOND = 32 << 20;
 
-  /**
-   * Small pages add up before they cause a pause; a timer for each would cost more than they do.
-   */
-  private static final long PAUSE_NANOS_MIN = 5_000_000;
-
   private final EventLoop loop;
   private final Traffic traffic;
   private final IntSupplier level;
@@ -82,7 +77,7 @@ public final class Scans {
     if (traffic.isActive()) {
       long now = loop.nanoTime();
       pace.take(now, page.getSerializedSize(), SHARED_BYTES_PER_SECOND);
-      if (pace.debtNanos(now) >= PAUSE_NANOS_MIN) {
+      if (pace.debtNanos(now) > 0) {
         limiter.pause(pace.debtNanos(now));
       }
     }

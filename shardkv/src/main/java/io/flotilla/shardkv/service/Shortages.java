@@ -16,10 +16,6 @@ public record Shortages(
     Function<RaftGroup<?>, Optional<String>> forData,
     Function<RaftGroup<?>, Optional<String>> forLog,
     DoubleSupplier pressure) {
-  /** Every group has room. */
-  public static final Shortages NONE =
-      new Shortages(group -> Optional.empty(), group -> Optional.empty(), () -> 0);
-
   Optional<String> of(RaftGroup<?> group) {
     return forData.apply(group);
   }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.LoopListener;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.RpcFailure;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * The stream of a watch or a feed for a plain gRPC caller. It buffers nothing: its source pauses
  * while the stream has no room. Owned by the loop.
  */
-abstract class PlainStream<Q extends MessageLite> implements RpcStream.Listener {
+abstract class PlainStream<Q extends MessageLite> {
   static final long DEADLINE_NANOS = 10_000_000_000L;
 
   /** The longest silence of a healthy stream. It lets the caller detect a frozen node. */
@@ -56,31 +57,8 @@ abstract class PlainStream<Q extends MessageLite> implements RpcStream.Listener 
   /** A response that says nothing new. */
   abstract Message heartbeat();
 
-  @Override
-  public final void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          if (!hasAsked) {
-            hasAsked = true;
-            start(frame);
-          }
-          taken.run();
-        });
-  }
-
-  @Override
-  public final void onReady() {
-    loop.execute(
-        () -> {
-          if (isRunning) {
-            resume();
-          }
-        });
-  }
-
-  @Override
-  public final void onClosed(RpcFailure reason) {
-    loop.execute(this::close);
+  final RpcStream.Listener listener() {
+    return new LoopListener(loop, this::start, this::ready, reason -> close());
   }
 
   /** Checks the caller's right and rate, and fails the stream if either refuses it. */
@@ -117,7 +95,17 @@ abstract class PlainStream<Q extends MessageLite> implements RpcStream.Listener 
     close();
   }
 
+  private void ready() {
+    if (isRunning) {
+      resume();
+    }
+  }
+
   private void start(ByteString frame) {
+    if (hasAsked) {
+      return;
+    }
+    hasAsked = true;
     try {
       begin(method.requests().parseFrom(frame));
     } catch (InvalidProtocolBufferException malformed) {

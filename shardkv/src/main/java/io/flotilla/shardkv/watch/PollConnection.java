@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.LoopListener;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
  * One caller's stream of polls. The history is read only when the stream has room, so a caller that
  * stops reading makes no changes pile up. Owned by the loop.
  */
-final class PollConnection implements RpcStream.Listener {
+final class PollConnection {
   private static final int FRAME_BYTES = 256 << 10;
   private static final int POLLS_PER_TURN = 512;
 
@@ -40,23 +41,8 @@ final class PollConnection implements RpcStream.Listener {
     this.service = service;
   }
 
-  @Override
-  public void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          take(frame);
-          taken.run();
-        });
-  }
-
-  @Override
-  public void onReady() {
-    loop.execute(this::flush);
-  }
-
-  @Override
-  public void onClosed(RpcFailure reason) {
-    loop.execute(this::close);
+  RpcStream.Listener listener() {
+    return new LoopListener(loop, this::take, this::flush, reason -> close());
   }
 
   /** Shows the caller that this node is alive, or ends the stream of a removed user. */

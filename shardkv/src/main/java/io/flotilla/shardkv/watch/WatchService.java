@@ -85,8 +85,10 @@ public final class WatchService {
   /** Binds the methods. {@code client} takes the cuts of plain feeds. */
   public void bind(LoopServer server, FlotillaClient client) {
     FlotillaClient cuts = client.withDeadline(Duration.ofNanos(PlainStream.DEADLINE_NANOS));
-    server.bindStream(Watches.FEED, stream -> new PlainFeed(stream, watchers, cuts::cut, stats));
-    server.bindStream(Watches.WATCH, stream -> new PlainWatch(loop, stream, watchers, stats));
+    server.bindStream(
+        Watches.FEED, stream -> new PlainFeed(stream, watchers, cuts::cut, stats).listener());
+    server.bindStream(
+        Watches.WATCH, stream -> new PlainWatch(loop, stream, watchers, stats).listener());
     server.bindStream(
         Watches.POLL,
         stream -> {
@@ -96,7 +98,7 @@ public final class WatchService {
                 connections.add(connection);
                 connection.heartbeat();
               });
-          return connection;
+          return connection.listener();
         });
   }
 

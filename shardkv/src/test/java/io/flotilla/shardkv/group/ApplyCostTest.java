@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ApplyBatch;
 import io.flotilla.raft.Entry;
@@ -152,6 +153,7 @@ final class ApplyCostTest {
               loop,
               loop,
               StoreSizes.DEFAULT,
+              () -> FeatureLevel.LATEST,
               simulation.meter()),
           "store");
     } catch (Exception broken) {

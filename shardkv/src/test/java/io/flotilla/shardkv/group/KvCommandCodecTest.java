@@ -40,7 +40,7 @@ class KvCommandCodecTest {
               new PieceCursor(PieceCursor.Stage.END, ByteString.EMPTY, 5).encode(),
               List.of(
                   new KvCommand.MovedRow(KvCommand.MovedRow.Kind.DATA, bytes("k"), bytes("v"), 3)),
-              Optional.of(new KvCommand.FinalCounts(1, 2, 3, 4, 5))),
+              Optional.of(new KvCommand.FinalCounts(1, 2, 3, 4, 5, 0, 0))),
           pieceFrom(PieceCursor.Stage.ROWS),
           pieceFrom(PieceCursor.Stage.CHANGES),
           pieceFrom(PieceCursor.Stage.SESSIONS),

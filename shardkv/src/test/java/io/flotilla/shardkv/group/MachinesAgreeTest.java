@@ -5,6 +5,7 @@ import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
@@ -102,7 +103,14 @@ class MachinesAgreeTest {
 
   private KvStore files() throws Exception {
     return SortedFileStore.open(
-        new StoreSeams(FileDisk.open(directory), loop, loop, loop, StoreSizes.DEFAULT, Meter.NONE),
+        new StoreSeams(
+            FileDisk.open(directory),
+            loop,
+            loop,
+            loop,
+            StoreSizes.DEFAULT,
+            () -> FeatureLevel.LATEST,
+            Meter.NONE),
         "g");
   }
 

@@ -25,6 +25,7 @@ import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardStatus;
+import io.flotilla.shardkv.service.LoneOperations;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.SoloGroup;
 import io.flotilla.sim.SimEventLoop;
@@ -52,7 +53,7 @@ class ExporterTest {
 
   private final Simulation simulation = new Simulation(9);
   private final SimEventLoop loop = simulation.node("node").loop("main");
-  private final Operations operations = new Operations(loop);
+  private final Operations operations = LoneOperations.on(loop);
   private final SoloGroup source = new SoloGroup(1, loop);
   private final SoloGroup destination = new SoloGroup(2, loop);
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();

@@ -25,6 +25,7 @@ import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.Stamp;
+import io.flotilla.shardkv.service.LoneOperations;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.SoloGroup;
 import io.flotilla.sim.SimEventLoop;
@@ -51,7 +52,7 @@ class MoveServiceTest {
   private final SimNode node = simulation.node("node");
   private final SimEventLoop loop = node.loop("main");
   private final Rpc rpc = simulation.network().rpc(node);
-  private final Operations operations = new Operations(loop);
+  private final Operations operations = LoneOperations.on(loop);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final MoveService moves =
       new MoveService(
@@ -235,7 +236,7 @@ class MoveServiceTest {
   @Test // or the move would be under way until that node is back
   void stuckMoveIsReportedWhileOneControllerIsDown() {
     SoloGroup busy = new SoloGroup(2, loop, new MoveSizes(64, 64));
-    Operations its = new Operations(loop);
+    Operations its = LoneOperations.on(loop);
     its.opened(busy.open());
     new MoveService(
             loop, rpc, its, Meter.NONE, List.of(CONTROLLER, "away:1"), new ClusterLevel(), () -> {})

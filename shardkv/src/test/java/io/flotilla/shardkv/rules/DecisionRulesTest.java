@@ -161,7 +161,9 @@ class DecisionRulesTest {
   }
 
   private Optional<PartRules.Look> look(Part part) throws StoreDamage {
-    return new GroupRules(group.states, group.rows, MoveSizes.DEFAULT).parts().look(part);
+    return new GroupRules(group.states, group.rows, MoveSizes.DEFAULT, KeyListener.NONE)
+        .parts()
+        .look(part);
   }
 
   private static KvCommand.Decide decide(long seq, Part part) {

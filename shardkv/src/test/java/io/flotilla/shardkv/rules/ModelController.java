@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ControllerBlob;
@@ -77,10 +78,18 @@ final class ModelController {
 
   /** Two groups of one node each, and a shard without an owner. */
   int start(int blocks) {
-    int now = images.number(new ControllerMachine("", 1).encode());
+    int now = images.number(new ControllerMachine("", 1, FeatureLevel.LATEST).encode());
     for (int node = 1; node <= 2; node++) {
       now =
-          apply(now, new CtrlCommand.Register(new NodeAddress(node, node, "c" + node, "p" + node)));
+          apply(
+              now,
+              new CtrlCommand.Register(
+                  new NodeAddress(node, node, "c" + node, "p" + node),
+                  "",
+                  true,
+                  FeatureLevel.LATEST,
+                  "",
+                  0));
     }
     now = apply(now, new CtrlCommand.Join(List.of(group(1), group(2)), false));
     for (int block = 1; block <= blocks; block++) {
@@ -137,7 +146,7 @@ final class ModelController {
   }
 
   private ControllerMachine machine(int image) {
-    ControllerMachine machine = new ControllerMachine("", 1);
+    ControllerMachine machine = new ControllerMachine("", 1, FeatureLevel.LATEST);
     machine.decode(images.value(image));
     return machine;
   }

@@ -45,7 +45,7 @@ final class MutatedRules {
         image.after(
             (states, rows) -> {
               try {
-                result[0] = new GroupRules(states, rows, sizes).apply(command);
+                result[0] = new GroupRules(states, rows, sizes, KeyListener.NONE).apply(command);
               } catch (StoreDamage e) {
                 throw new AssertionError(e);
               }
@@ -149,7 +149,7 @@ final class MutatedRules {
       rows += row.kind() == Kind.DATA ? 1 : 0;
       bytes += row.kind() == Kind.SESSION ? 0 : row.key().size() + row.value().size();
     }
-    FinalCounts counts = new FinalCounts(rows, bytes, sessions, 0, 0);
+    FinalCounts counts = new FinalCounts(rows, bytes, sessions, 0, 0, 0, 0);
     Optional<FinalCounts> last =
         piece
             .last()
@@ -160,7 +160,9 @@ final class MutatedRules {
                         counts.bytes(),
                         counts.sessions(),
                         l.counter(),
-                        l.expireBefore()));
+                        l.expireBefore(),
+                        0,
+                        0));
     return real(
         image,
         new KvCommand.Piece(
@@ -275,7 +277,9 @@ final class MutatedRules {
                         l.bytes(),
                         noSessions ? 0 : l.sessions(),
                         mutant == Mutant.COUNTER_STAYS ? 0 : l.counter(),
-                        mutant == Mutant.WATERMARK_STAYS ? 0 : l.expireBefore()));
+                        mutant == Mutant.WATERMARK_STAYS ? 0 : l.expireBefore(),
+                        0,
+                        0));
     return new KvCommand.Piece(piece.stamp(), piece.from(), piece.to(), rows, last);
   }
 

@@ -101,7 +101,9 @@ class PieceRulesTest {
               sent.bytes() + (count == 1 ? 1 : 0),
               sent.sessions() + (count == 2 ? 1 : 0),
               sent.counter(),
-              sent.expireBefore());
+              sent.expireBefore(),
+              0,
+              0);
       TestGroup group = new TestGroup(2);
       group.beginImport(2, 2, 1);
       group.receive(

@@ -48,7 +48,7 @@ public final class TestGroup {
     QueueLoop loop = new QueueLoop();
     this.store = new MemoryStore(new MemoryCheckpoints(), loop, loop);
     this.rows = TestRows.in(store);
-    this.rules = new GroupRules(states, rows, sizes);
+    this.rules = new GroupRules(states, rows, sizes, KeyListener.NONE);
   }
 
   public void raiseFence(long fence) {

@@ -137,7 +137,8 @@ final class TransactionGroups {
     CheckpointMeta.decode(image.meta(), states);
     MapRows rows = new MapRows();
     rows.rows.putAll(image.rows());
-    return new Open(states, rows, new GroupRules(states, rows, MoveSizes.DEFAULT));
+    return new Open(
+        states, rows, new GroupRules(states, rows, MoveSizes.DEFAULT, KeyListener.NONE));
   }
 
   private static <T> T undamaged(Access<T> access) {

@@ -67,7 +67,7 @@ final class EveryOperationTest {
 
   private final Simulation simulation = new Simulation(3);
   private final SimEventLoop loop = simulation.node("node").loop("main");
-  private final Operations operations = new Operations(loop);
+  private final Operations operations = LoneOperations.on(loop);
   private final SoloGroup group = new SoloGroup(1, loop);
 
   static Stream<String> writes() {

@@ -7,7 +7,6 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.Transaction;
-import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
@@ -46,7 +45,7 @@ final class ExpiryGateTest {
   private long millis = 1_000;
   private int level = FeatureLevel.THIRD;
   private final Operations operations =
-      new Operations(loop, Meter.NONE, () -> level, GroupTime.of(() -> millis));
+      LoneOperations.on(loop, Meter.NONE, () -> level, () -> millis, () -> 0);
   private final SoloGroup group = new SoloGroup(1, loop);
 
   @BeforeEach

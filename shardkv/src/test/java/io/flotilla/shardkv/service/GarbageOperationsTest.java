@@ -45,7 +45,7 @@ class GarbageOperationsTest {
   private final RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(29);
   private final Simulation simulation = new Simulation(29);
   private final SimEventLoop loop = simulation.node("node").loop("main");
-  private final Operations operations = new Operations(loop);
+  private final Operations operations = LoneOperations.on(loop);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final List<Outcome> outcomes = new ArrayList<>();
 

@@ -43,7 +43,7 @@ class LockQueuesTest {
 
   private final Simulation simulation = new Simulation(3);
   private final SimEventLoop loop = simulation.node("node").loop("main");
-  private final Operations operations = new Operations(loop);
+  private final Operations operations = LoneOperations.on(loop);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final List<Outcome> outcomes = new ArrayList<>();
   private long calls;
@@ -104,7 +104,7 @@ class LockQueuesTest {
 
   @Test
   void aRepeatOfThePreviousLeadersPrepareDoesNotWaitBehindItsOwnLock() {
-    Operations previous = new Operations(loop);
+    Operations previous = LoneOperations.on(loop);
     SoloGroup deposed = new SoloGroup(1, loop);
     serve(previous, deposed);
     send(previous, Operation.newBuilder().setPrepare(prepare(1, WRITE)));

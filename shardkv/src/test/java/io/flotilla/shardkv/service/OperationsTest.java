@@ -9,7 +9,6 @@ import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.RoundTiming;
-import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.sim.SimEventLoop;
@@ -41,12 +40,7 @@ class OperationsTest {
   private final SimMeter meter = new SimMeter();
   private double pressure;
   private final Operations operations =
-      new Operations(
-          loop,
-          meter,
-          () -> FeatureLevel.LATEST,
-          GroupTime.of(() -> 0),
-          new Shortages(Shortages.NONE.forData(), Shortages.NONE.forLog(), () -> pressure));
+      LoneOperations.on(loop, meter, () -> FeatureLevel.LATEST, () -> 0, () -> pressure);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final ShardMap empty = ShardMap.empty(SHARDS);
   private final int shard = empty.shardOf(KEY);

@@ -67,7 +67,7 @@ final class WaitingRoomTest {
           Meter.NONE,
           () -> FeatureLevel.LATEST,
           new Clocks(),
-          new Shortages(Shortages.NONE.forData(), Shortages.NONE.forLog(), () -> pressure));
+          new Shortages(any -> Optional.empty(), any -> Optional.empty(), () -> pressure));
   private final SoloGroup log = new SoloGroup(1, loop);
   private final OpenGroup group = log.open(operations.room());
 

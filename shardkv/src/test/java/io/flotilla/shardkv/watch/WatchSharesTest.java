@@ -13,7 +13,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.watch.Watchers;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.LoneOperations;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.PollRequest;
@@ -38,7 +38,7 @@ final class WatchSharesTest {
   private final MapWatch maps = MapWatch.at(seams, ClientConfig.of(List.of("controller:1")), "c");
   private final WatchService service =
       new WatchService(
-          seams, Meter.NONE, new Operations(loop), maps, 1 << 20, Optional.empty(), () -> false);
+          seams, Meter.NONE, LoneOperations.on(loop), maps, 1 << 20, Optional.empty(), () -> false);
   private final Watchers watchers = new Watchers(seams, List.of(), maps, 1 << 20);
 
   @Test
@@ -48,7 +48,7 @@ final class WatchSharesTest {
     assertThat(poll(connect(NODE), ADA, 1)).isZero();
     assertThat(poll(connect(BOB), BOB, 500)).isEqualTo(500);
 
-    ada.onClosed(new RpcFailure(RpcFailure.Code.NO_ANSWER, "closed"));
+    ada.listener().onClosed(new RpcFailure(RpcFailure.Code.NO_ANSWER, "closed"));
     simulation.runFor(1_000_000);
     assertThat(poll(connect(ADA), ADA, 100)).isEqualTo(100);
   }
@@ -68,7 +68,9 @@ final class WatchSharesTest {
     long before = service.stats().polls;
     for (int id = 1; id <= count; id++) {
       PollRequest.Builder poll = PollRequest.newBuilder().setId(id).setKey(KEY).setUser(namedUser);
-      connection.onFrame(PollRequests.newBuilder().addPolls(poll).build().toByteString(), () -> {});
+      connection
+          .listener()
+          .onFrame(PollRequests.newBuilder().addPolls(poll).build().toByteString(), () -> {});
     }
     simulation.runFor(100_000_000);
     return service.stats().polls - before;
@@ -79,7 +81,7 @@ final class WatchSharesTest {
     WatchStats stats = new WatchStats();
     ByteString request = WatchKeysRequest.newBuilder().setKey(KEY).build().toByteString();
     for (int i = 0; i < count; i++) {
-      new PlainWatch(loop, new Caller(user), watchers, stats).onFrame(request, () -> {});
+      new PlainWatch(loop, new Caller(user), watchers, stats).listener().onFrame(request, () -> {});
     }
     simulation.runFor(100_000_000);
     return stats.streams;

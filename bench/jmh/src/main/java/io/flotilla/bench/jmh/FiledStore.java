@@ -1,6 +1,7 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
@@ -60,7 +61,8 @@ final class FiledStore implements AutoCloseable {
     InlineLoop loop = new InlineLoop();
     FileDisk disk = FileDisk.open(scratch.directory());
     StoreSizes sizes = StoreSizes.DEFAULT.compressing(true);
-    StoreSeams seams = new StoreSeams(disk, loop, loop, loop, sizes, Meter.NONE);
+    StoreSeams seams =
+        new StoreSeams(disk, loop, loop, loop, sizes, () -> FeatureLevel.LATEST, Meter.NONE);
     // Filters and blocks have a server's memory, but rows that are in files too have none.
     return SortedFileStore.open(
         new StoreSeams(

@@ -23,6 +23,7 @@ import io.flotilla.shardkv.DataRole;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,7 @@ final class RealNode implements AutoCloseable {
             seams,
             config,
             List.of(
-                new ControllerRole(ControllerConfig.DEFAULT),
+                new ControllerRole(ControllerConfig.DEFAULT, Optional.empty()),
                 new DataRole(TABLE_BYTES, System::currentTimeMillis)),
             new StartListener());
     node.start();

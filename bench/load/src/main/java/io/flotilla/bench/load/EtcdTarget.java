@@ -99,7 +99,7 @@ record EtcdTarget(UnaryCalls calls) implements Target {
   }
 
   private static Method<UnknownFieldSet, UnknownFieldSet> method(String name) {
-    return Method.once("etcdserverpb.KV/" + name, MESSAGES, MESSAGES, Right.LOGIN);
+    return new Method<>("etcdserverpb.KV/" + name, MESSAGES, MESSAGES, Right.LOGIN, false);
   }
 
   private static TransactionResult result(UnknownFieldSet answer) {

@@ -1,8 +1,8 @@
 package io.flotilla.bench.measure;
 
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.bench.simulation.workload.ReplyReader;
 import io.flotilla.shardkv.redis.resp.Reply;
-import io.flotilla.shardkv.redis.resp.ReplyReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;

@@ -15,6 +15,7 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** A production node over simulated seams. */
@@ -128,7 +129,8 @@ final class FleetNode {
     String peer = name() + ":7300";
     ControllerRole controller =
         new ControllerRole(
-            ControllerConfig.DEFAULT.with(new PlacementConfig(true, REPLACE_AFTER_NANOS, "")));
+            ControllerConfig.DEFAULT.with(new PlacementConfig(true, REPLACE_AFTER_NANOS, "")),
+            Optional.empty());
     DataRole data = new DataRole(TABLE_BYTES, () -> simulation.now() / 1_000_000);
     NodeConfig config =
         new NodeConfig(

@@ -77,11 +77,6 @@ public final class Caller {
     return result;
   }
 
-  /** Passes a call that this node has received on to another, and reads neither message. */
-  public void passOn(String address, Call call, RpcReply reply) {
-    send(address, call.method(), call.request(), call.remainingNanos(), reply::answer, reply::fail);
-  }
-
   static <R extends MessageLite> Consumer<ByteString> parsing(
       Method<?, R> method, Consumer<R> onResponse, Consumer<RpcFailure> onFailure) {
     return bytes -> {

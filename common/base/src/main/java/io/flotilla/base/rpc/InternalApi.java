@@ -1,13 +1,13 @@
 package io.flotilla.base.rpc;
 
-import static io.flotilla.base.rpc.Method.once;
-import static io.flotilla.base.rpc.Method.repeatable;
 import static io.flotilla.base.rpc.Right.ADMIN;
 import static io.flotilla.base.rpc.Right.ANY_ROLE;
 import static io.flotilla.base.rpc.Right.BACKUP;
 import static io.flotilla.base.rpc.Right.NODE;
 import static io.flotilla.base.rpc.Right.OWN_RULE;
 
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.flotilla.internal.v1.BackupCloseRequest;
 import io.flotilla.internal.v1.BackupCloseResponse;
 import io.flotilla.internal.v1.BackupOpenRequest;
@@ -95,112 +95,83 @@ public final class InternalApi {
   /** Compares the replicas of a group. */
   public interface Audit {
     Method<ChainsRequest, ChainsResponse> CHAINS =
-        repeatable(
-            PACKAGE + "Audit/Chains", ChainsRequest.parser(), ChainsResponse.parser(), ADMIN);
+        repeatable("Audit/Chains", ChainsRequest.parser(), ChainsResponse.parser(), ADMIN);
     Method<DigestRequest, DigestResponse> DIGEST =
-        repeatable(
-            PACKAGE + "Audit/Digest", DigestRequest.parser(), DigestResponse.parser(), ADMIN);
+        repeatable("Audit/Digest", DigestRequest.parser(), DigestResponse.parser(), ADMIN);
     Method<DigestsRequest, DigestsResponse> DIGESTS =
-        repeatable(
-            PACKAGE + "Audit/Digests", DigestsRequest.parser(), DigestsResponse.parser(), ADMIN);
+        repeatable("Audit/Digests", DigestsRequest.parser(), DigestsResponse.parser(), ADMIN);
   }
 
   /** Reads the rows of one group at one position of its log. */
   public interface Backup {
     Method<BackupOpenRequest, BackupOpenResponse> OPEN =
-        repeatable(
-            PACKAGE + "Backup/Open",
-            BackupOpenRequest.parser(),
-            BackupOpenResponse.parser(),
-            BACKUP);
+        repeatable("Backup/Open", BackupOpenRequest.parser(), BackupOpenResponse.parser(), BACKUP);
     Method<BackupPageRequest, BackupPageResponse> PAGE =
-        repeatable(
-            PACKAGE + "Backup/Page",
-            BackupPageRequest.parser(),
-            BackupPageResponse.parser(),
-            BACKUP);
+        repeatable("Backup/Page", BackupPageRequest.parser(), BackupPageResponse.parser(), BACKUP);
     Method<BackupRowsRequest, BackupRows> ROWS =
-        repeatable(
-            PACKAGE + "Backup/Rows", BackupRowsRequest.parser(), BackupRows.parser(), BACKUP);
+        repeatable("Backup/Rows", BackupRowsRequest.parser(), BackupRows.parser(), BACKUP);
     Method<BackupCloseRequest, BackupCloseResponse> CLOSE =
         repeatable(
-            PACKAGE + "Backup/Close",
-            BackupCloseRequest.parser(),
-            BackupCloseResponse.parser(),
-            BACKUP);
+            "Backup/Close", BackupCloseRequest.parser(), BackupCloseResponse.parser(), BACKUP);
   }
 
   /** Reads a node's wall clock. */
   public interface Clock {
     Method<ClockRequest, ClockResponse> READ =
-        repeatable(PACKAGE + "Clock/Read", ClockRequest.parser(), ClockResponse.parser(), NODE);
+        repeatable("Clock/Read", ClockRequest.parser(), ClockResponse.parser(), NODE);
   }
 
   /** Finds a position in every shard at which all of them stood together. */
   public interface Cuts {
     Method<TakeCutRequest, TakeCutResponse> TAKE =
-        repeatable(
-            PACKAGE + "Cuts/Take", TakeCutRequest.parser(), TakeCutResponse.parser(), OWN_RULE);
+        repeatable("Cuts/Take", TakeCutRequest.parser(), TakeCutResponse.parser(), OWN_RULE);
     Method<TakeCutRequest, TakeCutResponse> COORDINATE =
-        repeatable(
-            PACKAGE + "Cuts/Coordinate", TakeCutRequest.parser(), TakeCutResponse.parser(), NODE);
+        repeatable("Cuts/Coordinate", TakeCutRequest.parser(), TakeCutResponse.parser(), NODE);
     Method<CutRoundRequest, CutRoundResponse> ROUND =
-        repeatable(
-            PACKAGE + "Cuts/Round", CutRoundRequest.parser(), CutRoundResponse.parser(), NODE);
+        repeatable("Cuts/Round", CutRoundRequest.parser(), CutRoundResponse.parser(), NODE);
   }
 
   /** Passes a call on to the controller's leader. */
   public interface Forward {
     Method<ControllerCall, ControllerAnswer> CONTROLLER =
-        once(
-            PACKAGE + "Forward/Controller",
-            ControllerCall.parser(),
-            ControllerAnswer.parser(),
-            NODE);
+        once("Forward/Controller", ControllerCall.parser(), ControllerAnswer.parser(), NODE);
   }
 
   /** Changes a data group, and moves its shards. */
   public interface Group {
     Method<GroupCommandRequest, GroupCommandResponse> COMMAND =
         repeatable(
-            PACKAGE + "Group/Command",
-            GroupCommandRequest.parser(),
-            GroupCommandResponse.parser(),
-            NODE);
+            "Group/Command", GroupCommandRequest.parser(), GroupCommandResponse.parser(), NODE);
     Method<PieceRequest, PieceResponse> PIECE =
-        repeatable(PACKAGE + "Group/Piece", PieceRequest.parser(), PieceResponse.parser(), ADMIN);
+        repeatable("Group/Piece", PieceRequest.parser(), PieceResponse.parser(), ADMIN);
     Method<GroupTransferRequest, GroupTransferResponse> TRANSFER_LEADER =
         repeatable(
-            PACKAGE + "Group/TransferLeader",
+            "Group/TransferLeader",
             GroupTransferRequest.parser(),
             GroupTransferResponse.parser(),
             NODE);
     Method<GroupMembersRequest, GroupMembersResponse> CHANGE_MEMBERS =
         repeatable(
-            PACKAGE + "Group/ChangeMembers",
+            "Group/ChangeMembers",
             GroupMembersRequest.parser(),
             GroupMembersResponse.parser(),
             NODE);
     Method<MoveReport, ReportResponse> REPORT =
-        repeatable(PACKAGE + "Group/Report", MoveReport.parser(), ReportResponse.parser(), NODE);
+        repeatable("Group/Report", MoveReport.parser(), ReportResponse.parser(), NODE);
   }
 
   /** Reports the health and the events of a node. */
   public interface Monitor {
     Method<HealthRequest, NodeHealth> HEALTH =
-        repeatable(PACKAGE + "Monitor/Health", HealthRequest.parser(), NodeHealth.parser(), ADMIN);
+        repeatable("Monitor/Health", HealthRequest.parser(), NodeHealth.parser(), ADMIN);
     Method<EventsRequest, EventsResponse> EVENTS =
-        repeatable(
-            PACKAGE + "Monitor/Events", EventsRequest.parser(), EventsResponse.parser(), ADMIN);
+        repeatable("Monitor/Events", EventsRequest.parser(), EventsResponse.parser(), ADMIN);
     Method<BundleFileRequest, BundleFileResponse> BUNDLE_FILE =
         repeatable(
-            PACKAGE + "Monitor/BundleFile",
-            BundleFileRequest.parser(),
-            BundleFileResponse.parser(),
-            ADMIN);
+            "Monitor/BundleFile", BundleFileRequest.parser(), BundleFileResponse.parser(), ADMIN);
     Method<BackupTakenRequest, BackupTakenResponse> BACKUP_TAKEN =
         repeatable(
-            PACKAGE + "Monitor/BackupTaken",
+            "Monitor/BackupTaken",
             BackupTakenRequest.parser(),
             BackupTakenResponse.parser(),
             BACKUP);
@@ -209,94 +180,84 @@ public final class InternalApi {
   /** Describes a node, and joins it to a cluster. */
   public interface Node {
     Method<HelloRequest, HelloResponse> HELLO =
-        repeatable(PACKAGE + "Node/Hello", HelloRequest.parser(), HelloResponse.parser(), OWN_RULE);
+        repeatable("Node/Hello", HelloRequest.parser(), HelloResponse.parser(), OWN_RULE);
     Method<InitRequest, InitResponse> INIT =
-        repeatable(PACKAGE + "Node/Init", InitRequest.parser(), InitResponse.parser(), OWN_RULE);
+        repeatable("Node/Init", InitRequest.parser(), InitResponse.parser(), OWN_RULE);
     Method<RegisterRequest, RegisterResponse> REGISTER =
-        repeatable(
-            PACKAGE + "Node/Register", RegisterRequest.parser(), RegisterResponse.parser(), NODE);
+        repeatable("Node/Register", RegisterRequest.parser(), RegisterResponse.parser(), NODE);
     Method<LeaseBlockRequest, LeaseBlockResponse> LEASE_BLOCK =
         repeatable(
-            PACKAGE + "Node/LeaseBlock",
-            LeaseBlockRequest.parser(),
-            LeaseBlockResponse.parser(),
-            NODE);
+            "Node/LeaseBlock", LeaseBlockRequest.parser(), LeaseBlockResponse.parser(), NODE);
     Method<SeatsRequest, SeatsResponse> SEATS =
-        repeatable(PACKAGE + "Node/Seats", SeatsRequest.parser(), SeatsResponse.parser(), ADMIN);
+        repeatable("Node/Seats", SeatsRequest.parser(), SeatsResponse.parser(), ADMIN);
     Method<ReplicasRequest, ReplicasResponse> REPLICAS =
-        repeatable(
-            PACKAGE + "Node/Replicas", ReplicasRequest.parser(), ReplicasResponse.parser(), ADMIN);
+        repeatable("Node/Replicas", ReplicasRequest.parser(), ReplicasResponse.parser(), ADMIN);
     Method<LinksRequest, LinksResponse> LINKS =
-        repeatable(PACKAGE + "Node/Links", LinksRequest.parser(), LinksResponse.parser(), ADMIN);
+        repeatable("Node/Links", LinksRequest.parser(), LinksResponse.parser(), ADMIN);
     Method<ProfileRequest, ProfileResponse> PROFILE =
-        repeatable(
-            PACKAGE + "Node/Profile", ProfileRequest.parser(), ProfileResponse.parser(), ADMIN);
+        repeatable("Node/Profile", ProfileRequest.parser(), ProfileResponse.parser(), ADMIN);
     Method<SyncUsersRequest, SyncUsersResponse> SYNC_USERS =
-        repeatable(
-            PACKAGE + "Node/SyncUsers",
-            SyncUsersRequest.parser(),
-            SyncUsersResponse.parser(),
-            NODE);
+        repeatable("Node/SyncUsers", SyncUsersRequest.parser(), SyncUsersResponse.parser(), NODE);
     Method<SyncUsersRequest, SyncUsersResponse> COMPARE_USERS =
         repeatable(
-            PACKAGE + "Node/CompareUsers",
-            SyncUsersRequest.parser(),
-            SyncUsersResponse.parser(),
-            NODE);
+            "Node/CompareUsers", SyncUsersRequest.parser(), SyncUsersResponse.parser(), NODE);
     Method<CompactRequest, CompactResponse> COMPACT =
-        repeatable(
-            PACKAGE + "Node/Compact", CompactRequest.parser(), CompactResponse.parser(), ADMIN);
+        repeatable("Node/Compact", CompactRequest.parser(), CompactResponse.parser(), ADMIN);
   }
 
   /** Reads the states that nodes keep for a view. */
   public interface Pins {
     Method<PinRequest, PinResponse> READ =
-        repeatable(PACKAGE + "Pins/Read", PinRequest.parser(), PinResponse.parser(), OWN_RULE);
+        repeatable("Pins/Read", PinRequest.parser(), PinResponse.parser(), OWN_RULE);
     Method<PinRequest, PinResponse> KEEP =
-        repeatable(PACKAGE + "Pins/Keep", PinRequest.parser(), PinResponse.parser(), ANY_ROLE);
+        repeatable("Pins/Keep", PinRequest.parser(), PinResponse.parser(), ANY_ROLE);
     Method<PinRequest, PinResponse> DROP =
-        repeatable(PACKAGE + "Pins/Drop", PinRequest.parser(), PinResponse.parser(), ANY_ROLE);
+        repeatable("Pins/Drop", PinRequest.parser(), PinResponse.parser(), ANY_ROLE);
   }
 
   /** Collects what the nodes know of a lost controller. */
   public interface Rebuild {
     Method<SeatReportRequest, SeatReport> SEAT =
-        repeatable(
-            PACKAGE + "Rebuild/Seat", SeatReportRequest.parser(), SeatReport.parser(), ADMIN);
+        repeatable("Rebuild/Seat", SeatReportRequest.parser(), SeatReport.parser(), ADMIN);
     Method<GroupsReportRequest, GroupsReport> GROUPS =
-        repeatable(
-            PACKAGE + "Rebuild/Groups", GroupsReportRequest.parser(), GroupsReport.parser(), ADMIN);
+        repeatable("Rebuild/Groups", GroupsReportRequest.parser(), GroupsReport.parser(), ADMIN);
   }
 
   /** Moves the shards of a lost group elsewhere. */
   public interface Recovery {
     Method<EvacuateRequest, EvacuateResponse> EVACUATE =
-        repeatable(
-            PACKAGE + "Recovery/Evacuate",
-            EvacuateRequest.parser(),
-            EvacuateResponse.parser(),
-            ADMIN);
+        repeatable("Recovery/Evacuate", EvacuateRequest.parser(), EvacuateResponse.parser(), ADMIN);
   }
 
   /** Describes a node to the Redis ports of the others. */
   public interface RedisCluster {
     Method<RedisNodeRequest, RedisNode> DESCRIBE =
-        repeatable(
-            PACKAGE + "RedisCluster/Describe", RedisNodeRequest.parser(), RedisNode.parser(), NODE);
+        repeatable("RedisCluster/Describe", RedisNodeRequest.parser(), RedisNode.parser(), NODE);
   }
 
   /** Takes calls around a dead link. */
   public interface Relay {
     Method<RelayRequest, RelayedFrame> CALL =
-        once(PACKAGE + "Relay/Call", RelayRequest.parser(), RelayedFrame.parser(), NODE);
+        once("Relay/Call", RelayRequest.parser(), RelayedFrame.parser(), NODE);
     Method<RelayedFrame, RelayedFrame> STREAM =
-        once(PACKAGE + "Relay/Stream", RelayedFrame.parser(), RelayedFrame.parser(), NODE);
+        once("Relay/Stream", RelayedFrame.parser(), RelayedFrame.parser(), NODE);
   }
 
   /** Ends the locks of transactions. */
   public interface Transactions {
     Method<SettleRequest, SettleResponse> SETTLE =
-        repeatable(
-            PACKAGE + "Transactions/Settle", SettleRequest.parser(), SettleResponse.parser(), NODE);
+        repeatable("Transactions/Settle", SettleRequest.parser(), SettleResponse.parser(), NODE);
+  }
+
+  /** A method that does no harm if a request arrives twice. */
+  private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> repeatable(
+      String name, Parser<Q> requests, Parser<R> responses, Right right) {
+    return once(name, requests, responses, right).asRepeatable();
+  }
+
+  /** A method whose request is sent again only if it cannot have had an effect. */
+  private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> once(
+      String name, Parser<Q> requests, Parser<R> responses, Right right) {
+    return new Method<>(PACKAGE + name, requests, responses, right, false);
   }
 }

@@ -19,21 +19,9 @@ import java.util.TreeMap;
  */
 public record Method<Q extends MessageLite, R extends MessageLite>(
     String name, Parser<Q> requests, Parser<R> responses, Right right, boolean isRepeatable) {
-  /** A method that does no harm if a request arrives twice. */
-  public static <Q extends MessageLite, R extends MessageLite> Method<Q, R> repeatable(
-      String name, Parser<Q> requests, Parser<R> responses, Right right) {
-    return new Method<>(name, requests, responses, right, true);
-  }
-
-  /** A method whose request is sent again only if it cannot have had an effect. */
-  public static <Q extends MessageLite, R extends MessageLite> Method<Q, R> once(
-      String name, Parser<Q> requests, Parser<R> responses, Right right) {
-    return new Method<>(name, requests, responses, right, false);
-  }
-
   /** This method for a request that changes nothing. */
   public Method<Q, R> asRepeatable() {
-    return repeatable(name, requests, responses, right);
+    return new Method<>(name, requests, responses, right, true);
   }
 
   /** The request in {@code bytes}, for code that looks at it on its way; empty if malformed. */

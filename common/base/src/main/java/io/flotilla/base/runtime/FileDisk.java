@@ -108,7 +108,8 @@ public final class FileDisk implements Disk {
     }
   }
 
-  private static void sync(Path directory) throws IOException {
+  /** Makes the names in {@code directory} durable. */
+  public static void sync(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }

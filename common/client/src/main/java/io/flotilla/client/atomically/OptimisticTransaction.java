@@ -12,7 +12,6 @@ import io.flotilla.v1.Write;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -141,7 +140,7 @@ public final class OptimisticTransaction<T> {
 
     /** Writes may be invalid only because the reads that they come from are out of date. */
     private void refused(Throwable failure) {
-      if (causeOf(failure) instanceof FlotillaException known
+      if (Futures.causeOf(failure) instanceof FlotillaException known
           && (known.code() == Code.INVALID_ARGUMENT || known.code() == Code.LEASE_EXPIRED)
           && !reads.compares().isEmpty()) {
         commit(List.of(), () -> fail(failure), other -> fail(failure));
@@ -196,11 +195,6 @@ public final class OptimisticTransaction<T> {
   }
 
   private void fail(Throwable failure) {
-    result.completeExceptionally(causeOf(failure));
-  }
-
-  static Throwable causeOf(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
+    result.completeExceptionally(Futures.causeOf(failure));
   }
 }

@@ -6,6 +6,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Write;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -55,8 +56,7 @@ public final class RunKeys {
     // What follows the run may start the caller's next transaction, which must not join this one.
     Consumer<Throwable> fail =
         failure ->
-            CurrentRun.execute(
-                Optional.empty(), () -> failed.accept(OptimisticTransaction.causeOf(failure)));
+            CurrentRun.execute(Optional.empty(), () -> failed.accept(Futures.causeOf(failure)));
     Consumer<T> succeed =
         value -> CurrentRun.execute(Optional.empty(), () -> succeeded.accept(value));
     var unused =

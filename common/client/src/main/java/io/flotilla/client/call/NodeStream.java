@@ -2,6 +2,7 @@ package io.flotilla.client.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.LoopListener;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
@@ -73,26 +74,7 @@ final class NodeStream {
         rpc.open(
             address,
             ClientSeams.BATCH,
-            new RpcStream.Listener() {
-              @Override
-              public void onFrame(ByteString frame, Runnable taken) {
-                loop.execute(
-                    () -> {
-                      received(frame);
-                      taken.run();
-                    });
-              }
-
-              @Override
-              public void onReady() {
-                loop.execute(NodeStream.this::ready);
-              }
-
-              @Override
-              public void onClosed(RpcFailure reason) {
-                loop.execute(() -> closed(reason));
-              }
-            });
+            new LoopListener(loop, this::received, this::ready, this::closed));
   }
 
   boolean isOver() {

@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.WatchSink;
 import io.flotilla.client.watch.WatchSpec;
@@ -13,10 +14,8 @@ import io.flotilla.client.watch.Watcher;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.v1.KeyEvent;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -112,9 +111,7 @@ public final class FeedRun {
                   if (failure == null) {
                     taken.accept(cut);
                   } else {
-                    Throwable cause =
-                        failure instanceof CompletionException ? failure.getCause() : failure;
-                    failed.accept((FlotillaException) Objects.requireNonNull(cause));
+                    failed.accept((FlotillaException) Futures.causeOf(failure));
                   }
                 });
   }

@@ -1,6 +1,8 @@
 package io.flotilla.client.handoff;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -8,7 +10,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Dependent futures that pass their cancellation back to the call, which the JDK's stages do not.
+ * What the JDK's futures lack. Above all, a dependent future of this class passes its cancellation
+ * back to the call.
  */
 public final class Futures {
   private Futures() {}
@@ -71,6 +74,18 @@ public final class Futures {
       future.completeExceptionally(thrown);
       return false;
     }
+  }
+
+  /** Completes when all calls have ended, with their results in the same order. */
+  public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> calls) {
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> calls.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** The failure itself, without the wrappers that dependent stages put around it. */
+  public static Throwable causeOf(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? causeOf(cause) : failure;
   }
 
   /** Runs {@code task} on {@code executor}, or in place if it rejects the task. */

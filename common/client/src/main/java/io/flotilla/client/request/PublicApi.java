@@ -1,7 +1,5 @@
 package io.flotilla.client.request;
 
-import static io.flotilla.base.rpc.Method.once;
-import static io.flotilla.base.rpc.Method.repeatable;
 import static io.flotilla.base.rpc.Right.ADMIN;
 import static io.flotilla.base.rpc.Right.ANY_ROLE;
 import static io.flotilla.base.rpc.Right.BACKUP;
@@ -10,7 +8,10 @@ import static io.flotilla.base.rpc.Right.LOOKUP;
 import static io.flotilla.base.rpc.Right.NODE;
 import static io.flotilla.base.rpc.Right.OWN_RULE;
 
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.Right;
 import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.AppendResponse;
@@ -98,206 +99,165 @@ public final class PublicApi {
    */
   public interface Controller {
     Method<JoinRequest, ChangeResponse> JOIN =
-        once(PACKAGE + "Controller/Join", JoinRequest.parser(), ChangeResponse.parser(), ADMIN);
+        once("Controller/Join", JoinRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<LeaveRequest, ChangeResponse> LEAVE =
-        once(PACKAGE + "Controller/Leave", LeaveRequest.parser(), ChangeResponse.parser(), ADMIN);
+        once("Controller/Leave", LeaveRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<AbandonRequest, ChangeResponse> ABANDON =
-        once(
-            PACKAGE + "Controller/Abandon",
-            AbandonRequest.parser(),
-            ChangeResponse.parser(),
-            ADMIN);
+        once("Controller/Abandon", AbandonRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<MoveRequest, ChangeResponse> MOVE =
-        once(PACKAGE + "Controller/Move", MoveRequest.parser(), ChangeResponse.parser(), ADMIN);
+        once("Controller/Move", MoveRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<RebalanceRequest, RebalanceResponse> REBALANCE =
-        once(
-            PACKAGE + "Controller/Rebalance",
-            RebalanceRequest.parser(),
-            RebalanceResponse.parser(),
-            ADMIN);
+        once("Controller/Rebalance", RebalanceRequest.parser(), RebalanceResponse.parser(), ADMIN);
     Method<CancelRequest, ChangeResponse> CANCEL =
-        once(PACKAGE + "Controller/Cancel", CancelRequest.parser(), ChangeResponse.parser(), ADMIN);
+        once("Controller/Cancel", CancelRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<PinRequest, ChangeResponse> PIN =
-        once(PACKAGE + "Controller/Pin", PinRequest.parser(), ChangeResponse.parser(), ADMIN);
+        once("Controller/Pin", PinRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<PinRequest, ChangeResponse> UNPIN =
-        once(PACKAGE + "Controller/Unpin", PinRequest.parser(), ChangeResponse.parser(), ADMIN);
+        once("Controller/Unpin", PinRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<ReplaceRequest, ChangeResponse> REPLACE =
-        once(
-            PACKAGE + "Controller/Replace",
-            ReplaceRequest.parser(),
-            ChangeResponse.parser(),
-            ADMIN);
+        once("Controller/Replace", ReplaceRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<DrainRequest, ChangeResponse> DRAIN =
-        once(PACKAGE + "Controller/Drain", DrainRequest.parser(), ChangeResponse.parser(), ADMIN);
+        once("Controller/Drain", DrainRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<TransferLeaderRequest, TransferLeaderResponse> TRANSFER_LEADER =
         once(
-            PACKAGE + "Controller/TransferLeader",
+            "Controller/TransferLeader",
             TransferLeaderRequest.parser(),
             TransferLeaderResponse.parser(),
             ADMIN);
     Method<QueryRequest, QueryResponse> QUERY =
-        repeatable(
-            PACKAGE + "Controller/Query", QueryRequest.parser(), QueryResponse.parser(), LOOKUP);
+        repeatable("Controller/Query", QueryRequest.parser(), QueryResponse.parser(), LOOKUP);
     Method<WatchRequest, QueryResponse> WATCH_AFTER =
-        repeatable(
-            PACKAGE + "Controller/WatchAfter",
-            WatchRequest.parser(),
-            QueryResponse.parser(),
-            LOOKUP);
+        repeatable("Controller/WatchAfter", WatchRequest.parser(), QueryResponse.parser(), LOOKUP);
     Method<WatchRequest, QueryResponse> WATCH =
-        repeatable(
-            PACKAGE + "Controller/Watch", WatchRequest.parser(), QueryResponse.parser(), LOGIN);
+        repeatable("Controller/Watch", WatchRequest.parser(), QueryResponse.parser(), LOGIN);
     Method<MovesRequest, MovesResponse> MOVES =
-        repeatable(
-            PACKAGE + "Controller/Moves", MovesRequest.parser(), MovesResponse.parser(), ADMIN);
+        repeatable("Controller/Moves", MovesRequest.parser(), MovesResponse.parser(), ADMIN);
     Method<NodesRequest, NodesResponse> NODES =
-        repeatable(
-            PACKAGE + "Controller/Nodes", NodesRequest.parser(), NodesResponse.parser(), ADMIN);
+        repeatable("Controller/Nodes", NodesRequest.parser(), NodesResponse.parser(), ADMIN);
     Method<StatusRequest, StatusResponse> STATUS =
-        repeatable(
-            PACKAGE + "Controller/Status", StatusRequest.parser(), StatusResponse.parser(), BACKUP);
+        repeatable("Controller/Status", StatusRequest.parser(), StatusResponse.parser(), BACKUP);
     Method<PlacementRequest, PlacementResponse> PLACEMENT =
         repeatable(
-            PACKAGE + "Controller/Placement",
-            PlacementRequest.parser(),
-            PlacementResponse.parser(),
-            ADMIN);
+            "Controller/Placement", PlacementRequest.parser(), PlacementResponse.parser(), ADMIN);
     Method<SetPlacementRequest, ChangeResponse> SET_PLACEMENT =
         once(
-            PACKAGE + "Controller/SetPlacement",
+            "Controller/SetPlacement",
             SetPlacementRequest.parser(),
             ChangeResponse.parser(),
             ADMIN);
     Method<ForgetNodeRequest, ChangeResponse> FORGET_NODE =
-        once(
-            PACKAGE + "Controller/ForgetNode",
-            ForgetNodeRequest.parser(),
-            ChangeResponse.parser(),
-            ADMIN);
+        once("Controller/ForgetNode", ForgetNodeRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<RaiseEpochsRequest, ChangeResponse> RAISE_EPOCHS =
         repeatable(
-            PACKAGE + "Controller/RaiseEpochs",
-            RaiseEpochsRequest.parser(),
-            ChangeResponse.parser(),
-            ADMIN);
+            "Controller/RaiseEpochs", RaiseEpochsRequest.parser(), ChangeResponse.parser(), ADMIN);
   }
 
   /** Reads and writes keys. Batches check the rights for each of their operations. */
   public interface Kv {
     Method<GetRequest, GetResponse> GET =
-        repeatable(PACKAGE + "Kv/Get", GetRequest.parser(), GetResponse.parser(), OWN_RULE);
+        repeatable("Kv/Get", GetRequest.parser(), GetResponse.parser(), OWN_RULE);
     Method<PutRequest, PutResponse> PUT =
-        once(PACKAGE + "Kv/Put", PutRequest.parser(), PutResponse.parser(), OWN_RULE);
+        once("Kv/Put", PutRequest.parser(), PutResponse.parser(), OWN_RULE);
     Method<AppendRequest, AppendResponse> APPEND =
-        once(PACKAGE + "Kv/Append", AppendRequest.parser(), AppendResponse.parser(), OWN_RULE);
+        once("Kv/Append", AppendRequest.parser(), AppendResponse.parser(), OWN_RULE);
     Method<DeleteRequest, DeleteResponse> DELETE =
-        once(PACKAGE + "Kv/Delete", DeleteRequest.parser(), DeleteResponse.parser(), OWN_RULE);
+        once("Kv/Delete", DeleteRequest.parser(), DeleteResponse.parser(), OWN_RULE);
     Method<CompareAndSetRequest, CompareAndSetResponse> COMPARE_AND_SET =
         once(
-            PACKAGE + "Kv/CompareAndSet",
+            "Kv/CompareAndSet",
             CompareAndSetRequest.parser(),
             CompareAndSetResponse.parser(),
             OWN_RULE);
     Method<PutIfVersionRequest, PutIfVersionResponse> PUT_IF_VERSION =
         once(
-            PACKAGE + "Kv/PutIfVersion",
+            "Kv/PutIfVersion",
             PutIfVersionRequest.parser(),
             PutIfVersionResponse.parser(),
             OWN_RULE);
     Method<DeleteIfVersionRequest, DeleteIfVersionResponse> DELETE_IF_VERSION =
         once(
-            PACKAGE + "Kv/DeleteIfVersion",
+            "Kv/DeleteIfVersion",
             DeleteIfVersionRequest.parser(),
             DeleteIfVersionResponse.parser(),
             OWN_RULE);
     Method<IncrementRequest, IncrementResponse> INCREMENT =
-        once(
-            PACKAGE + "Kv/Increment",
-            IncrementRequest.parser(),
-            IncrementResponse.parser(),
-            OWN_RULE);
+        once("Kv/Increment", IncrementRequest.parser(), IncrementResponse.parser(), OWN_RULE);
     Method<ScanRequest, ScanResponse> SCAN =
-        repeatable(PACKAGE + "Kv/Scan", ScanRequest.parser(), ScanResponse.parser(), OWN_RULE);
+        repeatable("Kv/Scan", ScanRequest.parser(), ScanResponse.parser(), OWN_RULE);
     Method<PutWithRequest, PutIfVersionResponse> PUT_WITH =
-        once(
-            PACKAGE + "Kv/PutWith",
-            PutWithRequest.parser(),
-            PutIfVersionResponse.parser(),
-            OWN_RULE);
+        once("Kv/PutWith", PutWithRequest.parser(), PutIfVersionResponse.parser(), OWN_RULE);
     Method<TouchRequest, PutIfVersionResponse> TOUCH =
-        once(PACKAGE + "Kv/Touch", TouchRequest.parser(), PutIfVersionResponse.parser(), OWN_RULE);
+        once("Kv/Touch", TouchRequest.parser(), PutIfVersionResponse.parser(), OWN_RULE);
     Method<LeaseRequest, LeaseResponse> LEASE =
-        once(PACKAGE + "Kv/Lease", LeaseRequest.parser(), LeaseResponse.parser(), OWN_RULE);
+        once("Kv/Lease", LeaseRequest.parser(), LeaseResponse.parser(), OWN_RULE);
     Method<TransactRequest, TransactResponse> TRANSACT =
-        once(
-            PACKAGE + "Kv/Transact", TransactRequest.parser(), TransactResponse.parser(), OWN_RULE);
+        once("Kv/Transact", TransactRequest.parser(), TransactResponse.parser(), OWN_RULE);
     Method<ScanRequest, CountResponse> COUNT =
-        repeatable(PACKAGE + "Kv/Count", ScanRequest.parser(), CountResponse.parser(), OWN_RULE);
+        repeatable("Kv/Count", ScanRequest.parser(), CountResponse.parser(), OWN_RULE);
     Method<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
-        once(
-            PACKAGE + "Kv/DeleteRange",
-            DeleteRangeRequest.parser(),
-            DeleteRangeResponse.parser(),
-            OWN_RULE);
+        once("Kv/DeleteRange", DeleteRangeRequest.parser(), DeleteRangeResponse.parser(), OWN_RULE);
     Method<BatchRequest, BatchResponse> EXECUTE =
-        once(PACKAGE + "Kv/Execute", BatchRequest.parser(), BatchResponse.parser(), LOGIN);
+        once("Kv/Execute", BatchRequest.parser(), BatchResponse.parser(), LOGIN);
     Method<OpenSessionRequest, OpenSessionResponse> OPEN_SESSION =
         repeatable(
-            PACKAGE + "Kv/OpenSession",
-            OpenSessionRequest.parser(),
-            OpenSessionResponse.parser(),
-            LOOKUP);
+            "Kv/OpenSession", OpenSessionRequest.parser(), OpenSessionResponse.parser(), LOOKUP);
     Method<BatchRequest, BatchResponse> BATCH =
-        once(PACKAGE + "Kv/Batch", BatchRequest.parser(), BatchResponse.parser(), LOGIN);
+        once("Kv/Batch", BatchRequest.parser(), BatchResponse.parser(), LOGIN);
 
     /** An operation that one node passes on to another. No proto file declares this method. */
     Method<Operation, Outcome> FORWARDED =
-        once("flotilla.internal.v1.Kv/Execute", Operation.parser(), Outcome.parser(), NODE);
+        new Method<>(
+            "flotilla.internal.v1.Kv/Execute", Operation.parser(), Outcome.parser(), NODE, false);
   }
 
   /** Reads and changes the users. */
   public interface Users {
     Method<UserChange, ChangeResponse> CHANGE =
-        once(PACKAGE + "Users/Change", UserChange.parser(), ChangeResponse.parser(), OWN_RULE);
+        once("Users/Change", UserChange.parser(), ChangeResponse.parser(), OWN_RULE);
     Method<ListUsersRequest, UserList> LIST =
-        repeatable(PACKAGE + "Users/List", ListUsersRequest.parser(), UserList.parser(), ADMIN);
+        repeatable("Users/List", ListUsersRequest.parser(), UserList.parser(), ADMIN);
     Method<ListUsersRequest, UserList> SELF =
-        repeatable(PACKAGE + "Users/Self", ListUsersRequest.parser(), UserList.parser(), LOGIN);
+        repeatable("Users/Self", ListUsersRequest.parser(), UserList.parser(), LOGIN);
     Method<ListUsersRequest, UserList> EXPORT =
-        repeatable(PACKAGE + "Users/Export", ListUsersRequest.parser(), UserList.parser(), BACKUP);
+        repeatable("Users/Export", ListUsersRequest.parser(), UserList.parser(), BACKUP);
   }
 
   /** Reads all keys at one moment. A read needs the same rights as outside a view. */
   public interface Views {
     Method<OpenViewRequest, OpenViewResponse> OPEN =
-        repeatable(
-            PACKAGE + "Views/Open", OpenViewRequest.parser(), OpenViewResponse.parser(), ANY_ROLE);
+        repeatable("Views/Open", OpenViewRequest.parser(), OpenViewResponse.parser(), ANY_ROLE);
     Method<ViewGetRequest, GetResponse> GET =
-        repeatable(PACKAGE + "Views/Get", ViewGetRequest.parser(), GetResponse.parser(), OWN_RULE);
+        repeatable("Views/Get", ViewGetRequest.parser(), GetResponse.parser(), OWN_RULE);
     Method<ViewScanRequest, ScanResponse> SCAN =
-        repeatable(
-            PACKAGE + "Views/Scan", ViewScanRequest.parser(), ScanResponse.parser(), OWN_RULE);
+        repeatable("Views/Scan", ViewScanRequest.parser(), ScanResponse.parser(), OWN_RULE);
     Method<ViewScanRequest, CountResponse> COUNT =
-        repeatable(
-            PACKAGE + "Views/Count", ViewScanRequest.parser(), CountResponse.parser(), OWN_RULE);
+        repeatable("Views/Count", ViewScanRequest.parser(), CountResponse.parser(), OWN_RULE);
     Method<ViewRequest, ViewResponse> KEEP_ALIVE =
-        repeatable(
-            PACKAGE + "Views/KeepAlive", ViewRequest.parser(), ViewResponse.parser(), ANY_ROLE);
+        repeatable("Views/KeepAlive", ViewRequest.parser(), ViewResponse.parser(), ANY_ROLE);
     Method<ViewRequest, ViewResponse> CLOSE =
-        repeatable(PACKAGE + "Views/Close", ViewRequest.parser(), ViewResponse.parser(), ANY_ROLE);
+        repeatable("Views/Close", ViewRequest.parser(), ViewResponse.parser(), ANY_ROLE);
   }
 
   /** Follows changes. A poll checks the rights for each of its requests. */
   public interface Watches {
     Method<WatchKeysRequest, WatchKeysResponse> WATCH =
         repeatable(
-            PACKAGE + "Watches/Watch",
-            WatchKeysRequest.parser(),
-            WatchKeysResponse.parser(),
-            OWN_RULE);
+            "Watches/Watch", WatchKeysRequest.parser(), WatchKeysResponse.parser(), OWN_RULE);
     Method<FeedRequest, FeedResponse> FEED =
-        repeatable(PACKAGE + "Watches/Feed", FeedRequest.parser(), FeedResponse.parser(), OWN_RULE);
+        repeatable("Watches/Feed", FeedRequest.parser(), FeedResponse.parser(), OWN_RULE);
     Method<PollRequests, PollResponses> POLL =
-        repeatable(PACKAGE + "Watches/Poll", PollRequests.parser(), PollResponses.parser(), LOGIN);
+        repeatable("Watches/Poll", PollRequests.parser(), PollResponses.parser(), LOGIN);
+  }
+
+  /** A method that does no harm if a request arrives twice. */
+  private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> repeatable(
+      String name, Parser<Q> requests, Parser<R> responses, Right right) {
+    return once(name, requests, responses, right).asRepeatable();
+  }
+
+  /** A method whose request is sent again only if it cannot have had an effect. */
+  private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> once(
+      String name, Parser<Q> requests, Parser<R> responses, Right right) {
+    return new Method<>(PACKAGE + name, requests, responses, right, false);
   }
 }

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.Operation;
@@ -13,7 +14,6 @@ import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -201,10 +201,7 @@ public final class RangeDelete {
     }
 
     private Void failed(Throwable thrown) {
-      Throwable cause =
-          thrown instanceof CompletionException && thrown.getCause() != null
-              ? thrown.getCause()
-              : thrown;
+      Throwable cause = Futures.causeOf(thrown);
       boolean isRefused =
           cause instanceof FlotillaException known && known.code() != Code.UNKNOWN_OUTCOME;
       if (!isRefused) {

@@ -4,11 +4,11 @@ import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,7 +47,7 @@ public final class Reservations {
   }
 
   private CompletableFuture<Standing> look(int count) {
-    return all(IntStream.range(1, count).mapToObj(shard -> read(shard, count, 0)).toList())
+    return Futures.all(IntStream.range(1, count).mapToObj(shard -> read(shard, count, 0)).toList())
         .thenCompose(
             others ->
                 first()
@@ -96,10 +96,5 @@ public final class Reservations {
     return floor == 0
         ? CompletableFuture.completedFuture(floor)
         : admin.raiseEpochs(Epochs.covering(floor));
-  }
-
-  static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> calls) {
-    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> calls.stream().map(CompletableFuture::join).toList());
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.client.reserve;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
@@ -104,7 +105,7 @@ public final class ReservedWriter {
     }
     List<CompletableFuture<Void>> shards = new ArrayList<>();
     byShard.forEach((shard, its) -> shards.add(write(shard, its, 0)));
-    return Reservations.all(shards).thenAccept(done -> {});
+    return Futures.all(shards).thenAccept(done -> {});
   }
 
   private CompletableFuture<Void> write(int shard, List<ReservedRow> rows, int from) {
@@ -166,7 +167,7 @@ public final class ReservedWriter {
 
   private static CompletableFuture<Void> each(
       IntStream shards, IntFunction<CompletableFuture<Void>> call) {
-    return Reservations.all(shards.mapToObj(call).toList()).thenAccept(done -> {});
+    return Futures.all(shards.mapToObj(call).toList()).thenAccept(done -> {});
   }
 
   private CompletableFuture<Void> take(int shard, ReservedStepRequest.Builder step) {

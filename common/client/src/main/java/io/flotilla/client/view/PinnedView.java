@@ -119,7 +119,7 @@ public final class PinnedView {
       Futures.onFailure(answer, kept::completeExceptionally);
     }
     var unused =
-        allOf(answers)
+        Futures.all(answers)
             .thenRun(
                 () -> {
                   answers.stream()
@@ -134,7 +134,7 @@ public final class PinnedView {
   public CompletableFuture<Void> drop() {
     if (!isDropped.getAndSet(true)) {
       var unused =
-          allOf(askAll(InternalApi.Pins.DROP, DROP_NANOS))
+          Futures.all(askAll(InternalApi.Pins.DROP, DROP_NANOS))
               .whenComplete((all, failure) -> dropped.complete(null));
     }
     return forCaller(dropped.copy(), done -> null);
@@ -159,10 +159,6 @@ public final class PinnedView {
     return keepers.values().stream()
         .map(keeper -> views.calls.ask(keeper, method, request(), timeoutNanos))
         .toList();
-  }
-
-  private static CompletableFuture<Void> allOf(List<CompletableFuture<PinResponse>> answers) {
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<Outcome> read(int shard, Operation.Builder read, long timeoutNanos) {

@@ -2,6 +2,7 @@ package io.flotilla.client.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.LoopListener;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The stream of polls to one node. It ends when it is silent or unused. Owned by the loop. */
-final class PollLink implements RpcStream.Listener {
+final class PollLink {
   static final long TICK_NANOS = 1_000_000_000L;
 
   /** Silence is counted in ticks, so that a pause of this process does not end the stream. */
@@ -53,7 +54,13 @@ final class PollLink implements RpcStream.Listener {
     this.loop = seams.loop();
     this.address = address;
     this.links = links;
-    this.stream = seams.rpc().open(address, PublicApi.Watches.POLL.name(), this);
+    RpcStream.Listener listener =
+        new LoopListener(
+            loop,
+            this::take,
+            this::flush,
+            reason -> end(PollLinks.failure(reason.code(), reason.message())));
+    this.stream = seams.rpc().open(address, PublicApi.Watches.POLL.name(), listener);
     loop.schedule(TICK_NANOS, this::tick);
   }
 
@@ -69,25 +76,6 @@ final class PollLink implements RpcStream.Listener {
         flushLater();
       }
     };
-  }
-
-  @Override
-  public void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          take(frame);
-          taken.run();
-        });
-  }
-
-  @Override
-  public void onReady() {
-    loop.execute(this::flush);
-  }
-
-  @Override
-  public void onClosed(RpcFailure reason) {
-    loop.execute(() -> end(PollLinks.failure(reason.code(), reason.message())));
   }
 
   void end(String cause) {

@@ -29,7 +29,7 @@ final class RetryTest {
   private static final long SECOND = 1_000_000_000L;
   private static final Method<ClockRequest, ClockResponse> READ = InternalApi.Clock.READ;
   private static final Method<ClockRequest, ClockResponse> CHANGE =
-      Method.once("test/Change", ClockRequest.parser(), ClockResponse.parser(), Right.NODE);
+      new Method<>("test/Change", ClockRequest.parser(), ClockResponse.parser(), Right.NODE, false);
 
   private final Simulation simulation = new Simulation(1);
   private final SimNode node = simulation.node("caller");

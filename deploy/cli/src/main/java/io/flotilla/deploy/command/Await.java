@@ -38,7 +38,7 @@ public final class Await {
       Thread.sleep(millis);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw CommandFailure.of(Exit.UNKNOWN, "interrupted while waiting; the change continues");
+      throw CommandFailure.of(Exit.UNKNOWN, "interrupted while waiting; what has begun continues");
     }
   }
 }

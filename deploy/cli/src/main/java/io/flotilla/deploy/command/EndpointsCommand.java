@@ -45,10 +45,7 @@ public abstract class EndpointsCommand extends TlsCommand {
 
   /** The nodes to ask. */
   protected final List<String> endpoints() {
-    if (!endpoints.isEmpty()) {
-      return endpoints;
-    }
-    String named = shell().env().getOrDefault(ClientVariables.ENDPOINTS, "");
-    return named.isBlank() ? List.of(ENDPOINT_DEFAULT) : List.of(named.trim().split("\\s*,\\s*"));
+    List<String> named = endpoints.isEmpty() ? ClientVariables.endpoints(shell().env()) : endpoints;
+    return named.isEmpty() ? List.of(ENDPOINT_DEFAULT) : named;
   }
 }

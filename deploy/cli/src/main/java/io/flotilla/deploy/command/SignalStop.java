@@ -82,7 +82,8 @@ public final class SignalStop implements AutoCloseable {
     }
   }
 
-  private static void sleepForEver() {
+  /** Leaves the end of the process to a signal. */
+  public static void sleepForEver() {
     try {
       new CountDownLatch(1).await();
     } catch (InterruptedException stop) {

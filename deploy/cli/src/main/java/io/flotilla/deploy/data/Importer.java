@@ -6,6 +6,7 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -148,7 +149,7 @@ public final class Importer {
   }
 
   private static int exitOf(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Futures.causeOf(failure);
     return cause instanceof FlotillaException known ? Exit.of(known.code()) : Exit.UNKNOWN;
   }
 

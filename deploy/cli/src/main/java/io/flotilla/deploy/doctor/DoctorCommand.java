@@ -219,11 +219,7 @@ public final class DoctorCommand extends TlsCommand {
   }
 
   private List<String> named() {
-    if (!endpoints.isEmpty()) {
-      return endpoints;
-    }
-    String named = shell().env().getOrDefault(ClientVariables.ENDPOINTS, "");
-    return named.isBlank() ? List.of() : List.of(named.trim().split("\\s*,\\s*"));
+    return endpoints.isEmpty() ? ClientVariables.endpoints(shell().env()) : endpoints;
   }
 
   /** A follower answers when it has the entry on disk: a broadcast is a round trip and a sync. */

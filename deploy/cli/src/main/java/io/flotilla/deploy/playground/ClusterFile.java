@@ -3,6 +3,7 @@ package io.flotilla.deploy.playground;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.deploy.command.TextFiles;
+import io.flotilla.deploy.view.JsonText;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -26,29 +27,16 @@ final class ClusterFile {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
       json.writeStartObject();
-      texts(json, "endpoints", layout.endpoints());
-      texts(json, "admin", layout.admins());
-      texts(json, "redis", layout.redis());
-      texts(json, "redis_cluster", layout.redisCluster());
+      JsonText.array(json, "endpoints", layout.endpoints());
+      JsonText.array(json, "admin", layout.admins());
+      JsonText.array(json, "redis", layout.redis());
+      JsonText.array(json, "redis_cluster", layout.redisCluster());
       if (layout.isSecure()) {
         json.writeBooleanField("secure", true);
       }
-      json.writeArrayFieldStart("pids");
-      for (long pid : pids) {
-        json.writeNumber(pid);
-      }
-      json.writeEndArray();
+      JsonText.array(json, "pids", pids);
       json.writeEndObject();
     }
     TextFiles.replace(file, text + "\n");
-  }
-
-  private static void texts(JsonGenerator json, String name, List<String> values)
-      throws IOException {
-    json.writeArrayFieldStart(name);
-    for (String value : values) {
-      json.writeString(value);
-    }
-    json.writeEndArray();
   }
 }

@@ -9,6 +9,7 @@ import io.flotilla.bench.drill.RetryingAdmin;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -88,7 +89,7 @@ final class Demo {
       RetryingAdmin operator = new RetryingAdmin(client.admin());
       load.start(CLIENTS);
       report.head(CLIENTS);
-      sleep(CALM_MILLIS);
+      Await.pause(CALM_MILLIS);
       report.step("nothing changes", load.step());
       addGroup(operator, load);
       moveShards(operator, load);
@@ -124,7 +125,7 @@ final class Demo {
     long moves = moveCount(operator);
     operator.ask(admin -> admin.join(join));
     settle(operator);
-    sleep(AFTER_MOVES_MILLIS);
+    Await.pause(AFTER_MOVES_MILLIS);
     report.step("group " + gid + " joins, " + moved(operator, moves), load.step());
   }
 
@@ -143,7 +144,7 @@ final class Demo {
       }
     }
     settle(operator);
-    sleep(AFTER_MOVES_MILLIS);
+    Await.pause(AFTER_MOVES_MILLIS);
     report.step("moves by hand, " + moved(operator, moves), load.step());
   }
 
@@ -155,13 +156,13 @@ final class Demo {
     int node = group.getLeader();
     load.fault("node " + node + " is killed");
     playground.servers().kill(node);
-    sleep(LEADERLESS_MILLIS);
+    Await.pause(LEADERLESS_MILLIS);
     report.step("kill -9 of node " + node + ", leader of group " + group.getGid(), load.step());
     load.fault("node " + node + " is started again");
     playground.servers().start(node);
     awaitStart(node);
     playground.announce();
-    sleep(AFTER_MOVES_MILLIS);
+    Await.pause(AFTER_MOVES_MILLIS);
     report.step("node " + node + " is started again", load.step());
   }
 
@@ -228,15 +229,6 @@ final class Demo {
     Optional<String> left = operator.until(isSo);
     if (left.isPresent()) {
       throw CommandFailure.of(Exit.NO, "timed out waiting until %s: %s", what, left.get());
-    }
-  }
-
-  private static void sleep(long millis) {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw CommandFailure.of(Exit.UNKNOWN, "the demo was interrupted");
     }
   }
 }

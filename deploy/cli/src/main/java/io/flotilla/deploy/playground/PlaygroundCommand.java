@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -118,7 +117,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
       int verdict = demo ? new Demo(playground, shell()).run() : Exit.DONE;
       if (!exit) {
         shell().say("INT (Ctrl-C) or TERM stops it");
-        sleepForEver();
+        SignalStop.sleepForEver();
       }
       return verdict;
     }
@@ -150,13 +149,5 @@ public final class PlaygroundCommand extends FlotillaCommand {
         .say(
             "playground: the Redis port is off, because base-port + 300 + i or + 400 + i is not free");
     return plain;
-  }
-
-  private static void sleepForEver() {
-    try {
-      new CountDownLatch(1).await();
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.deploy.playground;
 
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import java.util.List;
@@ -62,7 +63,7 @@ final class StartWait {
         last = reasonToWait(failure);
       }
       tell(what + last);
-      pause();
+      Await.pause(POLL_MILLIS);
     }
     throw CommandFailure.of(Exit.UNAVAILABLE, "waited for 10 minutes until %s%s", what, last);
   }
@@ -89,15 +90,6 @@ final class StartWait {
     String end = servers.endOf(node);
     if (!end.isEmpty()) {
       throw CommandFailure.of(Exit.USAGE, "%s", end);
-    }
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(POLL_MILLIS);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw CommandFailure.of(Exit.UNAVAILABLE, "interrupted");
     }
   }
 }

@@ -207,11 +207,12 @@ final class MonitoringTest {
 
   private ServingStatus grpcHealth(GrpcRpc rpc, int node) {
     var check =
-        Method.repeatable(
+        new Method<>(
             "grpc.health.v1.Health/Check",
             HealthCheckRequest.parser(),
             HealthCheckResponse.parser(),
-            Right.LOGIN);
+            Right.LOGIN,
+            true);
     return Caller.direct(rpc)
         .whenConnected()
         .ask(

@@ -193,7 +193,7 @@ final class SimulatedReadinessTest {
     String peer = "n" + id + ":7300";
     Seams seams =
         ClusterInit.seams(simulation, process, address, simulation.network().wire(process, peer));
-    ControllerRole controller = new ControllerRole(ControllerConfig.DEFAULT);
+    ControllerRole controller = new ControllerRole(ControllerConfig.DEFAULT, Optional.empty());
     DataRole data = new DataRole(64L * MIB, () -> simulation.now() / 1_000_000);
     NodeRole watching =
         new NodeRole() {

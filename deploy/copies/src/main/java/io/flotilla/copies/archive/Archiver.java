@@ -149,8 +149,7 @@ public final class Archiver {
     try (PieceFile.Writer piece = pieces.begin(new Piece.Head(next, from, interval))) {
       for (; event instanceof FeedEvent.Changes some; event = nextEvent(feed)) {
         for (FeedChange change : some.changes()) {
-          long deadline = change.deadline().map(Instant::toEpochMilli).orElse(0L);
-          piece.add(new JsonLine.Change(change.key(), change.value(), deadline));
+          piece.add(JsonLine.Change.of(change));
         }
       }
       Cut to = ((FeedEvent.Resolved) event).cut();

@@ -12,7 +12,6 @@ import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Purpose;
-import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.UserList;
 import java.time.Duration;
 import java.util.Collection;
@@ -83,7 +82,7 @@ final class ClusterDestination implements Destination {
   @Override
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
     return writer.isPresent()
-        ? writer.get().write(changes.stream().map(ClusterDestination::row).toList())
+        ? writer.get().write(changes.stream().map(JsonLine.Change::toRow).toList())
         : Destination.put(client, changes);
   }
 
@@ -220,14 +219,5 @@ final class ClusterDestination implements Destination {
   private static CopyFailure holdsData() {
     return CopyFailure.refused(
         "the cluster holds data; name a new one with --endpoints, or see --prefix and --overwrite");
-  }
-
-  private static ReservedRow row(JsonLine.Change change) {
-    return ReservedRow.newBuilder()
-        .setKey(change.key())
-        .setValue(change.value().orElse(ByteString.EMPTY))
-        .setDeleted(change.value().isEmpty())
-        .setExpiresAtMs(change.expiresAt())
-        .build();
   }
 }

@@ -11,9 +11,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.base.text.JsonMistake;
+import io.flotilla.client.feed.FeedChange;
+import io.flotilla.v1.ReservedRow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -41,6 +44,22 @@ public final class JsonLine {
     /** A deletion, or a record that does not expire. */
     public Change(ByteString key, Optional<ByteString> value) {
       this(key, value, 0);
+    }
+
+    /** A change of a feed. */
+    public static Change of(FeedChange change) {
+      return new Change(
+          change.key(), change.value(), change.deadline().map(Instant::toEpochMilli).orElse(0L));
+    }
+
+    /** The change as a reserved shard takes it. */
+    public ReservedRow toRow() {
+      return ReservedRow.newBuilder()
+          .setKey(key)
+          .setValue(value.orElse(ByteString.EMPTY))
+          .setDeleted(value.isEmpty())
+          .setExpiresAtMs(expiresAt)
+          .build();
     }
   }
 

@@ -1,15 +1,13 @@
 package io.flotilla.copies.mirror;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
-import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.ReservedRow;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -95,7 +93,8 @@ final class Following {
   private CompletableFuture<Void> take(FeedEvent event) {
     if (event instanceof FeedEvent.Changes batch) {
       changes += batch.changes().size();
-      return standby.stage(batch.changes().stream().map(Following::row).toList());
+      return standby.stage(
+          batch.changes().stream().map(JsonLine.Change::of).map(JsonLine.Change::toRow).toList());
     }
     if (event instanceof FeedEvent.Resolved resolved) {
       refreshFacts();
@@ -121,7 +120,7 @@ final class Following {
   }
 
   private Primary.Facts keepFacts(Throwable thrown) {
-    Throwable cause = Steps.cause(thrown);
+    Throwable cause = Futures.causeOf(thrown);
     Throwable reason = cause instanceof Primary.Failure marked ? marked.reason : cause;
     if (setting.withUsers()) {
       setting.listener().warn("the users are not up to date: " + reason.getMessage());
@@ -143,14 +142,5 @@ final class Following {
 
   private StandbyState state() {
     return standby.state().orElseThrow();
-  }
-
-  private static ReservedRow row(FeedChange change) {
-    return ReservedRow.newBuilder()
-        .setKey(change.key())
-        .setValue(change.value().orElse(ByteString.EMPTY))
-        .setDeleted(change.value().isEmpty())
-        .setExpiresAtMs(change.deadline().map(Instant::toEpochMilli).orElse(0L))
-        .build();
   }
 }

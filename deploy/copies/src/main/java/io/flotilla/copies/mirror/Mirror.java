@@ -3,6 +3,7 @@ package io.flotilla.copies.mirror;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.internal.v1.StandbyState;
@@ -121,10 +122,10 @@ public final class Mirror {
   private static boolean requireUsers(UserList own, Throwable failure) {
     boolean isPlaintext =
         failure != null
-            && Steps.cause(failure) instanceof FlotillaException known
+            && Futures.causeOf(failure) instanceof FlotillaException known
             && known.code() == Code.INVALID_ARGUMENT;
     if (failure != null && !isPlaintext) {
-      throw new CompletionException(Steps.cause(failure));
+      throw new CompletionException(Futures.causeOf(failure));
     }
     if (isPlaintext || own.getUsersCount() == 0) {
       throw new StandbyRefusal(
@@ -168,7 +169,7 @@ public final class Mirror {
   }
 
   private CompletableFuture<Void> pauseOrFail(Throwable thrown) {
-    Throwable cause = Steps.cause(thrown);
+    Throwable cause = Futures.causeOf(thrown);
     boolean isOfPrimary = cause instanceof Primary.Failure;
     Throwable reason = cause instanceof Primary.Failure marked ? marked.reason : cause;
     if (!(reason instanceof FlotillaException failure)) {

@@ -3,6 +3,7 @@ package io.flotilla.copies.mirror;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.UserList;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,7 +36,7 @@ final class Primary {
     return call.exceptionallyCompose(
         thrown ->
             CompletableFuture.failedFuture(
-                Steps.cause(thrown) instanceof FlotillaException known
+                Futures.causeOf(thrown) instanceof FlotillaException known
                     ? new Failure(known)
                     : thrown));
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.client.reserve.VersionFloor;
@@ -110,7 +111,7 @@ public final class Promotion {
 
   /** Only force gets past a staged interval that the standby has lost. */
   private boolean isIntact(Optional<Throwable> failure) {
-    Optional<Throwable> cause = failure.map(Steps::cause);
+    Optional<Throwable> cause = failure.map(Futures::causeOf);
     if (cause.isPresent() && !(force && cause.get() instanceof StandbyRefusal)) {
       throw new CompletionException(cause.get());
     }

@@ -1,8 +1,8 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.handoff.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Loops of asynchronous steps. */
@@ -24,7 +24,7 @@ final class Steps {
             .whenComplete(
                 (goesOn, failure) -> {
                   if (failure != null) {
-                    end.completeExceptionally(cause(failure));
+                    end.completeExceptionally(Futures.causeOf(failure));
                   } else if (goesOn) {
                     loop.execute(() -> next(loop, step, end));
                   } else {
@@ -35,11 +35,5 @@ final class Steps {
 
   static CompletableFuture<Void> done() {
     return CompletableFuture.completedFuture(null);
-  }
-
-  static Throwable cause(Throwable thrown) {
-    return thrown instanceof CompletionException && thrown.getCause() != null
-        ? thrown.getCause()
-        : thrown;
   }
 }

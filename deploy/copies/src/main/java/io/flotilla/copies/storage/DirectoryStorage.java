@@ -1,5 +1,6 @@
 package io.flotilla.copies.storage;
 
+import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.CopyFailure;
 import java.io.BufferedOutputStream;
@@ -104,7 +105,7 @@ public final class DirectoryStorage implements Directory {
     createDurably(directory.toAbsolutePath());
     if (from instanceof DirectoryStorage source
         && tryLink(directory.resolve(name), source.directory.resolve(name))) {
-      force(directory);
+      FileDisk.sync(directory);
     } else {
       Upload.copy(from, name, this);
     }
@@ -173,7 +174,7 @@ public final class DirectoryStorage implements Directory {
   @Override
   public void rename(String from, String to) throws IOException {
     Files.move(directory.resolve(from), directory.resolve(to));
-    force(directory);
+    FileDisk.sync(directory);
   }
 
   @Override
@@ -227,18 +228,12 @@ public final class DirectoryStorage implements Directory {
           throw new FileSystemException(absolute.toString(), null, "is not a directory");
         }
       }
-      force(parent);
+      FileDisk.sync(parent);
     }
   }
 
   private static FileAttribute<?> rights(String text) {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
-  }
-
-  private static void force(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory)) {
-      channel.force(true);
-    }
   }
 
   /** Writes under a hidden name, and gives the file its own when it is on disk. */
@@ -280,7 +275,7 @@ public final class DirectoryStorage implements Directory {
         Files.move(hidden, named);
       }
       close();
-      force(directory);
+      FileDisk.sync(directory);
     }
 
     @Override

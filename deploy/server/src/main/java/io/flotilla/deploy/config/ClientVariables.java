@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import java.util.List;
+import java.util.Map;
 
 /** The FLOTILLA_* variables that the commands read. A server ignores them without a warning. */
 public final class ClientVariables {
@@ -15,4 +16,10 @@ public final class ClientVariables {
   static final List<String> ALL = List.of(ENDPOINTS, CA, CERT, KEY, USER, PASSWORD, TOKEN);
 
   private ClientVariables() {}
+
+  /** The addresses that {@code env} names, which may be none. */
+  public static List<String> endpoints(Map<String, String> env) {
+    String named = env.getOrDefault(ENDPOINTS, "");
+    return named.isBlank() ? List.of() : List.of(named.trim().split("\\s*,\\s*"));
+  }
 }

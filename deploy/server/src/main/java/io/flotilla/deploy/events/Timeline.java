@@ -64,11 +64,7 @@ public final class Timeline implements JsonText {
       json.writeStringField("level", row.event().level().name());
       json.writeStringField("kind", row.event().kind().label());
       json.writeStringField("text", row.event().text());
-      json.writeArrayFieldStart("seen_by");
-      for (int node : row.nodes()) {
-        json.writeNumber(node);
-      }
-      json.writeEndArray();
+      JsonText.array(json, "seen_by", row.nodes());
       json.writeEndObject();
     }
     json.writeEndArray();

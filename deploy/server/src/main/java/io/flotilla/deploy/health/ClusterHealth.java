@@ -9,7 +9,6 @@ import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.GroupId;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -128,13 +127,13 @@ public final class ClusterHealth implements JsonText {
   public void write(JsonGenerator json) throws IOException {
     json.writeStartObject();
     json.writeStringField("status", status().label());
-    writeLines(json, "problems", problems);
-    writeLines(json, "warnings", warnings);
-    writeNumbers(json, "nodes_down", down.keySet());
-    writeNumbers(json, "nodes_outdated", outdated);
-    writeNumbers(json, "groups_without_leader", gids(group -> !group.hasLeader()));
-    writeNumbers(json, "groups_without_majority", gids(group -> !group.hasMajority()));
-    writeNumbers(json, "groups_degraded", gids(ClusterHealth::isDegraded));
+    JsonText.array(json, "problems", problems);
+    JsonText.array(json, "warnings", warnings);
+    JsonText.array(json, "nodes_down", down.keySet());
+    JsonText.array(json, "nodes_outdated", outdated);
+    JsonText.array(json, "groups_without_leader", gids(group -> !group.hasLeader()));
+    JsonText.array(json, "groups_without_majority", gids(group -> !group.hasMajority()));
+    JsonText.array(json, "groups_degraded", gids(ClusterHealth::isDegraded));
     json.writeNumberField("shards_unavailable", shardsUnavailable());
     json.writeEndObject();
   }
@@ -237,23 +236,5 @@ public final class ClusterHealth implements JsonText {
 
   private List<Integer> gids(Predicate<GroupHealth> applies) {
     return groups.stream().filter(applies).map(GroupHealth::gid).toList();
-  }
-
-  private static void writeLines(JsonGenerator json, String name, List<String> lines)
-      throws IOException {
-    json.writeArrayFieldStart(name);
-    for (String line : lines) {
-      json.writeString(line);
-    }
-    json.writeEndArray();
-  }
-
-  private static void writeNumbers(JsonGenerator json, String name, Collection<Integer> numbers)
-      throws IOException {
-    json.writeArrayFieldStart(name);
-    for (int number : numbers) {
-      json.writeNumber(number);
-    }
-    json.writeEndArray();
   }
 }

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.util.Collection;
 
 /** A value that can write itself as JSON. */
 public interface JsonText {
@@ -17,6 +18,15 @@ public interface JsonText {
   static void print(PrintStream out, JsonText text) throws IOException {
     out.write(bytes(text));
     out.println();
+  }
+
+  /** Writes a field with an array of numbers or of strings. */
+  static void array(JsonGenerator json, String name, Collection<?> values) throws IOException {
+    json.writeArrayFieldStart(name);
+    for (Object value : values) {
+      json.writeObject(value);
+    }
+    json.writeEndArray();
   }
 
   /** The UTF-8 bytes of {@code text}. */

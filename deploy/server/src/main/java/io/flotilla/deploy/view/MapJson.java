@@ -18,11 +18,7 @@ public final class MapJson {
     for (GroupMembers group : map.groups().values()) {
       json.writeStartObject();
       json.writeNumberField("gid", group.gid());
-      json.writeArrayFieldStart("nodes");
-      for (int node : group.nodeIds()) {
-        json.writeNumber(node);
-      }
-      json.writeEndArray();
+      JsonText.array(json, "nodes", group.nodeIds());
       json.writeEndObject();
     }
     json.writeEndArray();

@@ -7,7 +7,6 @@ import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /** The state of a cluster as JSON. */
@@ -32,7 +31,7 @@ public final class StatusJson {
     json.writeNumberField("map_version", status.getMapVersion());
     json.writeNumberField("feature_level", FeatureLevel.of(status.getFeatureLevel()));
     json.writeNumberField("live_moves", status.getLiveMoves());
-    writeNodes(json, "controllers", status.getControllersList());
+    JsonText.array(json, "controllers", status.getControllersList());
     json.writeArrayFieldStart("groups");
     for (GroupStatusMessage group : status.getGroupsList()) {
       json.writeStartObject();
@@ -44,8 +43,8 @@ public final class StatusJson {
       json.writeNumberField("shards", group.getShards());
       json.writeNumberField("ops_min", group.getOperations());
       json.writeNumberField("bytes", group.getBytes());
-      writeNodes(json, "nodes", group.getNodesList());
-      writeNodes(json, "diverged", group.getDivergedList());
+      JsonText.array(json, "nodes", group.getNodesList());
+      JsonText.array(json, "diverged", group.getDivergedList());
       json.writeEndObject();
     }
     json.writeEndArray();
@@ -69,14 +68,5 @@ public final class StatusJson {
     }
     json.writeEndArray();
     json.writeEndObject();
-  }
-
-  private static void writeNodes(JsonGenerator json, String name, List<Integer> nodes)
-      throws IOException {
-    json.writeArrayFieldStart(name);
-    for (int node : nodes) {
-      json.writeNumber(node);
-    }
-    json.writeEndArray();
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.deploy.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardctrler.state.ControllerMachine;
@@ -21,7 +22,7 @@ final class ControllerEventsTest {
   private final ControllerEvents events =
       new ControllerEvents(
           new EventLog(() -> Instant.EPOCH, List.of(), line -> lines.add(line.split(" ", 2)[1])));
-  private final ControllerMachine machine = new ControllerMachine("test", 1);
+  private final ControllerMachine machine = new ControllerMachine("test", 1, FeatureLevel.LATEST);
 
   @BeforeEach
   void bootstrap() {
@@ -99,7 +100,12 @@ final class ControllerEventsTest {
 
   private static CtrlCommand register(int node) {
     return new CtrlCommand.Register(
-        new NodeAddress(node, node, "n" + node + ":1", "n" + node + ":2"));
+        new NodeAddress(node, node, "n" + node + ":1", "n" + node + ":2"),
+        "",
+        true,
+        FeatureLevel.LATEST,
+        "",
+        0);
   }
 
   private static CtrlCommand join(int gid) {

@@ -2,9 +2,9 @@ package io.flotilla.shardkv.redis;
 
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletionException;
 
 /**
  * The error replies for failures of the store. Libraries repeat a command after TRYAGAIN and
@@ -15,10 +15,7 @@ public final class Failures {
 
   /** The reply for a failed call of the node's client. */
   public static Reply of(Throwable thrown) {
-    Throwable cause = thrown;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Futures.causeOf(thrown);
     if (!(cause instanceof FlotillaException failure)) {
       return unknown(String.valueOf(cause));
     }

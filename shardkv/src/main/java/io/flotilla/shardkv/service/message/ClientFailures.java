@@ -3,7 +3,7 @@ package io.flotilla.shardkv.service.message;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.TransactionLimits;
-import java.util.concurrent.CompletionException;
+import io.flotilla.client.handoff.Futures;
 
 /** Converts a failure of the node's own client for the plain gRPC caller that it worked for. */
 public final class ClientFailures {
@@ -20,10 +20,7 @@ public final class ClientFailures {
   }
 
   private static RpcFailure of(Throwable thrown, RpcFailure.Code otherwise) {
-    Throwable failure =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
+    Throwable failure = Futures.causeOf(thrown);
     RpcFailure.Code code = otherwise;
     if (failure instanceof FlotillaException refused) {
       code =

@@ -25,6 +25,7 @@ import io.flotilla.client.request.PublicApi;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.service.LoneOperations;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.SoloGroup;
 import io.flotilla.shardkv.service.message.Answers;
@@ -61,7 +62,7 @@ class KvServiceTest {
   private final SimEventLoop loop = node.loop("main");
   private final Rpc own = simulation.network().rpc(node);
   private final Rpc asker = simulation.network().rpc(simulation.node("asker"));
-  private final Operations operations = new Operations(loop);
+  private final Operations operations = LoneOperations.on(loop);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final FlotillaClient scans =
       FlotillaClient.over(

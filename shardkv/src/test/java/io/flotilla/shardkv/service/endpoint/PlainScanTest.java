@@ -19,6 +19,7 @@ import io.flotilla.client.ShardMaps;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.service.LoneOperations;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.SoloGroup;
 import io.flotilla.sim.SimEventLoop;
@@ -49,7 +50,7 @@ class PlainScanTest {
   private final SimEventLoop loop = node.loop("main");
   private final Rpc own = simulation.network().rpc(node);
   private final Rpc asker = simulation.network().rpc(simulation.node("asker"));
-  private final Operations operations = new Operations(loop);
+  private final Operations operations = LoneOperations.on(loop);
   private final List<SoloGroup> groups =
       IntStream.rangeClosed(1, GROUPS).mapToObj(gid -> new SoloGroup(gid, loop)).toList();
   private final ShardMap map = everyGroupOneShard();

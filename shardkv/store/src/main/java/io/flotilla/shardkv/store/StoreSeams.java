@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.EventLoop;
@@ -39,17 +38,6 @@ public record StoreSeams(
     MergeTurns turns,
     IntSupplier level,
     Meter meter) {
-  /** The same for a cluster at the latest feature level. */
-  public StoreSeams(
-      Disk disk,
-      EventLoop loop,
-      EventLoop fileLoop,
-      EventLoop readLoop,
-      StoreSizes sizes,
-      Meter meter) {
-    this(disk, loop, fileLoop, readLoop, sizes, () -> FeatureLevel.LATEST, meter);
-  }
-
   /** Creates the memory budgets from {@code sizes}. */
   public StoreSeams(
       Disk disk,

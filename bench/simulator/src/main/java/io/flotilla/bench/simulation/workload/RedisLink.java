@@ -5,7 +5,6 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.shardkv.redis.resp.Reply;
-import io.flotilla.shardkv.redis.resp.ReplyReader;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.sim.SimByteStream;

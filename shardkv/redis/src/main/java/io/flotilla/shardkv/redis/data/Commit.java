@@ -9,6 +9,7 @@ import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.v1.Compare;
@@ -108,7 +109,7 @@ final class Commit {
                   needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key))));
     }
     store.when(
-        Store.all(gets),
+        Futures.all(gets),
         outcomes -> {
           Map<ByteString, GetResponse> stored = new TreeMap<>(KeyOrder.UNSIGNED);
           for (int i = 0; i < keys.size(); i++) {
@@ -140,7 +141,7 @@ final class Commit {
   private void readTimes(List<ByteString> lacking, Runnable then) {
     Store inTime = inTime();
     store.when(
-        Store.all(lacking.stream().map(inTime::timeOf).toList()),
+        Futures.all(lacking.stream().map(inTime::timeOf).toList()),
         found -> {
           for (int i = 0; i < lacking.size(); i++) {
             times.put(lacking.get(i), found.get(i));

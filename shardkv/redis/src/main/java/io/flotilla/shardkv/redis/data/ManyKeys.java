@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
@@ -54,7 +55,7 @@ final class ManyKeys {
       int from = position;
       position = Math.min(request.size(), from + CALLS_AT_ONCE);
       store.when(
-          Store.all(
+          Futures.all(
               request.words().subList(from, position).stream()
                   .map(this::call)
                   .map(held::counting)

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -86,7 +87,7 @@ final class ShardWalk {
             scan.toBuilder().addShards(shard).setAfter(pages.isEmpty() ? after : ByteString.EMPTY);
         pages.add(store.call(keyOf(shard), Operation.newBuilder().setScan(page)));
       }
-      store.when(Store.all(pages), this::take, failed);
+      store.when(Futures.all(pages), this::take, failed);
     }
 
     private void take(List<Outcome> pages) {

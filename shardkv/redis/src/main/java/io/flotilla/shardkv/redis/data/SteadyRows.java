@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.GetResponse;
 import java.util.List;
@@ -23,10 +24,11 @@ final class SteadyRows {
       Store store, List<ByteString> keys, Map<ByteString, GetResponse> stored) {
     List<CompletableFuture<Long>> before =
         keys.stream().map(key -> firstMark(store, key, stored)).toList();
-    return Store.all(before)
+    return Futures.all(before)
         .thenCompose(
             first ->
-                Store.all(keys.stream().map(key -> mark(store, key, isFound(key, stored))).toList())
+                Futures.all(
+                        keys.stream().map(key -> mark(store, key, isFound(key, stored))).toList())
                     .thenApply(second -> differing(keys, first, second)));
   }
 

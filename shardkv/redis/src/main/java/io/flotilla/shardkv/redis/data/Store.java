@@ -4,12 +4,11 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -71,17 +70,8 @@ record Store(
                         : () -> failed.accept(typed(failure))));
   }
 
-  /** Completes when all calls have ended, with their results in the same order. */
-  static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> calls) {
-    return CompletableFuture.allOf(calls.toArray(new CompletableFuture<?>[0]))
-        .thenApply(any -> calls.stream().map(CompletableFuture::join).toList());
-  }
-
-  private static FlotillaException typed(Throwable failure) {
-    Throwable cause = failure.getCause();
-    if (failure instanceof CompletionException && cause != null) {
-      return typed(cause);
-    }
+  private static FlotillaException typed(Throwable thrown) {
+    Throwable failure = Futures.causeOf(thrown);
     return failure instanceof FlotillaException known
         ? known
         : new FlotillaException(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -61,7 +62,7 @@ final class WatchedKeys {
 
   void read(List<ByteString> keys, Consumer<Reply> done) {
     store.when(
-        Store.all(keys.stream().map(key -> mark(store, key)).toList()),
+        Futures.all(keys.stream().map(key -> mark(store, key)).toList()),
         found -> {
           for (int i = 0; i < keys.size(); i++) {
             marks.put(keys.get(i), found.get(i));
@@ -112,7 +113,7 @@ final class WatchedKeys {
                     .thenCompose(now -> hasStayedAbsent(inTime, key, before, now)));
           }
         });
-    return Store.all(checks)
+    return Futures.all(checks)
         .handle(
             (results, failure) -> {
               isSpoiled |= failure != null || results.contains(false);

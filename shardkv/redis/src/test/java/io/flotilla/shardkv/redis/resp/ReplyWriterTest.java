@@ -3,8 +3,6 @@ package io.flotilla.shardkv.redis.resp;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,16 +37,6 @@ final class ReplyWriterTest {
   @Test
   void quotedArgumentCannotForgeAReply() {
     assertThat(text(Reply.error("x\r\n+OK\u010a"), 2)).isEqualTo("-ERR x  +OK?\r\n");
-  }
-
-  @Test
-  void readerGetsAReplyBackFromSingleBytes() {
-    ReplyReader reader = new ReplyReader();
-    List<Reply> read = new ArrayList<>();
-    for (byte next : ReplyWriter.encode(EVERY_TYPE, 3)) {
-      read.addAll(reader.read(ByteBuffer.wrap(new byte[] {next})));
-    }
-    assertThat(read).containsExactly(EVERY_TYPE);
   }
 
   private static String text(Reply reply, int protocol) {

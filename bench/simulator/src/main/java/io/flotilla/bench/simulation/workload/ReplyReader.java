@@ -1,6 +1,7 @@
-package io.flotilla.shardkv.redis.resp;
+package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.resp.Reply;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

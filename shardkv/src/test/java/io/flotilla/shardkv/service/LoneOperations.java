@@ -1,0 +1,42 @@
+package io.flotilla.shardkv.service;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.rules.Now;
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+import java.util.function.IntSupplier;
+
+/** The operations of a node that trusts one clock, and whose disk always has room. */
+public final class LoneOperations {
+  private LoneOperations() {}
+
+  /** At the latest feature level, with the loop's clock for the wall time. */
+  public static Operations on(EventLoop loop) {
+    return on(
+        loop, Meter.NONE, () -> FeatureLevel.LATEST, () -> loop.nanoTime() / 1_000_000, () -> 0);
+  }
+
+  static Operations on(
+      EventLoop loop, Meter meter, IntSupplier level, WallClock clock, DoubleSupplier pressure) {
+    Shortages room = new Shortages(group -> Optional.empty(), group -> Optional.empty(), pressure);
+    return new Operations(loop, meter, level, new OneClock(clock), room);
+  }
+
+  private record OneClock(WallClock clock) implements GroupTime {
+    @Override
+    public Optional<Now> now(RaftGroup<?> group) {
+      long millis = clock.millis();
+      return Optional.of(new Now(millis, millis));
+    }
+
+    @Override
+    public long localMillis() {
+      return clock.millis();
+    }
+  }
+}
