@@ -19,6 +19,7 @@ import io.flotilla.sim.Simulation;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollRequests;
 import io.flotilla.v1.WatchKeysRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,8 @@ final class WatchSharesTest {
   private static final int NODE = 0;
   private static final int ADA = 1;
   private static final int BOB = 2;
+  private static final int HASTY = 3;
+  private static final RpcFailure TOO_FAST = new RpcFailure(RpcFailure.Code.BUSY, "too fast");
   private static final ByteString KEY = ByteString.copyFrom(new byte[KeyLimits.KEY_BYTES_MAX]);
 
   private final Simulation simulation = new Simulation(1);
@@ -59,6 +62,18 @@ final class WatchSharesTest {
     assertThat(watch(BOB, 10)).isEqualTo(10);
   }
 
+  @Test
+  void plainWatchAboveItsUsersRateFailsAtOnce() {
+    Caller hasty = new Caller(HASTY);
+    WatchStats stats = new WatchStats();
+
+    start(hasty, stats);
+    simulation.runFor(1_000_000);
+
+    assertThat(hasty.failures).containsExactly(TOO_FAST);
+    assertThat(stats.streams).isZero();
+  }
+
   private PollConnection connect(int user) {
     return new PollConnection(loop, new Caller(user), service);
   }
@@ -79,16 +94,29 @@ final class WatchSharesTest {
   /** Returns how many of the watches the node keeps. */
   private long watch(int user, int count) {
     WatchStats stats = new WatchStats();
-    ByteString request = WatchKeysRequest.newBuilder().setKey(KEY).build().toByteString();
     for (int i = 0; i < count; i++) {
-      new PlainWatch(loop, new Caller(user), watchers, stats).listener().onFrame(request, () -> {});
+      start(new Caller(user), stats);
     }
     simulation.runFor(100_000_000);
     return stats.streams;
   }
 
+  private void start(Caller caller, WatchStats stats) {
+    ByteString request = WatchKeysRequest.newBuilder().setKey(KEY).build().toByteString();
+    new PlainWatch(loop, caller, watchers, stats).listener().onFrame(request, () -> {});
+  }
+
   /** A caller with all rights that reads nothing, so its polls stay on the node. */
-  private record Caller(int number) implements RpcStream, Access {
+  private record Caller(int number, List<RpcFailure> failures) implements RpcStream, Access {
+    Caller(int number) {
+      this(number, new ArrayList<>());
+    }
+
+    @Override
+    public void fail(RpcFailure failure) {
+      failures.add(failure);
+    }
+
     @Override
     public boolean isReady() {
       return false;
@@ -122,7 +150,7 @@ final class WatchSharesTest {
 
     @Override
     public Optional<RpcFailure> charge(int requests) {
-      return Optional.empty();
+      return number == HASTY ? Optional.of(TOO_FAST) : Optional.empty();
     }
   }
 }
