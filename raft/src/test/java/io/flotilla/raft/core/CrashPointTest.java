@@ -2,6 +2,7 @@ package io.flotilla.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
  * write becomes durable, a tick) each node is crashed once, with its waiting writes lost or some of
  * them kept. Promises made before the cut must hold after it.
  */
+@Tag("slow")
 class CrashPointTest {
   private static final int NODES = 3;
   private static final long NEVER = 1_000_000;

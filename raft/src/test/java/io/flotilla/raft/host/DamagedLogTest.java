@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Corruption in the middle of a node's log. Affected replicas do not vote until their peers have
  * resent the lost data.
  */
+@Tag("slow")
 final class DamagedLogTest {
   private static final long SECOND = LabRaft.SECOND;
   private static final int GROUPS = 5;

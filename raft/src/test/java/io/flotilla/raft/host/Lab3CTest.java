@@ -6,10 +6,12 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The course's lab 3C: persistence. A crash here is a power loss. */
+@Tag("slow")
 final class Lab3CTest {
   private static final long SECOND = LabRaft.SECOND;
   private static final long MILLI = LabRaft.MILLI;

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.RaftConfig;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The course's lab 3D: snapshots, one every ten commands. */
+@Tag("slow")
 final class Lab3DTest {
   private static final String INSTALLED = "flotilla_raft_snapshots_installed_total";
   private static final int INTERVAL = 10;

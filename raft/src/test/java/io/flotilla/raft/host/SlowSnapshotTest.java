@@ -12,12 +12,14 @@ import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Snapshots that take longer to send, or to install, than their leader takes to write the next
  * checkpoint.
  */
+@Tag("slow")
 class SlowSnapshotTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final int CHECKPOINT_BYTES = 100_000;

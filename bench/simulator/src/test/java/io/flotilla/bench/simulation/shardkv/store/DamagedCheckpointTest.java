@@ -20,6 +20,7 @@ import io.flotilla.sim.history.check.LinearizabilityChecker;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * under load, without an operator. No wrong value is read, no acknowledged write is lost, and no
  * replica votes twice in a term.
  */
+@Tag("slow")
 final class DamagedCheckpointTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long INDEX_AT = 64;
