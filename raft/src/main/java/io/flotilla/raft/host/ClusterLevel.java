@@ -9,6 +9,7 @@ import io.flotilla.base.FeatureLevel;
 public final class ClusterLevel {
   private int value = FeatureLevel.FIRST;
   private boolean isKnown;
+  private Runnable waiting = () -> {};
   private long controllerRebuilds;
 
   /** The level that proposals may use: every replica of every group supports it. */
@@ -25,6 +26,18 @@ public final class ClusterLevel {
   public void learn(int level) {
     value = Math.max(value, level);
     isKnown = true;
+    Runnable task = waiting;
+    waiting = () -> {};
+    task.run();
+  }
+
+  /** Runs {@code task} as soon as the level is known, unless a later task has replaced it. */
+  public void whenKnown(Runnable task) {
+    if (isKnown) {
+      task.run();
+    } else {
+      waiting = task;
+    }
   }
 
   /** A controller that knows of fewer rebuilds was replaced, and its commands are refused. */

@@ -222,7 +222,8 @@ public final class DataNode {
   private void mapChanged(ShardMap map) {
     if (isNewer(map)) {
       follow(map);
-      memory.remember(map);
+      // SAFETY replicas-wait-for-the-level: they would answer by the rules of the first level
+      node.level().whenKnown(() -> memory.remember(map));
     }
   }
 

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.WatchReader;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
@@ -20,6 +25,7 @@ import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Compare;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +84,43 @@ final class WatchUpgradeTest {
     assertThat(scene.await(locks.tryLock("{t}job", Duration.ZERO))).isEmpty();
     assertThat(holds(lock.fence())).isTrue();
     assertThat(reader.lines()).hasSize(1);
+  }
+
+  @Test
+  void aNodeWithAnEmptyDiskOpensNoReplicaBeforeItKnowsTheLevel() {
+    scene.begin();
+    scene.cluster().awaitLatestLevel();
+    ClusterNode node = scene.cluster().nodes().get(3);
+    long toldNanos = scene.simulation().now() + 10 * SECOND;
+    node.wrapServer(server -> new DeafToSeats(server, () -> scene.simulation().now() < toldNanos));
+    node.process().crash(true);
+    node.wipe();
+    node.restart();
+
+    scene.until(
+        "a replica is open",
+        () -> node.operations().filter(found -> found.groups().iterator().hasNext()).isPresent());
+
+    assertThat(node.operations().orElseThrow().level()).isEqualTo(FeatureLevel.LATEST);
+  }
+
+  /** The controller tells the level together with its seats. */
+  private record DeafToSeats(RpcServer server, BooleanSupplier isDeaf) implements RpcServer {
+    @Override
+    public void bind(String method, RpcHandler handler) {
+      server.bind(
+          method,
+          (call, reply) -> {
+            if (!method.equals(InternalApi.Node.SEATS.name()) || !isDeaf.getAsBoolean()) {
+              handler.handle(call, reply);
+            }
+          });
+    }
+
+    @Override
+    public void bindStream(String method, StreamHandler handler) {
+      server.bindStream(method, handler);
+    }
   }
 
   private boolean holds(Compare compare) {
