@@ -327,6 +327,7 @@ class BlockingTest {
           change -> store.increment("sum", change.value().orElseThrow()), failure::complete);
       assertThrows(IllegalStateException.class, () -> watch.poll(Duration.ZERO));
       stock.put("mug", 3L);
+      stock.put("mugs", 100L);
       stock.put("mug", 4L);
       stock.delete("mug");
 
