@@ -69,7 +69,8 @@ public final class BackupService {
     this.node = node;
     this.operations = operations;
     this.pins = pins;
-    this.pages = new Scans(node.seams().loop(), operations.traffic(), operations::level);
+    this.pages =
+        new Scans(node.seams().loop(), operations.room(), operations.traffic(), operations::level);
   }
 
   /** Binds the methods that operator tools call. */

@@ -64,7 +64,7 @@ public final class Operations {
     this.expiry = new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), admission);
     this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
-    this.reads = new Reads(loop, shards, expiry, traffic, lockedReads, level);
+    this.reads = new Reads(loop, shards, expiry, room, traffic, lockedReads, level);
     this.writes = new Writes(loop, expiry, admission, locks, space, meter, level);
   }
 

@@ -37,6 +37,7 @@ final class Reads {
       EventLoop loop,
       ShardGate gate,
       ExpiryGate expiry,
+      WaitingRoom room,
       Traffic traffic,
       LockedReads locked,
       IntSupplier level) {
@@ -46,7 +47,7 @@ final class Reads {
     this.gate = gate;
     this.expiry = expiry;
     this.traffic = traffic;
-    this.scans = new Scans(loop, traffic, level);
+    this.scans = new Scans(loop, room, traffic, level);
   }
 
   /**

@@ -34,11 +34,11 @@ public final class Scans {
   private final TokenBucket pace = new TokenBucket();
   private final TaskLimiter limiter;
 
-  public Scans(EventLoop loop, Traffic traffic, IntSupplier level) {
+  public Scans(EventLoop loop, WaitingRoom room, Traffic traffic, IntSupplier level) {
     this.level = level;
     this.traffic = traffic;
     this.loop = loop;
-    this.limiter = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
+    this.limiter = room.limiter(RUNNING_MAX, WAITING_MAX);
   }
 
   /** Answers with a page as of one moment during the call, or with a refusal. */

@@ -18,7 +18,7 @@ public final class TaskLimiter {
   private int running;
   private Optional<Timeout> pause = Optional.empty();
 
-  public TaskLimiter(EventLoop loop, int runningMax, int waitingMax) {
+  TaskLimiter(EventLoop loop, int runningMax, int waitingMax) {
     this.loop = loop;
     this.runningMax = runningMax;
     this.waitingMax = waitingMax;
@@ -37,6 +37,10 @@ public final class TaskLimiter {
     waiting.add(work);
     next();
     return true;
+  }
+
+  int waiting() {
+    return waiting.size();
   }
 
   /** Starts no further task for {@code nanos}. */

@@ -3,7 +3,9 @@ package io.flotilla.shardkv.service;
 import static java.util.Objects.requireNonNull;
 
 import io.flotilla.base.runtime.EventLoop;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -46,9 +48,12 @@ public final class WaitingRoom {
     }
   }
 
+  private final EventLoop loop;
   private final Map<Reason, WaitQueue> queues = new EnumMap<>(Reason.class);
+  private final List<TaskLimiter> limiters = new ArrayList<>();
 
   public WaitingRoom(EventLoop loop) {
+    this.loop = loop;
     for (Reason reason : Reason.values()) {
       queues.put(reason, new WaitQueue(loop, reason.callsMax, BYTES_MAX, reason.reviewNanos));
     }
@@ -57,5 +62,17 @@ public final class WaitingRoom {
   /** The calls that wait for {@code reason}. */
   public WaitQueue queue(Reason reason) {
     return requireNonNull(queues.get(reason));
+  }
+
+  /** A new queue for work of which only a few run at a time. It lasts as long as the node. */
+  public TaskLimiter limiter(int runningMax, int waitingMax) {
+    TaskLimiter limiter = new TaskLimiter(loop, runningMax, waitingMax);
+    limiters.add(limiter);
+    return limiter;
+  }
+
+  /** How many calls wait for a free slot in those queues. */
+  public int queued() {
+    return limiters.stream().mapToInt(TaskLimiter::waiting).sum();
   }
 }

@@ -48,7 +48,7 @@ public final class PinService {
     this.caller = Caller.on(loop, node.seams().rpc());
     this.operations = operations;
     this.pins = pins;
-    this.reads = new Scans(loop, operations.traffic(), operations::level);
+    this.reads = new Scans(loop, operations.room(), operations.traffic(), operations::level);
   }
 
   /** Binds the methods. */

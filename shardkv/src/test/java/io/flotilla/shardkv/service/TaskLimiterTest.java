@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 final class TaskLimiterTest {
   private final Simulation simulation = new Simulation(1);
   private final SimEventLoop loop = simulation.node("node").loop("main");
-  private final TaskLimiter limiter = new TaskLimiter(loop, 2, 3);
+  private final WaitingRoom room = new WaitingRoom(loop);
+  private final TaskLimiter limiter = room.limiter(2, 3);
   private final List<Integer> begun = new ArrayList<>();
   private final List<Runnable> under = new ArrayList<>();
 
@@ -24,6 +25,7 @@ final class TaskLimiterTest {
     }
     assertThat(taken).containsExactly(true, true, true, true, true, false, false);
     assertThat(begun).containsExactly(1, 2);
+    assertThat(room.queued()).isEqualTo(3);
     while (!under.isEmpty()) {
       under.remove(0).run();
       simulation.runFor(1_000_000);

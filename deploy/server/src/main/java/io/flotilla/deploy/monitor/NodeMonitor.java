@@ -213,6 +213,8 @@ public final class NodeMonitor {
     for (Reason reason : Reason.values()) {
       meter.gauge("flotilla_shard_operations_waiting", reason.name(), waiting(reason));
     }
+    int queued = data.map(running -> running.operations().room().queued()).orElse(0);
+    meter.gauge("flotilla_shard_operations_waiting", "SLOT", queued);
     meter.gauge("flotilla_controller_leader", controller.leads() ? 1 : 0);
     meter.gauge(
         "flotilla_controller_moves",

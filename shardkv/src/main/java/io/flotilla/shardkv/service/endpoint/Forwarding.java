@@ -91,7 +91,7 @@ final class Forwarding {
     requestBytes += operation.sizeBytes();
     TaskLimiter queue =
         limiters.computeIfAbsent(
-            node.node(), id -> new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX));
+            node.node(), id -> operations.room().limiter(RUNNING_MAX, WAITING_MAX));
     if (requestBytes > REQUEST_BYTES_MAX
         || !queue.add(over -> new Hop(operation, over).start(node))) {
       complete(operation, Refusals.busy());

@@ -80,7 +80,7 @@ public final class KvService {
             server.bind(
                 method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
     new UnaryBatches(loop, unary.keySet(), this::start).bind(server);
-    new PlainScan(loop, scans).bind(server);
+    new PlainScan(loop, scans, operations.room()).bind(server);
     new PlainTransact(loop, scans, operations).bind(server);
     new PlainDeleteRange(loop, scans, operations).bind(server);
     server.bind(Kv.FORWARDED, this::executeForwarded);

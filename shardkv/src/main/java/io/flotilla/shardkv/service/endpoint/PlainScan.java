@@ -10,6 +10,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.TaskLimiter;
+import io.flotilla.shardkv.service.WaitingRoom;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.v1.CountResponse;
@@ -28,8 +29,10 @@ final class PlainScan {
 
   private final EventLoop loop;
   private final FlotillaClient client;
+  private final WaitingRoom room;
 
-  PlainScan(EventLoop loop, FlotillaClient client) {
+  PlainScan(EventLoop loop, FlotillaClient client, WaitingRoom room) {
+    this.room = room;
     this.loop = loop;
     this.client = client;
   }
@@ -57,7 +60,7 @@ final class PlainScan {
 
   private <R extends MessageLite> LoopServer.Handler<ScanRequest, R> queued(
       BiFunction<ScanRequest, Reply<?>, CompletableFuture<R>> read) {
-    TaskLimiter limiter = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
+    TaskLimiter limiter = room.limiter(RUNNING_MAX, WAITING_MAX);
     return (request, reply) -> {
       if (!limiter.add(over -> answer(read.apply(request, reply), reply, over))) {
         reply.fail(RpcFailure.Code.BUSY, "too many scans or counts wait on this node");
