@@ -37,7 +37,6 @@
     <module>deploy/testkit</module>
     <module>deploy/telemetry</module>
     <module>deploy/spring-boot-starter</module>
-    <module>.build</module>
   </modules>
 
   <properties>
@@ -765,8 +764,18 @@
       </modules>
     </profile>
     <profile>
-      <!-- Every test. -->
+      <!-- Error Prone and NullAway, which take as long as all quick tests. -->
+      <id>lint</id>
+      <modules>
+        <module>.build</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- Every test and check. -->
       <id>full</id>
+      <modules>
+        <module>.build</module>
+      </modules>
       <properties>
         <tagged.groups>any()</tagged.groups>
       </properties>

@@ -15,7 +15,7 @@
   <packaging>pom</packaging>
   <name>Flotilla lint</name>
   <!-- Error Prone takes several times as long as the compiler, and starts anew in each module. Here
-       it starts once, only in `mvn verify`, and runs beside the modules that wait for each other. -->
+       it starts once, with -Plint, and runs beside the modules that wait for each other. -->
   <description>Error Prone and NullAway for the handwritten production code of all modules.</description>
 
   <properties>
