@@ -22,11 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Automatic placement in a whole simulated cluster, under all judges. */
+@Tag("slow")
 final class PlacementTest {
   private static final int GID = PlacementState.FIRST_GID;
 
   @Test
-  @Tag("slow")
   void groupsAreAddedForBytesAndALargeShardIsReported() {
     PlacedCluster cluster =
         new PlacedCluster(1, new PlacementConfig(true, REPLACE_AFTER, "", 50_000));

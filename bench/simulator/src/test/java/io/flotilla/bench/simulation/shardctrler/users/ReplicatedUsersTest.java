@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Users as replicated state. Five nodes judge logins all the time; nodes 1 to 3 hold the
  * controller.
  */
+@Tag("slow")
 final class ReplicatedUsersTest {
   private static final long SECOND = 1_000_000_000L;
   private static final UsersConfig CONFIG = new UsersConfig(5 * SECOND, SECOND, 0);
