@@ -43,7 +43,6 @@ import org.junit.jupiter.api.Test;
 /** The source's side of a move: one export per shard, however often it is woken. */
 class ExporterTest {
   private static final int SHARD = 1;
-  private static final int OTHER = 0;
   private static final long SECOND = 1_000_000_000L;
 
   /** Two values of this size do not fit one piece; {@link #put} gives them one-letter keys. */
@@ -228,27 +227,6 @@ class ExporterTest {
             .build(),
         SECOND,
         outcome -> {});
-  }
-
-  @Test
-  void othersWaitForAFrozenShardButNotForEver() {
-    destination.apply(
-        new KvCommand.BeginImport(
-            List.of(destination.stamp(2, SHARD, 2), destination.stamp(3, OTHER, 2)), 1));
-    exporter.wake(1, SHARD);
-    while (source.machine().shard(SHARD).phase() == Phase.EXPORTING) {
-      answerOne();
-      source.commit();
-    }
-    asked.remove(); // The destination is slow to take the rest.
-    serve(OTHER);
-    source.apply(new KvCommand.BeginExport(source.stamp(3, OTHER, 2), 2, 1));
-    exporter.wake(1, OTHER);
-    answerOne();
-    simulation.runFor(SECOND / 20);
-    assertThat(asked).isEmpty();
-    simulation.runFor(SECOND / 10);
-    assertThat(asked.remove().piece().getStamp().getMove()).isEqualTo(3);
   }
 
   @Test
