@@ -82,6 +82,11 @@ public final class LabCluster {
   public static LabCluster withSnapshots(long seed, int servers, int bytes) {
     LabCluster lab = new LabCluster(seed, configOf(servers, 1, servers, raft(seed, bytes)), 1);
     lab.scene.begin();
+    lab.scene.until(
+        "every server has its replica",
+        () ->
+            lab.cluster.nodes().stream()
+                .allMatch(node -> node.operations().flatMap(all -> all.group(1)).isPresent()));
     return lab;
   }
 
