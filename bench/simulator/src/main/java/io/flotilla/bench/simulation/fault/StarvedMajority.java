@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -49,6 +50,11 @@ public final class StarvedMajority {
   /** The hops between loops that come with one fsync and its messages. */
   private static final int STALLS_PER_SYNC = 10;
 
+  /**
+   * A node may have this many requests in the controller's log, which precede its session block.
+   */
+  private static final int WAITING_PER_NODE = 4;
+
   private final SimCluster cluster;
   private final Simulation simulation;
   private final RandomGenerator random;
@@ -65,6 +71,8 @@ public final class StarvedMajority {
     long sync = (100L << random.nextInt(5)) * MILLI;
     // Sessions come from the first half of a block's life, so they need a commit to be shorter.
     long usableNanos = cluster.config().controller().blockLifeNanos() / 2;
+    // The window of a real node takes all waiting entries at once. A tiny one needs several rounds.
+    usableNanos /= Math.max(1, WAITING_PER_NODE * cluster.nodes().size() / windowEntries());
     double share = Math.min(1, (double) usableNanos / commitNanos(sync, stall));
     this.stallNanos = (long) (stall * share);
     this.syncNanos = (long) (sync * share);
@@ -118,8 +126,12 @@ public final class StarvedMajority {
       GroupStatus their = theirs.getOrDefault(own.getKey(), own.getValue());
       entries = Math.max(entries, Math.abs(own.getValue().last().index() - their.last().index()));
     }
+    return entries / windowEntries();
+  }
+
+  private int windowEntries() {
     RaftConfig raft = cluster.config().raft();
-    return entries / ((long) raft.maxEntriesPerMessage() * raft.maxInflightMessages());
+    return raft.maxEntriesPerMessage() * raft.maxInflightMessages();
   }
 
   /** Restarted nodes have no connections and no session ids yet. */
@@ -151,8 +163,7 @@ public final class StarvedMajority {
     for (ByteString key : Demands.keyOfEachGroup(map, "starved-")) {
       calls.put(
           map.shard(map.shardOf(key)).owner(),
-          client
-              .put(key, key)
+          put(client, key)
               .thenCompose(done -> client.get(key))
               .handle((found, failure) -> failure == null && found.isPresent()));
     }
@@ -169,6 +180,17 @@ public final class StarvedMajority {
                     + boundNanos / MILLI
                     + " ms; "
                     + delays()));
+  }
+
+  /** Some seeds have sessions of a few seconds, which can end before the first answer. */
+  private static CompletableFuture<Void> put(FlotillaClient client, ByteString key) {
+    return client
+        .put(key, key)
+        .exceptionallyCompose(
+            failure ->
+                Reasons.of(failure).contains("session has expired")
+                    ? client.put(key, key)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private static long commitNanos(long syncNanos, long stallNanos) {
