@@ -50,11 +50,6 @@ public final class StarvedMajority {
   /** The hops between loops that come with one fsync and its messages. */
   private static final int STALLS_PER_SYNC = 10;
 
-  /**
-   * A node may have this many requests in the controller's log, which precede its session block.
-   */
-  private static final int WAITING_PER_NODE = 4;
-
   private final SimCluster cluster;
   private final Simulation simulation;
   private final RandomGenerator random;
@@ -71,8 +66,6 @@ public final class StarvedMajority {
     long sync = (100L << random.nextInt(5)) * MILLI;
     // Sessions come from the first half of a block's life, so they need a commit to be shorter.
     long usableNanos = cluster.config().controller().blockLifeNanos() / 2;
-    // The window of a real node takes all waiting entries at once. A tiny one needs several rounds.
-    usableNanos /= Math.max(1, WAITING_PER_NODE * cluster.nodes().size() / windowEntries());
     double share = Math.min(1, (double) usableNanos / commitNanos(sync, stall));
     this.stallNanos = (long) (stall * share);
     this.syncNanos = (long) (sync * share);
@@ -126,12 +119,8 @@ public final class StarvedMajority {
       GroupStatus their = theirs.getOrDefault(own.getKey(), own.getValue());
       entries = Math.max(entries, Math.abs(own.getValue().last().index() - their.last().index()));
     }
-    return entries / windowEntries();
-  }
-
-  private int windowEntries() {
     RaftConfig raft = cluster.config().raft();
-    return raft.maxEntriesPerMessage() * raft.maxInflightMessages();
+    return entries / ((long) raft.maxEntriesPerMessage() * raft.maxInflightMessages());
   }
 
   /** Restarted nodes have no connections and no session ids yet. */
