@@ -10,7 +10,12 @@ import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /** The controller's group as its service and its driver use it. Owned by the loop. */
 final class ControllerLog implements Decisions {
@@ -18,6 +23,11 @@ final class ControllerLog implements Decisions {
 
   private final EventLoop loop;
   private final RaftGroup<CtrlResult> group;
+
+  /** The newest call of each request that {@link #changeOnce} has in the log. */
+  private final Map<List<?>, Newest> newest = new LinkedHashMap<>();
+
+  private record Newest(long proposedNanos, Reply<?> reply, Consumer<CtrlResult> then) {}
 
   ControllerLog(EventLoop loop, RaftGroup<CtrlResult> group) {
     this.loop = loop;
@@ -64,6 +74,28 @@ final class ControllerLog implements Decisions {
             onFailure.accept(Failures.unknown("the controller lost its leader during the call"));
           }
         });
+  }
+
+  /**
+   * A change that a node asks for again when the answer is late. The repeat adds no entry, which
+   * would make a slow log slower, but takes the place of the earlier call.
+   *
+   * @param then gets the result, and how long after the proposal its call arrived
+   */
+  void changeOnce(Reply<?> reply, Supplier<CtrlCommand> command, ObjLongConsumer<CtrlResult> then) {
+    List<?> request = List.of(reply.call().method(), reply.call().request());
+    Newest earlier = newest.get(request);
+    long now = loop.nanoTime();
+    long proposed = earlier == null ? now : earlier.proposedNanos;
+    newest.put(request, new Newest(proposed, reply, result -> then.accept(result, now - proposed)));
+    if (earlier == null) {
+      change(
+          command.get(),
+          failure -> newest.remove(request).reply.fail(failure),
+          result -> newest.remove(request).then.accept(result));
+    } else {
+      earlier.reply.fail(Failures.busy("the node has asked again"));
+    }
   }
 
   /** Runs {@code read} after a read index, so that it is linearizable. */

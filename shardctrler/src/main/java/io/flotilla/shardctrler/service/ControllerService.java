@@ -52,7 +52,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -115,9 +114,6 @@ final class ControllerService implements Backend {
   private final Rebalancing rebalancing;
   private final PlacementService placement;
   private final UserService users;
-
-  /** The nodes whose request for a block of sessions is in the log and not yet applied. */
-  private final Set<Integer> leasing = new TreeSet<>();
 
   ControllerService(
       EventLoop loop,
@@ -318,7 +314,7 @@ final class ControllerService implements Backend {
       reply.fail(
           Failures.invalid("there is a node " + node.node() + " at " + where + "; ids are unique"));
     } else {
-      log.change(command, reply::fail, result -> reply.answer(registered(node)));
+      log.changeOnce(reply, () -> command, (result, lateNanos) -> reply.answer(registered(node)));
     }
   }
 
@@ -356,29 +352,23 @@ final class ControllerService implements Backend {
     return response.build();
   }
 
-  /** A node repeats its request when the answer is late, and must not fill the log by that. */
   private void lease(LeaseBlockRequest request, Reply<LeaseBlockResponse> reply) {
-    int node = request.getNode();
-    if (!leasing.add(node)) {
-      reply.fail(Failures.busy("a block for this node is on its way"));
-      return;
-    }
-    // A new leader serves before its drivers run, and has no time to add until then.
-    long elapsedNanos = drivers.get().map(running -> running.expiry().stamp()).orElse(0L);
-    log.change(
-        new CtrlCommand.LeaseBlock(node, request.getStore(), elapsedNanos),
-        failure -> {
-          leasing.remove(node);
-          reply.fail(failure);
-        },
-        result -> {
-          leasing.remove(node);
+    log.changeOnce(
+        reply,
+        () -> new CtrlCommand.LeaseBlock(request.getNode(), request.getStore(), stamp()),
+        (result, lateNanos) -> {
+          long lifeNanos = config.blockLifeNanos();
+          // SAFETY repeats-prolong-no-block: the node counts the life from its newest request
+          lifeNanos -= lateNanos;
+          long block = ((CtrlResult.Leased) result).block();
           reply.answer(
-              LeaseBlockResponse.newBuilder()
-                  .setBlock(((CtrlResult.Leased) result).block())
-                  .setLifeNanos(config.blockLifeNanos())
-                  .build());
+              LeaseBlockResponse.newBuilder().setBlock(block).setLifeNanos(lifeNanos).build());
         });
+  }
+
+  /** A new leader serves before its drivers run, and has no time to add until then. */
+  private long stamp() {
+    return drivers.get().map(running -> running.expiry().stamp()).orElse(0L);
   }
 
   private ControllerState state() {

@@ -532,6 +532,31 @@ final class ControllerClusterTest {
   }
 
   @Test
+  void repeatedRequestGetsTheBlockOfTheFirstWithWhatIsLeftOfItsLife()
+      throws InvalidProtocolBufferException {
+    SimControllers cluster = new SimControllers(17);
+    cluster.join(1);
+    ControllerState state =
+        cluster.servers.get(0).controller().flatMap(ControllerRole::state).orElseThrow();
+    LeaseBlockRequest request =
+        LeaseBlockRequest.newBuilder().setNode(4).setStore(state.nodes().get(4).store()).build();
+    LeaseBlockResponse first =
+        LeaseBlockResponse.parseFrom(cluster.insist(InternalApi.Node.LEASE_BLOCK, request));
+    cluster.servers.forEach(server -> server.process().disk().slow(1_000));
+
+    cluster.ask(1, InternalApi.Node.LEASE_BLOCK, request, SECOND / 50);
+    LeaseBlockResponse repeated =
+        LeaseBlockResponse.parseFrom(
+            cluster
+                .ask(1, InternalApi.Node.LEASE_BLOCK, request, 5 * SECOND)
+                .answer()
+                .orElseThrow());
+
+    assertThat(repeated.getBlock()).isEqualTo(first.getBlock() + 1);
+    assertThat(first.getLifeNanos() - repeated.getLifeNanos()).isBetween(SECOND / 60, SECOND / 40);
+  }
+
+  @Test
   void expiryIsRepeatedUntilTheGroupHasFinished() throws InvalidProtocolBufferException {
     ControllerConfig config = new ControllerConfig(MoveLimits.DEFAULT, 60 * SECOND);
     SimControllers cluster = new SimControllers(13, config, RaftConfig.DEFAULT);

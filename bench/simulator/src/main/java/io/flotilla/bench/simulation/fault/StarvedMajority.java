@@ -171,7 +171,11 @@ public final class StarvedMajority {
                     + delays()));
   }
 
-  /** Some seeds have sessions of a few seconds, which can end before the first answer. */
+  /**
+   * Some seeds have sessions of a few seconds, which can end before the first answer.
+   * docs/run/troubleshooting.md: "The client could not renew its session in time. The call had no
+   * effect."
+   */
   private static CompletableFuture<Void> put(FlotillaClient client, ByteString key) {
     return client
         .put(key, key)
