@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * The way to one address. It is checked only while it is used and in doubt: after a call has got no
- * answer, after a silence, and for as long as it is a detour. So an idle or healthy node sends
- * nothing more. Owned by the loop, except where a method says otherwise.
+ * answer, after a silence, and for as long as it is a detour. Owned by the loop, except where a
+ * method says otherwise.
  */
 final class Route {
   private static final String PROBE = InternalApi.Node.HELLO.name();
@@ -27,6 +27,9 @@ final class Route {
 
   /** Relays get less time, so that a node that was only paused never answers them alone. */
   private static final long RELAYED_NANOS = CHECK_NANOS / 2;
+
+  /** A long poll is a silence too. A healthy node ends that doubt before any relay is asked. */
+  private static final long HEAD_START_NANOS = CHECK_NANOS / 4;
 
   private static final int RELAYS_PER_CHECK = 3;
 
@@ -150,7 +153,7 @@ final class Route {
     }
   }
 
-  /** Asks the node directly and through relays at once. If nobody reaches it, nothing changes. */
+  /** Asks the node directly, and then through relays. If nobody reaches it, nothing changes. */
   private final class Check {
     private final List<String> working = new ArrayList<>();
     private boolean isDirect;
@@ -159,8 +162,12 @@ final class Route {
     void start(List<String> candidates) {
       open = 1 + candidates.size();
       probe(address, PROBE, ByteString.EMPTY, CHECK_NANOS, this::answeredDirectly);
-      ByteString envelope = Relay.envelope(address, PROBE, ByteString.EMPTY);
-      for (String candidate : candidates) {
+      loop.schedule(HEAD_START_NANOS, () -> candidates.forEach(this::probeThrough));
+    }
+
+    private void probeThrough(String candidate) {
+      if (!isDirect) {
+        ByteString envelope = Relay.envelope(address, PROBE, ByteString.EMPTY);
         probe(candidate, Relay.CALL, envelope, RELAYED_NANOS, () -> working.add(candidate));
       }
     }

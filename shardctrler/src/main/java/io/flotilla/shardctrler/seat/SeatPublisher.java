@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.seat;
 
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
@@ -22,6 +23,9 @@ import java.util.function.Supplier;
 public final class SeatPublisher {
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final long RETRY_NANOS = 1_000_000_000L;
+
+  /** A node that has just registered serves a moment later, and its replicas wait for the level. */
+  private static final Backoff BACKOFF = new Backoff(50_000_000L, RETRY_NANOS);
 
   private final EventLoop loop;
   private final Caller caller;
@@ -78,12 +82,16 @@ public final class SeatPublisher {
     for (NodeAddress node : state.get().nodes().values()) {
       Update update = new Update(node, seats.version());
       if (!update.equals(updates.put(node.node(), update))) {
-        send(update, seats);
+        send(update, seats, 0);
       }
     }
   }
 
-  private void send(Update update, Seats seats) {
+  /** Sends until the node answers, unless the update is superseded. */
+  private void send(Update update, Seats seats, int attempts) {
+    if (!update.equals(updates.get(update.node().node()))) {
+      return;
+    }
     ControllerState now = state.get();
     caller.ask(
         update.node().client(),
@@ -91,13 +99,7 @@ public final class SeatPublisher {
         SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats),
         ASK_NANOS,
         response -> {},
-        failure -> loop.schedule(RETRY_NANOS, () -> resend(update, seats)));
-  }
-
-  /** Retries unless the update is superseded. */
-  private void resend(Update update, Seats seats) {
-    if (update.equals(updates.get(update.node().node()))) {
-      send(update, seats);
-    }
+        failure ->
+            loop.schedule(BACKOFF.nanosAfter(attempts), () -> send(update, seats, attempts + 1)));
   }
 }

@@ -56,7 +56,7 @@ final class Fleet {
     busyClients.forEach(FleetClient::work);
     nodes.subList(0, FleetNode.CONTROLLERS).forEach(node -> accounts.time(node.name()));
     accounts.time(plainNode().name());
-    simulation.runFor(5 * SECOND);
+    simulation.runFor(6 * SECOND);
   }
 
   static boolean isValidSize(int size) {
@@ -134,8 +134,6 @@ final class Fleet {
             state().featureLevel() == FeatureLevel.LATEST
                 && IntStream.rangeClosed(1, nodes.size())
                     .noneMatch(id -> state().zoneOf(id).isEmpty() || state().isOutdated(id)));
-    // The controller repeats the level after a second for nodes that were still starting.
-    simulation.runFor(SECOND);
   }
 
   private void createGroups() {

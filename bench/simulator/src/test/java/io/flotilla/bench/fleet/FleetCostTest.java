@@ -13,15 +13,22 @@ import org.junit.jupiter.api.Test;
 final class FleetCostTest {
   private static final int NODES = 15;
 
+  /** The nodes' long polls and reports come in waves, so one span alone says little. */
+  private static final int SPANS = 5;
+
   private final Fleet fleet = new Fleet(NODES, 1_024);
   private final long mapBytes = ShardMaps.encode(fleet.state().map()).getSerializedSize();
 
   @Test
   void onlyChangesTravelAndWellRoutedClientsDoNotAsk() {
-    play(FleetEvent.STEADY);
-    assertThat(usage(fleet.idleClients)).allMatch(client -> client.calls <= 1);
-    assertThat(usage(fleet.busyClients)).allMatch(client -> client.calls <= 1);
-    assertThat(fleet.accounts.of(fleet.leader().name()).calls).isLessThan(10 * NODES);
+    long leaderCalls = 0;
+    for (int span = 0; span < SPANS; span++) {
+      play(FleetEvent.STEADY);
+      assertThat(usage(fleet.idleClients)).allMatch(client -> client.calls <= 1);
+      assertThat(usage(fleet.busyClients)).allMatch(client -> client.calls <= 1);
+      leaderCalls += fleet.accounts.of(fleet.leader().name()).calls;
+    }
+    assertThat(leaderCalls / SPANS).isLessThan(10 * NODES);
 
     long version = fleet.state().map().version();
     play(FleetEvent.MOVES);
