@@ -6,7 +6,7 @@ import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.rpc.Method;
-import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
@@ -52,12 +52,12 @@ public final class MapWatch {
   private final Endpoints endpoints;
   private final Backoff backoff;
   private final boolean isBound;
+  private final Alarm rest;
   private Consumer<ShardMap> onMap = map -> {};
   private Runnable onClusterChanged = () -> {};
   private String cluster;
   private BooleanSupplier isFollowing = () -> false;
   private Optional<KnownMap> newest = Optional.empty();
-  private Optional<Timeout> rest = Optional.empty();
   private long wokenNanos;
   private boolean needsWholeMap;
   private int failures;
@@ -70,6 +70,7 @@ public final class MapWatch {
 
   private MapWatch(ClientSeams seams, Endpoints endpoints, String cluster) {
     this.seams = seams;
+    this.rest = new Alarm(seams.loop(), this::poll);
     this.endpoints = endpoints;
     this.cluster = cluster;
     this.isBound = !cluster.isEmpty();
@@ -105,8 +106,8 @@ public final class MapWatch {
   /** Resumes the long poll of a client that has paused it. */
   public void wake() {
     wokenNanos = seams.loop().nanoTime();
-    if (rest.isPresent()) {
-      rest.get().cancel();
+    if (rest.isSet()) {
+      rest.cancel();
       poll();
     }
   }
@@ -114,7 +115,7 @@ public final class MapWatch {
   /** Ends the watch. */
   public void close() {
     isClosed = true;
-    rest.ifPresent(Timeout::cancel);
+    rest.cancel();
   }
 
   /** Requests the latest map now, in addition to the long poll. */
@@ -142,7 +143,6 @@ public final class MapWatch {
   }
 
   private void poll() {
-    rest = Optional.empty();
     if (isClosed) {
       return;
     }
@@ -203,8 +203,7 @@ public final class MapWatch {
     } else if (seams.loop().nanoTime() - wokenNanos < ALERT_NANOS) {
       seams.loop().schedule(hasChanged ? ALERT_PAUSE_NANOS : pause, this::poll);
     } else if (!isClosed) {
-      long jittered = REST_NANOS / 2 + seams.random().nextLong(REST_NANOS);
-      rest = Optional.of(seams.loop().schedule(jittered, this::poll));
+      rest.ringIn(REST_NANOS / 2 + seams.random().nextLong(REST_NANOS));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.placement;
 
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Scope;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.planner.ClusterFacts;
@@ -36,8 +36,8 @@ public final class PlacementDriver {
   private final long groupBytes;
   private final NodeObservations nodes;
   private final RecentLeaders leaders;
+  private final Alarm idle;
   private Optional<Reports> latest = Optional.empty();
-  private Optional<Timeout> idle = Optional.empty();
   private List<Replacement> ended;
   private int pendingSteps;
 
@@ -58,6 +58,7 @@ public final class PlacementDriver {
       Cluster cluster) {
     this.node = node;
     this.loop = new Scope(node.seams().loop());
+    this.idle = new Alarm(loop, this::round);
     this.state = state;
     this.decisions = decisions;
     this.cluster = cluster;
@@ -90,9 +91,8 @@ public final class PlacementDriver {
 
   /** The log has advanced, perhaps by a new node or a drain. */
   public void onApplied() {
-    if (idle.isPresent()) {
-      idle.get().cancel();
-      idle = Optional.empty();
+    if (idle.isSet()) {
+      idle.cancel();
       loop.schedule(BUSY_ROUND_NANOS, this::round);
     }
   }
@@ -113,7 +113,6 @@ public final class PlacementDriver {
   }
 
   private void round() {
-    idle = Optional.empty();
     cluster.survey(this::surveyed);
   }
 
@@ -131,7 +130,7 @@ public final class PlacementDriver {
       begin(next);
     } else if (plan.isBalanced()
         || (plan.steps().isEmpty() && state.get().placement().groupsMade() > 0)) {
-      idle = Optional.of(loop.schedule(IDLE_ROUND_NANOS, this::round));
+      idle.ringIn(IDLE_ROUND_NANOS);
     } else {
       loop.schedule(BUSY_ROUND_NANOS, this::round);
     }

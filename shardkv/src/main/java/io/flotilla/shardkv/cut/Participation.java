@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.cut;
 
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.CutObstacle;
 import io.flotilla.internal.v1.CutObstacle.Cause;
 import io.flotilla.internal.v1.CutRoundRequest.Round;
@@ -34,10 +34,10 @@ final class Participation {
   private final PauseListener onPaused;
   private final TreeMap<Integer, Member> members = new TreeMap<>();
   private final TreeMap<Integer, Member> unready = new TreeMap<>();
+  private final Alarm timer;
   private Round round = Round.RELEASE;
   private CutRoundResponse.Builder response = CutRoundResponse.newBuilder();
   private Optional<Consumer<CutRoundResponse.Builder>> caller = Optional.empty();
-  private Optional<Timeout> timer = Optional.empty();
   private OptionalLong pausedAtNanos = OptionalLong.empty();
   private OptionalLong firstWaitNanos = OptionalLong.empty();
   private long limitsNanos;
@@ -72,6 +72,7 @@ final class Participation {
     this.loop = loop;
     this.attempt = attempt;
     this.onPaused = onPaused;
+    this.timer = new Alarm(loop, this::expire);
     groups.forEach(group -> members.put(group.raft().id().gid(), new Member(group)));
   }
 
@@ -139,8 +140,7 @@ final class Participation {
     round = next;
     response = CutRoundResponse.newBuilder();
     caller = Optional.of(to);
-    timer.ifPresent(Timeout::cancel);
-    timer = Optional.of(loop.schedule(limitNanos, this::expire));
+    timer.ringIn(limitNanos);
     for (Member member : members.values()) {
       member.group.raft().pause(pause, this::writeWaits);
       member.awaitedIndex = member.group.raft().status().last().index();
@@ -261,7 +261,7 @@ final class Participation {
   }
 
   private void expire() {
-    timer.ifPresent(Timeout::cancel);
+    timer.cancel();
     long now = loop.nanoTime();
     long waitedNanos = now - firstWaitNanos.orElse(now);
     pausedAtNanos.ifPresent(

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.expiry;
 
 import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
@@ -38,12 +38,12 @@ public final class Reaper {
   /** Clocks may be set while the reaper sleeps. */
   private static final long SLEEP_MILLIS_MAX = 1_000;
 
-  private final EventLoop loop;
   private final RaftGroup<KvResult> raft;
   private final KvMachine machine;
   private final GroupClock clock;
   private final Meter meter;
   private final ArrayDeque<Integer> pass = new ArrayDeque<>();
+  private final Alarm timer;
   private long passTime;
   private long reapedUpTo;
   private long wantedUpTo;
@@ -52,18 +52,16 @@ public final class Reaper {
   /** The deadline that the timer waits for; 0 if a step follows soon anyway. */
   private long sleepsUntil = ShardTime.NEVER;
 
-  private Optional<Timeout> timer = Optional.empty();
-
   /** Each new lifetime adds to the next entry's budget, so that removal keeps up with any load. */
   private int credit;
 
   public Reaper(
       EventLoop loop, RaftGroup<KvResult> raft, KvMachine machine, GroupClock clock, Meter meter) {
-    this.loop = loop;
     this.raft = raft;
     this.machine = machine;
     this.clock = clock;
     this.meter = meter;
+    this.timer = new Alarm(loop, this::step);
     machine.listeners().onShard((shard, before, after) -> wake());
     machine.listeners().onOperation((operation, result) -> applied(operation));
     machine
@@ -122,9 +120,8 @@ public final class Reaper {
   }
 
   private void stepIn(long millis) {
-    timer.ifPresent(Timeout::cancel);
     sleepsUntil = 0;
-    timer = Optional.of(loop.schedule(millis * 1_000_000, this::step));
+    timer.ringIn(millis * 1_000_000);
   }
 
   private void step() {

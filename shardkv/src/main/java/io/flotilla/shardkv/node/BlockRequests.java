@@ -2,14 +2,13 @@ package io.flotilla.shardkv.node;
 
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi.Node;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.raft.host.NodeAccess;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -31,8 +30,8 @@ final class BlockRequests {
   private final List<String> controllers;
   private final Consumer<Block> onBlock;
 
-  /** The timer of the next request. It is present while a block is wanted. */
-  private Optional<Timeout> next = Optional.empty();
+  /** The timer of the next request. It is set while a block is wanted. */
+  private final Alarm next;
 
   private int turn;
   private long lastSent;
@@ -52,15 +51,16 @@ final class BlockRequests {
             .build();
     this.controllers = List.copyOf(controllers);
     this.onBlock = onBlock;
+    this.next = new Alarm(scope, this::ask);
   }
 
   /** Begins to ask, unless a block is already wanted. An open request gets its time first. */
   void want() {
-    if (next.isPresent()) {
+    if (next.isSet()) {
       return;
     }
     if (lastEnded < lastSent) {
-      askIn(silenceNanos);
+      next.ringIn(silenceNanos);
     } else {
       ask();
     }
@@ -71,7 +71,7 @@ final class BlockRequests {
     long askedNanos = loop.nanoTime();
     int asked = turn;
     turn = (turn + 1) % controllers.size();
-    askIn(silenceNanos);
+    next.ringIn(silenceNanos);
     caller.ask(
         controllers.get(asked),
         Node.LEASE_BLOCK,
@@ -89,25 +89,15 @@ final class BlockRequests {
       lastEnded = Math.max(lastEnded, number);
       silenceNanos = Math.max(SILENCE_NANOS_MIN, 2 * (loop.nanoTime() - askedNanos));
       turn = asked;
-      cancelNext();
+      next.cancel();
       onBlock.accept(new Block(response.getBlock(), askedNanos, response.getLifeNanos()));
     }
   }
 
   private void failed(long number) {
     lastEnded = Math.max(lastEnded, number);
-    if (number == lastSent && next.isPresent()) {
-      askIn(RETRY_NANOS);
+    if (number == lastSent && next.isSet()) {
+      next.ringIn(RETRY_NANOS);
     }
-  }
-
-  private void askIn(long nanos) {
-    cancelNext();
-    next = Optional.of(loop.schedule(nanos, this::ask));
-  }
-
-  private void cancelNext() {
-    next.ifPresent(Timeout::cancel);
-    next = Optional.empty();
   }
 }

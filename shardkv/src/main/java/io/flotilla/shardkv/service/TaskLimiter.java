@@ -1,9 +1,8 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import java.util.ArrayDeque;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,13 +14,14 @@ public final class TaskLimiter {
   private final int runningMax;
   private final int waitingMax;
   private final ArrayDeque<Consumer<Runnable>> waiting = new ArrayDeque<>();
+  private final Alarm pause;
   private int running;
-  private Optional<Timeout> pause = Optional.empty();
 
   TaskLimiter(EventLoop loop, int runningMax, int waitingMax) {
     this.loop = loop;
     this.runningMax = runningMax;
     this.waitingMax = waitingMax;
+    this.pause = new Alarm(loop, this::next);
   }
 
   /**
@@ -43,20 +43,13 @@ public final class TaskLimiter {
     return waiting.size();
   }
 
-  /** Starts no further task for {@code nanos}. */
+  /** Starts no task for {@code nanos}, and then only one, because it may cause the next pause. */
   void pause(long nanos) {
-    pause.ifPresent(Timeout::cancel);
-    pause = Optional.of(loop.schedule(nanos, this::resume));
-  }
-
-  /** Starts only one task, because it may cause the next pause. */
-  private void resume() {
-    pause = Optional.empty();
-    next();
+    pause.ringIn(nanos);
   }
 
   private boolean isFree() {
-    return running < runningMax && pause.isEmpty();
+    return running < runningMax && !pause.isSet();
   }
 
   private void next() {

@@ -10,8 +10,8 @@ import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import java.util.Optional;
@@ -30,7 +30,7 @@ abstract class PlainStream<Q extends MessageLite> {
   final RpcStream stream;
   private final Method<Q, ?> method;
   private final WatchStats stats;
-  private Optional<Timeout> silence = Optional.empty();
+  private final Alarm silence;
   private long sentNanos;
   private boolean hasAsked;
   private boolean isRunning;
@@ -40,6 +40,7 @@ abstract class PlainStream<Q extends MessageLite> {
     this.loop = loop;
     this.stream = stream;
     this.stats = stats;
+    this.silence = new Alarm(loop, this::breakSilence);
   }
 
   /** Starts the source if {@link #admit} allows it. */
@@ -121,13 +122,12 @@ abstract class PlainStream<Q extends MessageLite> {
       send(heartbeat());
     }
     if (isRunning) {
-      long delayNanos = leftNanos > 0 ? leftNanos : SILENCE_NANOS_MAX;
-      silence = Optional.of(loop.schedule(delayNanos, this::breakSilence));
+      silence.ringIn(leftNanos > 0 ? leftNanos : SILENCE_NANOS_MAX);
     }
   }
 
   private void close() {
-    silence.ifPresent(Timeout::cancel);
+    silence.cancel();
     if (isRunning) {
       isRunning = false;
       stats.streams--;

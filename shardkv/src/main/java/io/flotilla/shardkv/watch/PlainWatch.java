@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.request.PublicApi.Watches;
@@ -27,16 +28,17 @@ final class PlainWatch extends PlainStream<WatchKeysRequest> implements WatchSin
   private static final long PROGRESS_NANOS = 250_000_000L;
 
   private final Watchers watchers;
+  private final Alarm progress;
   private Optional<Watcher> watcher = Optional.empty();
   private Optional<WatchToken> unsent = Optional.empty();
   private List<KeyEvent> events = List.of();
   private ByteString key = ByteString.EMPTY;
   private String sentToken = "";
-  private boolean isProgressQueued;
 
   PlainWatch(EventLoop loop, RpcStream stream, Watchers watchers, WatchStats stats) {
     super(loop, Watches.WATCH, stream, stats);
     this.watchers = watchers;
+    this.progress = new Alarm(loop, () -> unsent.ifPresent(token -> send(List.of(), token)));
   }
 
   @Override
@@ -100,10 +102,7 @@ final class PlainWatch extends PlainStream<WatchKeysRequest> implements WatchSin
       return;
     }
     unsent = Optional.of(token);
-    if (!isProgressQueued) {
-      isProgressQueued = true;
-      loop.schedule(PROGRESS_NANOS, this::sendProgress);
-    }
+    progress.ringWithin(PROGRESS_NANOS);
   }
 
   /** This node may be the one that is cut off, so the caller should try another. */
@@ -127,11 +126,6 @@ final class PlainWatch extends PlainStream<WatchKeysRequest> implements WatchSin
       case TOKEN -> spec.from(WatchToken.parse(request.getToken()));
       case START_NOT_SET -> spec;
     };
-  }
-
-  private void sendProgress() {
-    isProgressQueued = false;
-    unsent.ifPresent(token -> send(List.of(), token));
   }
 
   private void send(List<KeyEvent> changes, WatchToken token) {

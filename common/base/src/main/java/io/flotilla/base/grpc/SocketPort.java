@@ -15,8 +15,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
-/** A listening port whose connections are {@link ByteStream}s on a {@link NetworkLoop}. */
+/** A listening port for a protocol other than gRPC. */
 public final class SocketPort implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
 
@@ -27,7 +28,7 @@ public final class SocketPort implements AutoCloseable {
   }
 
   /**
-   * Opens the port. Call it off the loop.
+   * Opens a port whose connections are {@link ByteStream}s. Call it off the loop.
    *
    * @throws IOException with one line for the operator
    */
@@ -41,17 +42,33 @@ public final class SocketPort implements AutoCloseable {
       throws IOException {
     ServerBootstrap server = new ServerBootstrap();
     loop.carry(server);
+    server.childOption(ChannelOption.SO_KEEPALIVE, true);
+    return open(
+        address,
+        server,
+        tls,
+        guard,
+        (channel, connection) -> connection.serveBytes(tls, budget, acceptor));
+  }
+
+  /** Opens a port on the loop of {@code server}, and serves each connection that it admits. */
+  public static SocketPort open(
+      HostPort address,
+      ServerBootstrap server,
+      Tls tls,
+      PortGuard guard,
+      BiConsumer<Channel, InboundConnection> serve)
+      throws IOException {
     ChannelFuture bound =
         server
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
                     InboundConnection connection = guard.accept(channel, tls);
                     if (channel.isOpen()) {
-                      connection.serveBytes(tls, budget, acceptor);
+                      serve.accept(channel, connection);
                     }
                   }
                 })

@@ -2,7 +2,7 @@ package io.flotilla.base.runtime;
 
 import java.util.Optional;
 
-/** Runs a task once, at the earliest of the times that were asked for. Owned by the loop. */
+/** A timer for one task, which can be moved and cancelled. Owned by the loop. */
 public final class Alarm {
   private final EventLoop loop;
   private final Runnable task;
@@ -16,12 +16,25 @@ public final class Alarm {
 
   /** Runs the task after {@code nanos}, unless it is due before that. */
   public void ringWithin(long nanos) {
-    long wanted = loop.nanoTime() + nanos;
-    if (timeout.isEmpty() || wanted - dueNanos < 0) {
-      cancel();
-      dueNanos = wanted;
-      timeout = Optional.of(loop.schedule(nanos, this::ring));
+    ringBy(loop.nanoTime() + nanos);
+  }
+
+  /** Runs the task at this time of the loop, unless it is due before that. */
+  public void ringBy(long timeNanos) {
+    if (timeout.isEmpty() || timeNanos - dueNanos < 0) {
+      ringIn(Math.max(0, timeNanos - loop.nanoTime()));
     }
+  }
+
+  /** Runs the task after {@code nanos}, and not at a time that was asked for before. */
+  public void ringIn(long nanos) {
+    cancel();
+    dueNanos = loop.nanoTime() + nanos;
+    timeout = Optional.of(loop.schedule(nanos, this::ring));
+  }
+
+  public boolean isSet() {
+    return timeout.isPresent();
   }
 
   public void cancel() {

@@ -1,8 +1,8 @@
 package io.flotilla.client.call;
 
 import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
@@ -45,10 +45,12 @@ public final class Calls {
   private final Refusals refusals;
   private final DueHeap<PendingCall> pending = new DueHeap<>();
   private final DueHeap<Attempt> awaited = new DueHeap<>();
+
+  /** It moves only to an earlier time, so a client whose calls succeed rarely sets it. */
+  private final Alarm sweep;
+
   private List<PendingCall> waiting = new ArrayList<>();
   private long lastAttempt;
-  private Optional<Timeout> sweep = Optional.empty();
-  private long sweepNanos;
   private boolean isClosed;
 
   public Calls(
@@ -64,6 +66,7 @@ public final class Calls {
     this.backoff = new Backoff(seams.random());
     this.streams = new NodeStreams(seams, endpoints, new StreamEvents());
     this.refusals = new Refusals(this, router, sessions, watch);
+    this.sweep = new Alarm(loop, this::sweep);
     sessions.onOpened(this::resume);
   }
 
@@ -118,7 +121,7 @@ public final class Calls {
   public void submitEvenIfClosing(PendingCall call) {
     pending.add(call);
     dispatch(call);
-    sweepBy(call.dueNanos());
+    sweep.ringBy(call.dueNanos());
   }
 
   public List<PendingCall> pending() {
@@ -146,7 +149,7 @@ public final class Calls {
   public void close() {
     refuse();
     waiting.clear();
-    sweep.ifPresent(Timeout::cancel);
+    sweep.cancel();
     streams.close();
   }
 
@@ -205,7 +208,7 @@ public final class Calls {
     Attempt attempt = new Attempt(++lastAttempt, call, route, stream, now + ATTEMPT_NANOS);
     call.attempted(attempt).forEach(old -> old.stream.forget(old));
     awaited.add(attempt);
-    sweepBy(attempt.dueNanos());
+    sweep.ringBy(attempt.dueNanos());
     stream.send(attempt);
   }
 
@@ -287,27 +290,17 @@ public final class Calls {
 
   private void park(PendingCall call, long now) {
     waiting.add(call);
-    sweepBy(now + SWEEP_NANOS);
-  }
-
-  /** The timer moves only to an earlier time, so a client whose calls succeed rarely sets it. */
-  private void sweepBy(long nanos) {
-    if (sweep.isEmpty() || nanos - sweepNanos < 0) {
-      sweep.ifPresent(Timeout::cancel);
-      sweepNanos = nanos;
-      sweep = Optional.of(loop.schedule(Math.max(0, nanos - loop.nanoTime()), this::sweep));
-    }
+    sweep.ringBy(now + SWEEP_NANOS);
   }
 
   private void sweepFor(DueHeap<?> heap, long now) {
     if (!heap.isEmpty()) {
-      sweepBy(now + Math.max(SWEEP_NANOS, heap.first().dueNanos() - now));
+      sweep.ringBy(now + Math.max(SWEEP_NANOS, heap.first().dueNanos() - now));
     }
   }
 
   /** Fails calls past their deadline and gives up attempts that timed out. */
   private void sweep() {
-    sweep = Optional.empty();
     long now = loop.nanoTime();
     while (!pending.isEmpty() && pending.first().isDue(now)) {
       fail(pending.first(), timedOut(pending.first()));

@@ -4,6 +4,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Lease;
+import io.flotilla.client.handoff.Futures;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
@@ -82,16 +83,10 @@ public final class Tasks {
     }
   }
 
-  /** Continues in a task of the loop, because a future's own stages may run on other threads. */
+  /** Continues in a task of the loop. */
   <T> void then(
       CompletableFuture<T> call, Consumer<T> onResult, Consumer<FlotillaException> onFailure) {
-    var unused =
-        call.whenComplete(
-            (result, failure) ->
-                loop.execute(
-                    failure == null
-                        ? () -> onResult.accept(result)
-                        : () -> onFailure.accept(typed(failure))));
+    Futures.continueOn(loop, call, onResult, onFailure);
   }
 
   /** Runs an application's listener, which must not be able to stop the loop. */
@@ -112,15 +107,6 @@ public final class Tasks {
     return failure.isTransient()
         || failure.code() == Code.LEASE_EXPIRED
         || failure.code() == Code.TOO_OLD;
-  }
-
-  private static FlotillaException typed(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof FlotillaException known) {
-        return known;
-      }
-    }
-    return new FlotillaException(Code.UNKNOWN_OUTCOME, failure.toString());
   }
 
   private static FlotillaException closed() {

@@ -1,5 +1,8 @@
 package io.flotilla.client.handoff;
 
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -86,6 +89,33 @@ public final class Futures {
   public static Throwable causeOf(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? causeOf(cause) : failure;
+  }
+
+  /**
+   * Continues in a task of {@code loop}. A future's own stages may run on other threads, and would
+   * swallow a broken invariant.
+   */
+  public static <T> void continueOn(
+      EventLoop loop,
+      CompletableFuture<T> call,
+      Consumer<T> onResult,
+      Consumer<FlotillaException> onFailure) {
+    var unused =
+        call.whenComplete(
+            (result, failure) ->
+                loop.execute(
+                    failure == null
+                        ? () -> onResult.accept(result)
+                        : () -> onFailure.accept(typed(failure))));
+  }
+
+  private static FlotillaException typed(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof FlotillaException known) {
+        return known;
+      }
+    }
+    return new FlotillaException(Code.UNKNOWN_OUTCOME, causeOf(failure).toString(), failure);
   }
 
   /** Runs {@code task} on {@code executor}, or in place if it rejects the task. */

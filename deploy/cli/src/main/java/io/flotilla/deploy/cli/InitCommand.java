@@ -90,9 +90,7 @@ final class InitCommand extends TlsCommand {
       throw CommandFailure.usage(
           "--shards must be a power of two up to %d, not %d", KeySlot.SLOTS, shards);
     }
-    if (replicas < 1) {
-      throw CommandFailure.usage("--replicas must be at least 1, not %d", replicas);
-    }
+    CommandFailure.requirePositive("--replicas", replicas);
     if (name.isPresent() && !name.get().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
       throw CommandFailure.usage("--name takes letters, digits, dots and dashes, at most 64");
     }

@@ -28,6 +28,13 @@ public final class CommandFailure extends RuntimeException {
     return of(Exit.USAGE, format, arguments);
   }
 
+  /** Refuses a value of {@code flag} that is below 1. */
+  public static void requirePositive(String flag, long value) {
+    if (value < 1) {
+      throw usage("%s must be at least 1, not %d", flag, value);
+    }
+  }
+
   /** Ends a command with an exit code and no message. */
   static CommandFailure silent(int exit) {
     return new CommandFailure(exit, SILENCE);

@@ -27,9 +27,7 @@ final class EnablePlacementCommand extends NestedCommand {
 
   @Override
   void change(AdminClient admin) {
-    if (replicas.isPresent() && replicas.get() < 1) {
-      throw CommandFailure.usage("--replicas must be at least 1, not %d", replicas.get());
-    }
+    replicas.ifPresent(count -> CommandFailure.requirePositive("--replicas", count));
     await(
         admin.setPlacement(
             SetPlacementRequest.newBuilder()

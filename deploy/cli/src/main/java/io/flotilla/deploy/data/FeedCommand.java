@@ -67,9 +67,7 @@ public final class FeedCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    if (cuts < 1) {
-      throw CommandFailure.usage("--cuts must be at least 1, not %d", cuts);
-    }
+    CommandFailure.requirePositive("--cuts", cuts);
     Arguments.warnOfPattern(prefix, shell());
     FeedSpec spec = new FeedSpec(Arguments.key(prefix), start(), interval);
     try (SignalStop signals = new SignalStop(shell(), () -> {})) {

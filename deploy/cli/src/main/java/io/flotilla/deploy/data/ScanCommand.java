@@ -76,12 +76,8 @@ public final class ScanCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    if (limit < 1) {
-      throw CommandFailure.usage("--limit must be at least 1, not %d", limit);
-    }
-    if (limitBytes < 1) {
-      throw CommandFailure.usage("--limit-bytes must be at least 1, not %d", limitBytes);
-    }
+    CommandFailure.requirePositive("--limit", limit);
+    CommandFailure.requirePositive("--limit-bytes", limitBytes);
     if (isNull && (!isKeysOnly || format == Table.Format.JSON)) {
       throw CommandFailure.usage("--null needs --keys-only, and does not go with -o json");
     }

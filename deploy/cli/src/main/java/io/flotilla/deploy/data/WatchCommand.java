@@ -66,9 +66,7 @@ public final class WatchCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    if (limit < 1) {
-      throw CommandFailure.usage("--limit must be at least 1, not %d", limit);
-    }
+    CommandFailure.requirePositive("--limit", limit);
     if (progress.filter(time -> time.toMillis() < 1).isPresent()) {
       throw CommandFailure.usage("--progress must be at least 1ms");
     }

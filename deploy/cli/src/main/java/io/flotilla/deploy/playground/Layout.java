@@ -54,9 +54,7 @@ record Layout(
     if (nodes < 1 || nodes >= ADMIN_OFFSET) {
       throw CommandFailure.usage("--nodes must be 1 to %d, not %d", ADMIN_OFFSET - 1, nodes);
     }
-    if (groups < 1) {
-      throw CommandFailure.usage("--groups must be at least 1, not %d", groups);
-    }
+    CommandFailure.requirePositive("--groups", groups);
     if (replicas < 1 || replicas > nodes) {
       throw CommandFailure.usage(
           "--replicas must be 1 to the number of nodes, %d, not %d", nodes, replicas);

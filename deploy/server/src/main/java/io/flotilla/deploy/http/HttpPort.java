@@ -1,5 +1,6 @@
 package io.flotilla.deploy.http;
 
+import io.flotilla.base.grpc.SocketPort;
 import io.flotilla.base.port.InboundConnection;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.ProtocolDetector;
@@ -8,10 +9,7 @@ import io.flotilla.base.tls.ServerTls;
 import io.flotilla.base.tls.Tls;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
@@ -22,8 +20,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,7 +36,7 @@ public final class HttpPort implements AutoCloseable {
   private final Tls tls;
   private final PortGuard guard;
   private final Consumer<Exchange> handler;
-  private volatile Optional<Channel> listening = Optional.empty();
+  private volatile Optional<SocketPort> listening = Optional.empty();
 
   /** {@code handler} runs on the port's loop and must not block. */
   public HttpPort(Tls tls, PortGuard guard, Consumer<Exchange> handler) {
@@ -55,48 +51,28 @@ public final class HttpPort implements AutoCloseable {
    * @throws IOException with one line for the operator
    */
   public void open(HostPort address) throws IOException {
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(NioServerSocketChannel.class)
-            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childHandler(
-                new ChannelInitializer<>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    accept(channel);
-                  }
-                })
-            .bind(new InetSocketAddress(address.host(), address.port()))
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      String reason =
-          Objects.requireNonNullElse(bound.cause().getMessage(), "the host name does not resolve");
-      throw new IOException("cannot listen on " + address + ": " + reason, bound.cause());
-    }
-    listening = Optional.of(bound.channel());
+    ServerBootstrap server =
+        new ServerBootstrap().group(loop).channel(NioServerSocketChannel.class);
+    listening = Optional.of(SocketPort.open(address, server, tls, guard, this::serve));
   }
 
   @Override
   public void close() {
     // A loop that is told to stop in the middle of a turn may end without closing its channels.
-    listening.ifPresent(channel -> channel.close().awaitUninterruptibly(5, TimeUnit.SECONDS));
+    listening.ifPresent(SocketPort::close);
     listening = Optional.empty();
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
   }
 
-  private void accept(Channel channel) {
-    InboundConnection connection = guard.accept(channel, tls);
-    if (channel.isOpen()) {
-      channel
-          .pipeline()
-          .addLast(
-              new Detector(connection),
-              new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
-              new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX)),
-              new HttpObjectAggregator(BODY_BYTES_MAX),
-              new HttpConnection(connection, handler));
-    }
+  private void serve(Channel channel, InboundConnection connection) {
+    channel
+        .pipeline()
+        .addLast(
+            new Detector(connection),
+            new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
+            new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX)),
+            new HttpObjectAggregator(BODY_BYTES_MAX),
+            new HttpConnection(connection, handler));
   }
 
   private final class Detector extends ProtocolDetector {

@@ -59,22 +59,8 @@ record Store(
         .thenApply(millis -> millis != 0 ? millis : epochMillis.getAsLong());
   }
 
-  /** Goes on in a task of the loop, because a future would swallow a broken invariant. */
+  /** Continues in a task of the loop. */
   <T> void when(CompletableFuture<T> call, Consumer<T> then, Consumer<FlotillaException> failed) {
-    var unused =
-        call.whenComplete(
-            (result, failure) ->
-                loop.execute(
-                    failure == null
-                        ? () -> then.accept(result)
-                        : () -> failed.accept(typed(failure))));
-  }
-
-  private static FlotillaException typed(Throwable thrown) {
-    Throwable failure = Futures.causeOf(thrown);
-    return failure instanceof FlotillaException known
-        ? known
-        : new FlotillaException(
-            FlotillaException.Code.UNKNOWN_OUTCOME, failure.toString(), failure);
+    Futures.continueOn(loop, call, then, failed);
   }
 }
