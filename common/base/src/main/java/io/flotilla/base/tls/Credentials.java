@@ -3,14 +3,11 @@ package io.flotilla.base.tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * The content of the three files at one time. A client may have only the CA.
@@ -65,12 +62,12 @@ record Credentials(
   void checkOwnChain() throws GeneralSecurityException, IOException {
     X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
     checkClient(presented);
-    validator().checkServerTrusted(presented, AUTH_TYPE);
+    Pem.trustIn(authorities).checkServerTrusted(presented, AUTH_TYPE);
   }
 
   /** Throws unless a client with this chain is trusted now. */
   void checkClient(X509Certificate[] presented) throws GeneralSecurityException, IOException {
-    validator().checkClientTrusted(presented, AUTH_TYPE);
+    Pem.trustIn(authorities).checkClientTrusted(presented, AUTH_TYPE);
   }
 
   /** Leaves the key out. */
@@ -84,16 +81,5 @@ record Credentials(
         + chain.get(0).getNotAfter().toInstant()
         + ", trusted authorities: "
         + authorities.size();
-  }
-
-  private X509TrustManager validator() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    for (X509Certificate authority : authorities) {
-      store.setCertificateEntry(Integer.toString(store.size()), authority);
-    }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    return (X509TrustManager) factory.getTrustManagers()[0];
   }
 }

@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.storage.DirectoryStorage;
 import io.flotilla.copies.storage.Encoding;
 import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.storage.StoreFailure;
 import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
@@ -71,6 +72,23 @@ final class BackupSeriesTest {
 
     String third = addEmpty(parent, true, 2);
     assertThat(BackupSeries.names(parent)).containsExactly(third, second);
+  }
+
+  @Test
+  void backupsAreGoodInABucketThatForbidsDeletes() throws IOException {
+    Place guarded =
+        FakeBucket.at(
+            temp,
+            name -> {},
+            name -> {
+              throw StoreFailure.lasting("AccessDenied");
+            });
+
+    job.addTo(guarded, Optional.of(1));
+    SavedBackup second = job.addTo(guarded, Optional.of(1));
+
+    assertThat(second.flaw()).isEmpty();
+    assertThat(BackupSeries.good(guarded)).hasSize(2);
   }
 
   @Test

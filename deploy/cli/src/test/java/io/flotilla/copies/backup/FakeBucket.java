@@ -10,25 +10,33 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A directory that passes for a bucket, and lets a test act before each file is created. */
-public record FakeBucket(Storage real, Hook beforeCreate) implements Storage {
+/**
+ * A directory that passes for a bucket, and lets a test act before a file is created or deleted.
+ */
+public record FakeBucket(Storage real, Hook beforeCreate, Hook beforeDelete) implements Storage {
   /** Gets the name of a file. Any thread. */
   public interface Hook {
     void run(String name) throws IOException;
   }
 
   public static Place at(Path directory, Hook beforeCreate) {
-    return new Place(new FakeBucket(new DirectoryStorage(directory), beforeCreate), Encoding.PLAIN);
+    return at(directory, beforeCreate, name -> {});
+  }
+
+  static Place at(Path directory, Hook beforeCreate, Hook beforeDelete) {
+    return new Place(
+        new FakeBucket(new DirectoryStorage(directory), beforeCreate, beforeDelete),
+        Encoding.PLAIN);
   }
 
   @Override
   public Storage child(String name) {
-    return new FakeBucket(real.child(name), beforeCreate);
+    return new FakeBucket(real.child(name), beforeCreate, beforeDelete);
   }
 
   @Override
   public Storage parent() {
-    return new FakeBucket(real.parent(), beforeCreate);
+    return new FakeBucket(real.parent(), beforeCreate, beforeDelete);
   }
 
   @Override
@@ -49,6 +57,7 @@ public record FakeBucket(Storage real, Hook beforeCreate) implements Storage {
 
   @Override
   public void delete(String name) throws IOException {
+    beforeDelete.run(name);
     real.delete(name);
   }
 

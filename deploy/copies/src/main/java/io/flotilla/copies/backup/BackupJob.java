@@ -60,7 +60,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
               .orElseThrow(
                   () -> CopyFailure.unavailable("%s: a later backup has pruned this one", home));
       if (keep.isPresent()) {
-        series.prune(keep.get());
+        Cleanup.ifAllowed(seams, () -> series.prune(keep.get()));
       }
       return saved;
     } catch (FileAlreadyExistsException taken) {

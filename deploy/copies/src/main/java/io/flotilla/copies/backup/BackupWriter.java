@@ -128,7 +128,7 @@ final class BackupWriter implements Closeable {
           });
     }
     for (BackupIndex.Run run : passes.runs()) {
-      StoredFile.of(place, run.file()).delete();
+      Cleanup.ifAllowed(seams, StoredFile.of(place, run.file())::delete);
     }
   }
 
@@ -154,7 +154,7 @@ final class BackupWriter implements Closeable {
         });
     // A pass that was cut short may have finished some files.
     for (String file : Sets.difference(written.files().keySet(), all.files().keySet())) {
-      StoredFile.of(place, file).delete();
+      Cleanup.ifAllowed(seams, StoredFile.of(place, file)::delete);
     }
     BackupIndex described =
         base.flatMap(SavedBackup::index)

@@ -99,7 +99,7 @@ final class PooledSeries extends BackupSeries {
 
   @Override
   public void close() throws IOException {
-    pool.delete(NOTE + id);
+    Cleanup.ifAllowed(seams, () -> pool.delete(NOTE + id));
   }
 
   private boolean isAnotherRunning() throws IOException {

@@ -4,6 +4,8 @@ import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Ints;
 import io.flotilla.base.text.Reasons;
+import io.flotilla.base.tls.Pem;
+import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.copies.CopyFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +15,8 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -52,14 +57,17 @@ final class S3Bucket {
   private final Map<String, String> env;
   private final Optional<URI> endpoint;
   private final int attempts;
+  private final Optional<TrustManager> authorities;
   private final Supplier<AwsCredentialsProvider> credentials = Suppliers.memoize(this::credentials);
   private final Supplier<S3Client> client = Suppliers.memoize(this::connect);
+  private volatile boolean hadCredentials;
 
   S3Bucket(String name, Map<String, String> env) {
     this.name = name;
     this.env = env;
     endpoint = variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").map(S3Bucket::endpoint);
     attempts = variable("AWS_MAX_ATTEMPTS").map(S3Bucket::attempts).orElse(DEFAULT_ATTEMPTS);
+    authorities = variable("AWS_CA_BUNDLE").map(S3Bucket::authorities);
   }
 
   String name() {
@@ -72,20 +80,30 @@ final class S3Bucket {
 
   /** Makes a request about {@code key}, with retries, and puts its failure into one line. */
   <T> T call(String key, Function<S3Client, T> request) throws IOException {
-    try {
-      credentials.get().resolveCredentials();
-    } catch (SdkException | IllegalStateException | UncheckedIOException none) {
-      throw StoreFailure.lasting(
-          url(key)
-              + ": found no credentials that work; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-              + " or check the profile or the role");
-    }
+    requireCredentials(key);
     try {
       return request.apply(client.get());
     } catch (AwsServiceException answer) {
       throw refusal(url(key), answer);
     } catch (SdkException | UncheckedIOException silence) {
       throw unreachable(key, silence);
+    }
+  }
+
+  /** A role's credentials are fetched again every hour or so, and that can fail for a while. */
+  private void requireCredentials(String key) throws StoreFailure {
+    try {
+      credentials.get().resolveCredentials();
+      hadCredentials = true;
+    } catch (SdkException | IllegalStateException | UncheckedIOException none) {
+      String reason = " (" + oneLine(Reasons.of(none)) + ")";
+      throw hadCredentials
+          ? StoreFailure.passing(url(key) + ": cannot renew the credentials" + reason)
+          : StoreFailure.lasting(
+              url(key)
+                  + ": found no credentials that work; set AWS_ACCESS_KEY_ID and"
+                  + " AWS_SECRET_ACCESS_KEY, or check the profile or the role"
+                  + reason);
     }
   }
 
@@ -112,7 +130,7 @@ final class S3Bucket {
     }
     boolean mayPass =
         status >= HttpURLConnection.HTTP_INTERNAL_ERROR
-            || status == HttpURLConnection.HTTP_CONFLICT
+            || isConflict(answer)
             || answer.isThrottlingException()
             || code.equals("RequestTimeout")
             || code.equals("NoSuchUpload");
@@ -126,14 +144,16 @@ final class S3Bucket {
   }
 
   private S3Client connect() {
+    UrlConnectionHttpClient.Builder http =
+        UrlConnectionHttpClient.builder()
+            .connectionTimeout(CONNECT_TIMEOUT)
+            .socketTimeout(READ_TIMEOUT);
+    authorities.ifPresent(own -> http.tlsTrustManagersProvider(() -> new TrustManager[] {own}));
     S3ClientBuilder builder =
         S3Client.builder()
             .credentialsProvider(credentials.get())
             .region(region())
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(READ_TIMEOUT))
+            .httpClientBuilder(http)
             // Many other servers reject the SDK's trailing checksums. Uploads carry Content-MD5.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -146,11 +166,27 @@ final class S3Bucket {
                             AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(attempts)
                                 .circuitBreakerEnabled(false)
+                                .retryOnException(S3Bucket::isConflict)
                                 .build()));
     return endpoint
         .map(own -> builder.endpointOverride(own).forcePathStyle(true))
         .orElseGet(() -> builder.crossRegionAccessEnabled(true))
         .build();
+  }
+
+  /** S3 asks for a retry if a conditional write meets another request for the same key. */
+  private static boolean isConflict(Throwable failure) {
+    return failure instanceof AwsServiceException answer
+        && answer.statusCode() == HttpURLConnection.HTTP_CONFLICT;
+  }
+
+  /** The AWS tools trust only these authorities. The SDK for Java ignores the variable. */
+  private static TrustManager authorities(String file) {
+    try {
+      return Pem.trustIn(Pem.certificates(Path.of(file)));
+    } catch (TlsFileException | GeneralSecurityException | IOException unusable) {
+      throw CopyFailure.badInput("AWS_CA_BUNDLE: %s", Reasons.of(unusable));
+    }
   }
 
   /** Without keys in the environment, the SDK tries web identity, profiles and the host's role. */

@@ -110,18 +110,7 @@ public final class S3Storage implements Storage {
 
   @Override
   public void link(Storage from, String name) throws IOException {
-    if (from instanceof S3Storage source) {
-      bucket.call(
-          prefix + name,
-          s3 ->
-              s3.copyObject(
-                  request ->
-                      request
-                          .sourceBucket(source.bucket.name())
-                          .sourceKey(source.prefix + name)
-                          .destinationBucket(bucket.name())
-                          .destinationKey(prefix + name)));
-    } else {
+    if (!(from instanceof S3Storage source && isCopied(source, name))) {
       Upload.copy(from, name, this);
     }
   }
@@ -135,6 +124,28 @@ public final class S3Storage implements Storage {
   @Override
   public String toString() {
     return bucket.url(key());
+  }
+
+  /** A policy may allow reading and writing objects, and still refuse to copy them. */
+  private boolean isCopied(S3Storage source, String name) throws IOException {
+    try {
+      bucket.call(
+          prefix + name,
+          s3 ->
+              s3.copyObject(
+                  request ->
+                      request
+                          .sourceBucket(source.bucket.name())
+                          .sourceKey(source.prefix + name)
+                          .destinationBucket(bucket.name())
+                          .destinationKey(prefix + name)));
+      return true;
+    } catch (StoreFailure refusal) {
+      if (refusal.mayPass()) {
+        throw refusal;
+      }
+      return false;
+    }
   }
 
   private String key() {

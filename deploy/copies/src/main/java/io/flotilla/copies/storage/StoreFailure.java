@@ -19,7 +19,7 @@ public final class StoreFailure extends IOException {
   }
 
   /** The storage will refuse the request until its settings or the credentials are changed. */
-  static StoreFailure lasting(String message) {
+  public static StoreFailure lasting(String message) {
     return new StoreFailure(false, message);
   }
 

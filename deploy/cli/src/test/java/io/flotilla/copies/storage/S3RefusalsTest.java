@@ -1,0 +1,192 @@
+package io.flotilla.copies.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.flotilla.base.tls.Pem;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.deploy.cli.CommandResult;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Answers that Amazon S3 documents and SeaweedFS never gives, from a server with a private CA. */
+@Tag("process")
+final class S3RefusalsTest {
+  private static final byte[] CONTENT = "content".getBytes(UTF_8);
+
+  private final Map<String, byte[]> objects = new ConcurrentHashMap<>();
+  private final AtomicInteger conflicts = new AtomicInteger();
+  private final Map<String, String> env = new TreeMap<>();
+  private final Map<String, Optional<String>> properties = new TreeMap<>();
+  private HttpsServer server;
+
+  @TempDir Path temp;
+
+  @BeforeEach
+  void start() throws IOException, GeneralSecurityException {
+    CommandResult.run("certs", "ca", "--dir=" + temp).succeeded();
+    CommandResult.run("certs", "node", "1", "127.0.0.1", "--dir=" + temp).succeeded();
+    server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(serverTls()));
+    server.createContext("/", this::serve);
+    server.start();
+    env.put("AWS_ENDPOINT_URL", "https://127.0.0.1:" + server.getAddress().getPort());
+    env.put("AWS_CA_BUNDLE", temp.resolve("ca.crt").toString());
+    env.put("AWS_ACCESS_KEY_ID", "writer");
+    env.put("AWS_SECRET_ACCESS_KEY", "secret");
+    env.put("AWS_REGION", "us-east-1");
+    env.put("AWS_MAX_ATTEMPTS", "2");
+    setProperty("aws.disableEc2Metadata", "true");
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+    properties.forEach(
+        (name, before) ->
+            before.ifPresentOrElse(
+                value -> System.setProperty(name, value), () -> System.clearProperty(name)));
+  }
+
+  @Test
+  void aPrivateAuthorityIsTrustedOnlyIfTheBundleNamesIt() throws IOException {
+    place("a").write("file", CONTENT);
+    assertThat(place("a").read("file")).isEqualTo(CONTENT);
+
+    env.remove("AWS_CA_BUNDLE");
+    assertThatThrownBy(() -> place("a").read("file")).hasMessageContaining("certification path");
+
+    env.put("AWS_CA_BUNDLE", temp.resolve("absent").toString());
+    assertThatThrownBy(() -> place("a"))
+        .isInstanceOf(CopyFailure.class)
+        .hasMessageContainingAll("AWS_CA_BUNDLE", "does not exist");
+  }
+
+  @Test
+  void aPutIsRepeatedAfterAConflict() throws IOException {
+    conflicts.set(1);
+
+    place("a").write("file", CONTENT);
+
+    assertThat(objects).containsOnlyKeys("/bucket/a/file");
+  }
+
+  @Test
+  void aFileIsUploadedAgainIfThePolicyRefusesToCopyIt() throws IOException {
+    place("a").write("file", CONTENT);
+
+    place("b").storage().link(place("a").storage(), "file");
+
+    assertThat(place("b").read("file")).isEqualTo(CONTENT);
+  }
+
+  @Test
+  void credentialsThatHaveWorkedMayWorkAgain() throws IOException {
+    useProfile("");
+    Place place = place("a");
+    assertThatThrownBy(() -> place.write("first", CONTENT))
+        .isInstanceOfSatisfying(
+            StoreFailure.class, failure -> assertThat(failure.mayPass()).isFalse());
+
+    setProperty("aws.accessKeyId", "writer");
+    setProperty("aws.secretAccessKey", "secret");
+    place.write("second", CONTENT);
+    System.clearProperty("aws.accessKeyId");
+
+    assertThatThrownBy(() -> place.write("third", CONTENT))
+        .isInstanceOfSatisfying(
+            StoreFailure.class, failure -> assertThat(failure.mayPass()).isTrue());
+  }
+
+  @Test
+  void theReasonOfTheSdkIsShown() throws IOException {
+    useProfile(
+        """
+        sso_account_id = 1
+        sso_role_name = backup
+        sso_region = us-east-1
+        sso_start_url = https://127.0.0.1:1
+        """);
+
+    assertThatThrownBy(() -> place("a").write("file", CONTENT))
+        .message()
+        .hasLineCount(1)
+        .contains("found no credentials", "'sso' service module");
+  }
+
+  private Place place(String path) {
+    return new Place(S3Storage.at("s3://bucket/" + path, env), Encoding.PLAIN);
+  }
+
+  private void useProfile(String lines) throws IOException {
+    env.remove("AWS_ACCESS_KEY_ID");
+    env.remove("AWS_SECRET_ACCESS_KEY");
+    Path file = Files.writeString(temp.resolve("config"), "[default]\n" + lines + "\n");
+    setProperty("aws.configFile", file.toString());
+    setProperty("aws.sharedCredentialsFile", temp.resolve("none").toString());
+    setProperty("aws.profile", "default");
+  }
+
+  private void setProperty(String name, String value) {
+    properties.put(name, Optional.ofNullable(System.setProperty(name, value)));
+  }
+
+  private void serve(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    byte[] body = exchange.getRequestBody().readAllBytes();
+    if (exchange.getRequestHeaders().containsKey("x-amz-copy-source")) {
+      refuse(exchange, 403, "AccessDenied");
+    } else if (!exchange.getRequestMethod().equals("PUT")) {
+      answer(exchange, objects.containsKey(path) ? 200 : 404, objects.getOrDefault(path, body));
+    } else if (conflicts.getAndDecrement() > 0) {
+      refuse(exchange, 409, "ConditionalRequestConflict");
+    } else {
+      objects.put(path, body);
+      answer(exchange, 200, new byte[0]);
+    }
+  }
+
+  private static void refuse(HttpExchange exchange, int status, String code) throws IOException {
+    answer(exchange, status, ("<Error><Code>" + code + "</Code></Error>").getBytes(UTF_8));
+  }
+
+  private static void answer(HttpExchange exchange, int status, byte[] body) throws IOException {
+    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
+  }
+
+  private SSLContext serverTls() throws IOException, GeneralSecurityException {
+    char[] password = new char[0];
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    Certificate[] chain = Pem.certificates(temp.resolve("node1.crt")).toArray(Certificate[]::new);
+    store.setKeyEntry("server", Pem.key(temp.resolve("node1.key")), password, chain);
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(store, password);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), null, null);
+    return context;
+  }
+}
