@@ -63,7 +63,7 @@ public final class Archiver {
     long highestEpoch();
 
     /** The archive holds every change up to this cut. */
-    void archived(Cut cut);
+    void archived(Cut cut) throws IOException;
   }
 
   /** An archiver that expects a cut in each {@code interval}. */

@@ -39,7 +39,7 @@ public final class CutOrder {
   }
 
   /** Clocks can be wrong, so they order only those cuts that hold the same changes. */
-  static boolean isAtOrBefore(Cut earlier, Cut later) {
+  public static boolean isAtOrBefore(Cut earlier, Cut later) {
     return isSame(earlier, later)
         ? !earlier.time().isAfter(later.time())
         : isWithin(earlier, later);

@@ -1,6 +1,7 @@
 package io.flotilla.copies.backup;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Streams;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
@@ -9,6 +10,7 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.archive.Archiver;
+import io.flotilla.copies.archive.CutOrder;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.copies.storage.StoreFailure;
 import io.flotilla.v1.UserList;
@@ -34,6 +36,10 @@ public final class ArchiveJob implements Archiver.Source {
   private final Listener listener;
   private Duration backupPause = Duration.ZERO;
   private long highestEpoch;
+  private List<String> checkedNames = List.of();
+
+  /** The latest backup so far. The archive may have a gap before it. */
+  private Optional<Cut> latest = Optional.empty();
 
   /** Hears what the job has stored. */
   public interface Listener {
@@ -110,6 +116,7 @@ public final class ArchiveJob implements Archiver.Source {
     if (saved.cut().isEmpty()) {
       throw StoreFailure.passing(saved + ": " + saved.flaw().orElseThrow());
     }
+    latest = saved.cut();
     listener.backedUp(saved.cut().get());
     return saved.cut().get();
   }
@@ -146,8 +153,27 @@ public final class ArchiveJob implements Archiver.Source {
   }
 
   @Override
-  public void archived(Cut cut) {
+  public void archived(Cut cut) throws IOException {
     backupPause = Duration.ZERO;
+    // SAFETY reported-cuts-have-a-backup: without one, the archive cannot be restored
+    replaceLostBackup();
     listener.archived(cut);
+  }
+
+  /** The backups are read only if their names have changed, because that takes many requests. */
+  private void replaceLostBackup() throws IOException {
+    List<String> names = BackupSeries.names(series);
+    if (!names.isEmpty() && names.equals(checkedNames)) {
+      return;
+    }
+    Optional<Cut> found = Streams.findLast(backups().stream());
+    if (found.isPresent()
+        && latest.stream().allMatch(was -> CutOrder.isAtOrBefore(was, found.get()))) {
+      latest = found;
+    } else {
+      seams.warn("the latest backup in " + series + " is gone; taking a new one");
+      backUp();
+    }
+    checkedNames = names;
   }
 }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -66,6 +67,11 @@ public final class SimStore {
 
   public boolean has(String path) {
     return files.containsKey(path);
+  }
+
+  /** Deletes files behind the backs of the commands. */
+  public void deleteAll(Predicate<String> paths) {
+    files.keySet().removeIf(paths);
   }
 
   public long failures() {

@@ -33,6 +33,9 @@ final class Archives implements Activity, ArchiveJob.Listener {
   /** A backup with its pruning waits about this often. */
   private static final int STEPS_MAX = 200;
 
+  /** One in this many runs loses its backups at the end. */
+  private static final int LOSS_OF = 4;
+
   private final RandomGenerator random;
   private final Duration interval;
   private final Optional<Integer> keep;
@@ -139,16 +142,39 @@ final class Archives implements Activity, ArchiveJob.Listener {
     repeat(
         run,
         "the archive has every change",
-        () ->
-            archivers.stream()
-                .filter(SimProcess::isRunning)
-                .findFirst()
-                .orElseGet(() -> archive(run)),
+        () -> runningArchiver(run),
         () -> archived.stream().anyMatch(cut -> Series.holds(cut, heads)));
+    int goodMin = Math.min(keep.orElse(taken.size()), taken.size());
+    if (random.nextInt(LOSS_OF) == 0) {
+      loseAllBackups(run);
+      goodMin = 1;
+    }
     series.orElseThrow().killAll();
     Restores restores = new Restores(run, random, series.orElseThrow());
-    restores.verify(Math.min(keep.orElse(taken.size()), taken.size()));
+    restores.verify(goodMin);
     restores.restore(archived);
+  }
+
+  private SimProcess runningArchiver(Run run) {
+    return archivers.stream()
+        .filter(SimProcess::isRunning)
+        .findFirst()
+        .orElseGet(() -> archive(run));
+  }
+
+  /** Somebody deletes them below the archiver. What it reports after that must be restorable. */
+  private void loseAllBackups(Run run) {
+    series.orElseThrow().killAllBut(archivers);
+    awaitReports(run, 1);
+    series.orElseThrow().deleteBackups();
+    // Each archiver may have looked at the backups just before.
+    awaitReports(run, 1 + archivers.stream().filter(SimProcess::isRunning).count());
+    run.reached("backups lost below the archiver", 1);
+  }
+
+  private void awaitReports(Run run, long count) {
+    long goal = archived.size() + count;
+    repeat(run, "the archiver reports", () -> runningArchiver(run), () -> archived.size() >= goal);
   }
 
   /** Starts a command again whenever it has exited, as its service or timer does. */

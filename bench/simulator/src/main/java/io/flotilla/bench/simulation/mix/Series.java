@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -75,6 +76,15 @@ final class Series {
 
   void killAll() {
     commands.forEach(SimProcess::kill);
+  }
+
+  void killAllBut(List<SimProcess> spared) {
+    commands.stream().filter(command -> !spared.contains(command)).forEach(SimProcess::kill);
+  }
+
+  /** Deletes the directories of all backups, and leaves the pool and the archive. */
+  void deleteBackups() {
+    store.deleteAll(Pattern.compile("series/[0-9]{8}-").asPredicate());
   }
 
   /** The cuts at which the files of the archive begin and end: those that exist, or the others. */
