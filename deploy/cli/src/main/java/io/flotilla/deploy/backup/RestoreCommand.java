@@ -1,12 +1,16 @@
 package io.flotilla.deploy.backup;
 
+import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.backup.Preview;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.storage.Place;
+import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -34,8 +38,15 @@ public final class RestoreCommand extends ClientCommand {
       description =
           "Go to the last cut before TIME in the archive below SOURCE, and print its time. Write"
               + " 2030-01-31T14:05:00Z, '2030-01-31 14:05' in this machine's zone, or latest."
-              + " Beside an archive, --prefix, --replace-all and --overwrite need it.")
+              + " Beside an archive, a restore over live keys needs it.")
   private Optional<String> to = Optional.empty();
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Change nothing, and print a line for each key that would be touched: add, change or"
+              + " delete, a tab, and the key.")
+  private boolean isDryRun;
 
   @Mixin private RestoreOptions selection = new RestoreOptions();
 
@@ -54,8 +65,13 @@ public final class RestoreCommand extends ClientCommand {
     Optional<Moment> moment = to.map(text -> TypedMoment.parse(text, shell()));
     Place place = key.place(source, shell());
     Restore restore = new Restore(client, new ShellSeams(shell()), options);
+    if (isDryRun) {
+      restore.preview(this::print);
+    }
     try {
-      if (moment.isPresent()) {
+      if (moment.isPresent() && isDryRun) {
+        shell().say("that is for the cut at %s", restore.to(moment.get(), place).time());
+      } else if (moment.isPresent()) {
         shell().out().println(restore.to(moment.get(), place).time());
       } else {
         restoreNewest(place, restore);
@@ -66,10 +82,14 @@ public final class RestoreCommand extends ClientCommand {
     return Exit.DONE;
   }
 
+  private void print(Preview.Effect effect, ByteString touched) {
+    shell().out().println(Ascii.toLowerCase(effect.name()) + "\t" + ByteEscapes.escaped(touched));
+  }
+
   private void restoreNewest(Place place, Restore restore) throws IOException {
     SavedBackup backup = BackupSeries.choose(place);
     if (Replay.isPossible(place)) {
-      if (selection.replacesLiveKeys()) {
+      if (selection.touchesLiveKeys()) {
         throw CommandFailure.usage(
             "%s: has an archive, so say with --to TIME how far the keys go back; to drop all"
                 + " changes since the newest backup, restore %s",

@@ -28,6 +28,21 @@ final class RestoreOptions {
   private boolean replacesAll;
 
   @Option(
+      names = "--into-prefix",
+      paramLabel = "Q",
+      description =
+          "Write the records beside the live keys of a running cluster: Q takes the place of"
+              + " --prefix in their keys. No key may start with Q yet.")
+  private Optional<String> into = Optional.empty();
+
+  @Option(
+      names = "--only-missing",
+      description =
+          "Add the keys that a running cluster lacks, and change or delete none. It can be limited"
+              + " by --prefix.")
+  private boolean isOnlyMissing;
+
+  @Option(
       names = "--overwrite",
       description =
           "Accept a cluster that holds data. Records of the backup overwrite its keys, and other"
@@ -57,7 +72,10 @@ final class RestoreOptions {
 
   /** Ends the command if the options do not fit together. */
   Restore.Options checked(Shell shell) {
-    if (Stream.of(prefix.isPresent(), replacesAll, overwrites).filter(given -> given).count() > 1) {
+    if (into.isPresent() || isOnlyMissing) {
+      checkAdding();
+    } else if (Stream.of(prefix.isPresent(), replacesAll, overwrites).filter(given -> given).count()
+        > 1) {
       throw CommandFailure.usage("give only one of --prefix, --replace-all and --overwrite");
     }
     if (acceptsEmpty && prefix.isEmpty() && !replacesAll) {
@@ -72,14 +90,43 @@ final class RestoreOptions {
           "--force is deprecated, because it accepts an incomplete backup and also overwrites a"
               + " cluster that holds data; leave it out, and give the flag that a refusal names");
     }
-    Optional<String> keys = replacesAll ? Optional.of("") : prefix;
+    String from = prefix.orElse("");
     return new Restore.Options(
-        keys.map(text -> ByteString.copyFrom(ByteText.bytes(text))), risks(), !isWithoutUsers);
+        mode(), bytes(from), bytes(into.orElse(from)), risks(), !isWithoutUsers);
   }
 
-  /** Whether the user has said that the keys of a cluster in use are to be replaced. */
-  boolean replacesLiveKeys() {
-    return prefix.isPresent() || replacesAll || overwrites;
+  /** Whether the restore changes keys that a cluster in use may have, or has lost. */
+  boolean touchesLiveKeys() {
+    return into.isEmpty() && (mode() != Restore.Mode.CLUSTER || overwrites);
+  }
+
+  private void checkAdding() {
+    if (replacesAll || acceptsEmpty || force || (isOnlyMissing && overwrites)) {
+      throw CommandFailure.usage(
+          isOnlyMissing
+              ? "--only-missing takes none of --replace-all, --overwrite, --accept-empty and --force"
+              : "--into-prefix takes none of --replace-all, --accept-empty and --force");
+    }
+    if (into.filter(String::isEmpty).isPresent() || prefix.filter(String::isEmpty).isPresent()) {
+      throw CommandFailure.usage("a prefix is empty; leave --prefix out for all keys");
+    }
+    if (into.isPresent() && into.equals(prefix)) {
+      throw CommandFailure.usage("--into-prefix must differ from --prefix");
+    }
+  }
+
+  private Restore.Mode mode() {
+    if (isOnlyMissing) {
+      return Restore.Mode.ONLY_MISSING;
+    }
+    if (into.isPresent()) {
+      return Restore.Mode.BESIDE;
+    }
+    return prefix.isPresent() || replacesAll ? Restore.Mode.REPLACE : Restore.Mode.CLUSTER;
+  }
+
+  private static ByteString bytes(String text) {
+    return ByteString.copyFrom(ByteText.bytes(text));
   }
 
   private Set<Risk> risks() {

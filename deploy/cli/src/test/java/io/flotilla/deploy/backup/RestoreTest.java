@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -77,7 +76,7 @@ final class RestoreTest {
           new Restore(
               client,
               new ShellSeams(Shell.real()),
-              new Restore.Options(Optional.empty(), Set.of(), true));
+              new Restore.Options(Restore.Mode.CLUSTER, Set.of(), true));
       Restore.Sequel failing =
           sink -> {
             throw new IOException("the bucket is gone");
@@ -134,6 +133,72 @@ final class RestoreTest {
   }
 
   @Test
+  void dryRunListsWhatARestoreWouldTouchAndChangesNothing() {
+    old.run("delete", "a/1").succeeded();
+    old.run("put-many", "a/2", "new", "a/\n3", "new", "c/1", "new").succeeded();
+    String before = old.run("export").out();
+
+    CommandResult prefix = old.run("ctl", "restore", backup, "--dry-run", "--prefix=a/");
+    assertThat(prefix.succeeded().out().lines())
+        .containsExactlyInAnyOrder("add\ta/1", "change\ta/2", "delete\ta/\\x0a3");
+    assertThat(prefix.err()).contains("would add 1 keys, change 1 and delete 1");
+    assertThat(old.run("ctl", "restore", backup, "--dry-run", "--overwrite").out().lines())
+        .containsExactlyInAnyOrder("add\ta/1", "change\ta/2");
+    assertThat(old.run("ctl", "restore", backup, "--dry-run", "--only-missing").out())
+        .isEqualTo("add\ta/1\n");
+    assertThat(old.run("ctl", "restore", backup, "--dry-run").err()).contains("holds data");
+    assertThat(old.run("ctl", "restore", backup, "--dry-run", "--prefix=c/").err())
+        .contains("--accept-empty");
+    assertThat(old.run("export").out()).isEqualTo(before);
+  }
+
+  @Test
+  void aRenewedTtlCountsAsAChangeAndOnlyMissingKeepsIt() {
+    old.run("put", "s/1", "session", "--ttl=1h").succeeded();
+    String timed = temp.resolve("timed").toString();
+    old.run("ctl", "backup", timed).succeeded();
+    old.run("touch", "s/1", "--ttl=3h").succeeded();
+    assertThat(old.run("ctl", "restore", timed, "--dry-run", "--prefix=s/").out())
+        .isEqualTo("change\ts/1\n");
+    String renewed = old.run("export").out();
+
+    old.run("ctl", "restore", timed, "--only-missing").succeeded();
+
+    assertThat(old.run("export").out()).isEqualTo(renewed);
+  }
+
+  @Test
+  void onlyMissingAddsWhatIsGoneAndTouchesNothingElse() {
+    old.run("delete-many", "a/1", "b/1").succeeded();
+    old.run("put-many", "a/2", "new", "a/3", "new").succeeded();
+
+    assertThat(old.run("ctl", "restore", backup, "--only-missing", "--prefix=a/").succeeded().err())
+        .contains("added 1 keys");
+
+    assertThat(old.run("scan").out()).isEqualTo("a/1\tsecret\na/2\tnew\na/3\tnew\n");
+    old.run("ctl", "restore", backup, "--only-missing", "--overwrite").refused("takes none of");
+    assertThat(old.run("ctl", "restore", backup, "--only-missing", "--prefix=c/").err())
+        .contains("has no key with this prefix")
+        .doesNotContain("--accept-empty");
+  }
+
+  @Test
+  void intoPrefixRestoresBesideTheLiveKeysAndNeverOverThem() {
+    old.run("put", "a/1", "new").succeeded();
+
+    old.run("ctl", "restore", backup, "--prefix=a/", "--into-prefix=old/").succeeded();
+
+    assertThat(old.run("scan").out())
+        .isEqualTo("a/1\tnew\na/2\tsecret\nb/1\tsecret\nold/1\tsecret\nold/2\tsecret\n");
+    CommandResult taken = old.run("ctl", "restore", backup, "--prefix=b/", "--into-prefix=a/");
+    assertThat(taken.exit()).isOne();
+    assertThat(taken.err()).hasLineCount(1).contains("--overwrite");
+    old.run("ctl", "restore", backup, "--prefix=a/", "--into-prefix=").refused("is empty");
+    old.run("ctl", "restore", backup, "--prefix=a/", "--into-prefix=a/").refused("must differ");
+    assertThat(old.run("get", "a/1").out()).isEqualTo("new");
+  }
+
+  @Test
   void aFlagAcceptsOnlyItsOwnRisk() {
     old.run("put", "a/1", "new").succeeded();
 
@@ -165,7 +230,8 @@ final class RestoreTest {
     archiver.interrupt();
     archiver.join();
 
-    for (String flag : new String[] {"--prefix=a/", "--replace-all", "--overwrite"}) {
+    for (String flag :
+        new String[] {"--prefix=a/", "--replace-all", "--overwrite", "--only-missing"}) {
       old.run("ctl", "restore", series, flag).refused("--to TIME", newest);
     }
     old.run("exists", "a/3").succeeded();

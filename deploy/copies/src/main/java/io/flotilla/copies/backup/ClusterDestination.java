@@ -87,7 +87,7 @@ final class ClusterDestination implements Destination {
   }
 
   @Override
-  public void end(long written) {
+  public void end() {
     if (writer.isPresent()) {
       seams.await(writer.get().release(0));
       mayBeReserved = false;

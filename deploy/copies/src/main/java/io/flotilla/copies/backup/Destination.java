@@ -1,14 +1,23 @@
 package io.flotilla.copies.backup;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
+import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Where a restore writes. Its constructor refuses a cluster that is unfit, and changes nothing. */
 interface Destination {
+  int PAGE_ROWS = 1_000;
+
   /** Prepares the cluster, once the backup is known to be sound. */
   default void begin() {}
 
@@ -20,8 +29,8 @@ interface Destination {
   /** Writes changes of different keys. Any thread. */
   CompletableFuture<?> write(Collection<JsonLine.Change> changes);
 
-  /** Completes the restore, after so many changes were written. */
-  void end(long written);
+  /** Completes the restore. */
+  void end();
 
   /** The state in which a failure has left the cluster, and what to do. */
   String unfinished();
@@ -38,9 +47,27 @@ interface Destination {
     }
     return change.expiresAt() == 0
         ? client.put(change.key(), change.value().get())
-        : client.put(
-            change.key(),
-            change.value().get(),
-            PutOptions.expiresAt(Instant.ofEpochMilli(change.expiresAt())));
+        : client.put(change.key(), change.value().get(), lifetimeOf(change));
+  }
+
+  static PutOptions lifetimeOf(JsonLine.Change record) {
+    return record.expiresAt() == 0
+        ? PutOptions.forever()
+        : PutOptions.expiresAt(Instant.ofEpochMilli(record.expiresAt()));
+  }
+
+  /** Passes the cluster's keys with {@code prefix} on, a page at a time. */
+  static void scanKeys(
+      FlotillaClient client,
+      CopySeams seams,
+      ByteString prefix,
+      Consumer<List<ScanPage.Row>> pages) {
+    Optional<ByteString> token = Optional.of(ByteString.EMPTY);
+    while (token.isPresent()) {
+      Range range = Range.prefix(prefix).keysOnly().after(token.get()).pageSize(PAGE_ROWS);
+      ScanPage page = ScanPage.of(seams.await(client.scan(range.request())));
+      pages.accept(page.rows());
+      token = page.next();
+    }
   }
 }

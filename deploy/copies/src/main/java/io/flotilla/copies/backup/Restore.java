@@ -21,6 +21,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Checks a backup, and then writes its records into a {@link Destination}. One thread. */
 public final class Restore {
@@ -28,14 +30,34 @@ public final class Restore {
   private final CopySeams seams;
   private final Options options;
   private final AtomicLong expired = new AtomicLong();
+  private Optional<BiConsumer<Preview.Effect, ByteString>> preview = Optional.empty();
+
+  /** What happens to the keys of the cluster. In all modes but the first, it keeps serving. */
+  public enum Mode {
+    /** The records and the users fill a whole cluster. */
+    CLUSTER,
+    /** The keys with the prefix become those of the backup. */
+    REPLACE,
+    /** The records fill another prefix. */
+    BESIDE,
+    /** Only the records whose keys are absent are written. */
+    ONLY_MISSING
+  }
 
   /**
    * What to restore.
    *
-   * @param prefix if present, only these keys are restored, into a cluster that keeps serving
+   * @param prefix only the records with this prefix are restored
+   * @param into takes the place of the prefix in their keys
    * @param risks those that the user has accepted
    */
-  public record Options(Optional<ByteString> prefix, Set<Risk> risks, boolean withUsers) {
+  public record Options(
+      Mode mode, ByteString prefix, ByteString into, Set<Risk> risks, boolean withUsers) {
+    /** All records, under their own keys. */
+    public Options(Mode mode, Set<Risk> risks, boolean withUsers) {
+      this(mode, ByteString.EMPTY, ByteString.EMPTY, risks, withUsers);
+    }
+
     boolean accepts(Risk risk) {
       return risks.contains(risk);
     }
@@ -47,6 +69,11 @@ public final class Restore {
     Sequel NONE = sink -> {};
 
     void write(JsonLine.Sink sink) throws IOException;
+
+    /** Whether the backup's record of {@code key} can be left out, because a change follows. */
+    default boolean replaces(ByteString key) {
+      return false;
+    }
 
     /** Tells two restores of one backup apart. */
     default String name() {
@@ -75,6 +102,11 @@ public final class Restore {
     this.options = options;
   }
 
+  /** Makes this a dry run, which only tells {@code listener} of each key that it would touch. */
+  public void preview(BiConsumer<Preview.Effect, ByteString> listener) {
+    preview = Optional.of(listener);
+  }
+
   /** Restores a series to the last cut before a moment, and returns that cut. */
   public Cut to(Moment moment, Place series) throws IOException {
     Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
@@ -91,23 +123,56 @@ public final class Restore {
       throw CopyFailure.refused(
           "%s: %s; --accept-incomplete restores what it has", backup, flaw.get());
     }
-    Destination destination =
-        options.prefix().isPresent()
-            ? new PrefixDestination(client, seams, options, backup)
-            : new ClusterDestination(client, seams, options, backup, sequel);
+    Destination destination = destination(backup, sequel);
     check(backup);
-    seams.say("restoring %s%s", backup, backup.cut().map(cut -> " of " + cut.time()).orElse(""));
+    boolean seesKeysOnce = preview.isPresent() || options.mode() == Mode.ONLY_MISSING;
+    Sequel changes = seesKeysOnce ? new LastChanges(sequel, options.prefix()) : sequel;
+    seams.say(
+        "%s %s%s",
+        preview.isPresent() ? "comparing with" : "restoring",
+        backup,
+        backup.cut().map(cut -> " of " + cut.time()).orElse(""));
     flaw.ifPresent(what -> seams.warn(backup + ": " + what));
     try {
       destination.begin();
-      destination.end(load(backup, sequel, destination));
+      if (load(backup, changes, destination) == 0) {
+        refuseEmpty(backup);
+      }
+      destination.end();
     } catch (FlotillaException | IOException failure) {
+      if (preview.isPresent()) {
+        seams.warn(destination.unfinished());
+        throw failure;
+      }
       throw CopyFailure.unfinished(
           failure,
           "%s; %s",
           // The client's words are about one call, and would be read as being about the restore.
           Reasons.of(failure).replace("; nothing was changed", ""),
           destination.unfinished());
+    }
+  }
+
+  /** A dry run makes the real destination too, so that it is refused where the restore would be. */
+  private Destination destination(SavedBackup backup, Sequel sequel) {
+    Destination real =
+        switch (options.mode()) {
+          case CLUSTER -> new ClusterDestination(client, seams, options, backup, sequel);
+          case REPLACE -> new PrefixDestination(client, seams, options, backup);
+          case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, options);
+        };
+    return preview.isPresent() ? new Preview(client, seams, options, backup, preview.get()) : real;
+  }
+
+  /** A prefix without any record is more likely a mistake than a wish. */
+  private void refuseEmpty(SavedBackup backup) {
+    if (options.mode() != Mode.CLUSTER && !options.accepts(Risk.EMPTY_BACKUP)) {
+      throw CopyFailure.refused(
+          "%s: has no key with this prefix, so nothing was changed%s",
+          backup,
+          options.mode() == Mode.REPLACE
+              ? "; --accept-empty deletes the cluster's keys with the prefix"
+              : "");
     }
   }
 
@@ -128,29 +193,33 @@ public final class Restore {
         seams,
         parts,
         part -> {
-          write(sink -> backup.read(part, sink), destination, records);
+          write(sink -> backup.read(part, sink), sequel::replaces, destination, records);
           records.jobDone();
         });
-    write(sequel, destination, records);
-    records.end("restored", records.count());
+    write(sequel, key -> false, destination, records);
+    boolean writesAll = preview.isEmpty() && options.mode() != Mode.ONLY_MISSING;
+    records.end(writesAll ? "restored" : "compared", records.count());
     if (expired.get() > 0) {
-      seams.warn(expired + " of these records had expired, so their keys are absent now");
+      seams.warn(expired + " of these records have expired, so they count as absent keys");
     }
     return records.count();
   }
 
-  private void write(Sequel source, Destination destination, Tally records) throws IOException {
-    ByteString prefix = options.prefix().orElse(ByteString.EMPTY);
+  private void write(
+      Sequel source, Predicate<ByteString> isReplaced, Destination destination, Tally records)
+      throws IOException {
     Batches batches = new Batches(seams, destination, records);
     source.write(
         change -> {
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
-          if (change.key().startsWith(prefix)
-              && (destination.isReserved() || !LockKeys.is(change.key()))) {
-            if (change.expiresAt() != 0 && change.expiresAt() <= seams.now().toEpochMilli()) {
+          if (change.key().startsWith(options.prefix())
+              && (destination.isReserved() || !LockKeys.is(change.key()))
+              && !isReplaced.test(change.key())) {
+            if (change.value().isPresent() && !change.isAlive(seams.now())) {
               expired.incrementAndGet();
             }
-            batches.add(change);
+            ByteString key = options.into().concat(change.key().substring(options.prefix().size()));
+            batches.add(new JsonLine.Change(key, change.value(), change.expiresAt()));
           }
         });
     batches.finish();

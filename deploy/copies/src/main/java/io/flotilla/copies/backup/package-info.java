@@ -13,12 +13,17 @@
  * └ SavedRecords                   merges a shard's runs; the newest record wins
  * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
  * ├ ArchivedChanges                the part of the archive that leads to a moment
+ * ├ LastChanges                    the last of those changes for each key
  * ├ Destination, Batches           where the records go; how they are sent
- * └ ClusterDestination, PrefixDestination
+ * ├ ClusterDestination             a whole cluster, which it reserves
+ * ├ PrefixDestination              a prefix whose other keys it deletes
+ * ├ AddingDestination              a new prefix, or the missing keys
+ * └ Preview                        a dry run, which only compares
  * ArchiveJob                       runs the archiver on a cluster and its series
  * Verification                     reads backups and the archive without a cluster
  * PartialBackup                    makes a backup of the shards that a recovery has saved
  * SavedUsers                       copies the users out of a cluster and into another
+ * Cleanup                          deletes files where the store allows it
  * Workers, Tally                   several shards at once; their progress
  * </pre>
  */

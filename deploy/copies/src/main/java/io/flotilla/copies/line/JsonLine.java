@@ -52,6 +52,11 @@ public final class JsonLine {
           change.key(), change.value(), change.deadline().map(Instant::toEpochMilli).orElse(0L));
     }
 
+    /** Whether it is a record whose deadline has not passed. */
+    public boolean isAlive(Instant now) {
+      return value.isPresent() && (expiresAt == 0 || expiresAt > now.toEpochMilli());
+    }
+
     /** The change as a reserved shard takes it. */
     public ReservedRow toRow() {
       return ReservedRow.newBuilder()

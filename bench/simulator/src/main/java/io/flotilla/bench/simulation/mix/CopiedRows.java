@@ -9,6 +9,8 @@ import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,9 +22,16 @@ import java.util.TreeMap;
  */
 record CopiedRows(List<KeyValue> rows, long readMillis) {
   static CopiedRows read(Run run, SimCluster copy) {
-    ScanRequest all =
-        ScanRequest.newBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).setWithLockKeys(true).build();
-    return new CopiedRows(run.await(copy.operator().scan(all)).getRowsList(), copy.trueMillis());
+    ScanRequest.Builder all =
+        ScanRequest.newBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).setWithLockKeys(true);
+    ScanResponse page = run.await(copy.operator().scan(all.build()));
+    List<KeyValue> rows = new ArrayList<>(page.getRowsList());
+    while (page.getMore()) {
+      all.setAfter(rows.get(rows.size() - 1).getKey());
+      page = run.await(copy.operator().scan(all.build()));
+      rows.addAll(page.getRowsList());
+    }
+    return new CopiedRows(rows, copy.trueMillis());
   }
 
   /** The rows of the first cluster when its shards were at these positions. */

@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimProcess;
@@ -10,6 +11,7 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Survey;
+import io.flotilla.copies.backup.Preview;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.Risk;
 import io.flotilla.copies.backup.SavedBackup;
@@ -24,8 +26,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -39,6 +41,8 @@ final class Restores {
   private static final long MILLI = 1_000_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int RESTORES = 3;
+  private static final List<Restore.Mode> REPAIRS =
+      List.of(Restore.Mode.REPLACE, Restore.Mode.BESIDE, Restore.Mode.ONLY_MISSING);
 
   /** A restore waits about this often. */
   private static final int STEPS_MAX = 200;
@@ -112,6 +116,9 @@ final class Restores {
               .filter(cut -> !cut.time().isAfter(moment.time()))
               .reduce((earlier, later) -> later)
               .orElseThrow();
+      if (number > 0) {
+        repair(target, moment, expected);
+      }
       restore(target, moment, expected, /* isFirst= */ number == 0);
       run.reached("restore to a time", moment.equals(Moment.LATEST) ? 0 : 1);
     }
@@ -170,7 +177,7 @@ final class Restores {
   private void restore(SimCluster target, Moment moment, Cut expected, boolean isFirst) {
     Restore.Options options =
         new Restore.Options(
-            isFirst ? Optional.empty() : Optional.of(ByteString.EMPTY),
+            isFirst ? Restore.Mode.CLUSTER : Restore.Mode.REPLACE,
             EnumSet.of(Risk.EMPTY_BACKUP),
             /* withUsers= */ false);
     List<Cut> reached = new ArrayList<>();
@@ -202,6 +209,44 @@ final class Restores {
         reached.get(0),
         expected);
     judge(CopiedRows.read(run, target), expected, isFirst);
+  }
+
+  /** Makes a dry run on the keys of an earlier restore, and then the restore if it only adds. */
+  private void repair(SimCluster target, Moment moment, Cut expected) {
+    Restore.Mode mode = REPAIRS.get(random.nextInt(REPAIRS.size()));
+    SortedMap<ByteString, Row> originals = CopiedRows.originals(run, expected.positions());
+    List<ByteString> keys = List.copyOf(originals.keySet());
+    ByteString prefix =
+        keys.isEmpty() || (mode != Restore.Mode.BESIDE && random.nextBoolean())
+            ? ByteString.EMPTY
+            : keys.get(random.nextInt(keys.size())).substring(0, 1);
+    ByteString into = mode == Restore.Mode.BESIDE ? ByteString.copyFromUtf8("beside/") : prefix;
+    Restore.Options options =
+        new Restore.Options(mode, prefix, into, EnumSet.allOf(Risk.class), /* withUsers= */ false);
+    Repairs repairs = new Repairs(options, originals, CopiedRows.read(run, target));
+    SortedMap<ByteString, Preview.Effect> shown = new TreeMap<>(KeyOrder.UNSIGNED);
+    complete(
+        "dry run",
+        (command, place) -> {
+          Restore restore = new Restore(target.client(command.name(), TIMEOUT), command, options);
+          restore.preview(
+              (effect, key) ->
+                  Check.that(shown.put(key, effect) == null, "dry run: %s twice", key));
+          restore.to(moment, place);
+        });
+    repairs.requirePreview(shown, CopiedRows.read(run, target));
+    run.reached("key in a dry run", repairs.effects());
+    if (mode != Restore.Mode.REPLACE) {
+      Series.Work work =
+          (command, place) ->
+              new Restore(target.client(command.name(), TIMEOUT), command, options)
+                  .to(moment, place);
+      if (random.nextBoolean()) {
+        interrupt(target.nodes().get(0), work);
+      }
+      complete("repair", work);
+      repairs.requireAdded(CopiedRows.read(run, target));
+    }
   }
 
   private void judge(CopiedRows copy, Cut expected, boolean isFirst) {

@@ -11,6 +11,7 @@
  * ├ Watches, JudgedWatcher, Backups          features that read what it has written
  * ├ Feeds, JudgedFeed, Route                 feeds; library or plain gRPC, and the judge of gaps
  * ├ Archives, Series, Restores               backups and the archive; their store; their judge
+ * ├ Repairs                                  judges dry runs, and restores that only add keys
  * ├ Standbys, CopiedRows                     a mirror; the judge of a second cluster's rows
  * ├ ListTransactions, TransactIds            transactions on keys of their own
  * ├ RedisClients                             clients of the Redis port, on keys of their own

@@ -1,0 +1,102 @@
+package io.flotilla.bench.simulation.mix;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.bench.simulation.model.Ledger;
+import io.flotilla.copies.backup.Preview.Effect;
+import io.flotilla.copies.backup.Restore;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.v1.KeyValue;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Judges a restore into a cluster that has keys, and its dry run. Keys that can expire meanwhile
+ * are left out, and so are those of locks.
+ */
+final class Repairs {
+  private final SortedMap<ByteString, KeyValue> before;
+  private final SortedMap<ByteString, Effect> effects = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final SortedMap<ByteString, ByteString> wanted = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final TreeSet<ByteString> leftOut = new TreeSet<>(KeyOrder.UNSIGNED);
+
+  /**
+   * @param originals the rows of the first cluster at the time of the restore
+   */
+  Repairs(Restore.Options options, SortedMap<ByteString, Row> originals, CopiedRows rows) {
+    before = byKey(rows);
+    originals.forEach(
+        (key, row) -> {
+          if (key.startsWith(options.prefix()) && !Ledger.isOfLock(key)) {
+            ByteString target = options.into().concat(key.substring(options.prefix().size()));
+            wanted.put(target, row.value());
+            if (row.lifetime().isLimited()) {
+              leftOut.add(target);
+            }
+          }
+        });
+    wanted.forEach(
+        (key, value) -> {
+          KeyValue live = before.get(key);
+          if (live == null) {
+            effects.put(key, Effect.ADD);
+          } else if (!live.getValue().equals(value)
+              && options.mode() != Restore.Mode.ONLY_MISSING) {
+            effects.put(key, Effect.CHANGE);
+          }
+        });
+    before.forEach(
+        (key, live) -> {
+          if (live.getExpiresAtMs() != 0 || Ledger.isOfLock(key)) {
+            leftOut.add(key);
+          } else if (options.mode() == Restore.Mode.REPLACE
+              && key.startsWith(options.prefix())
+              && !wanted.containsKey(key)) {
+            effects.put(key, Effect.DELETE);
+          }
+        });
+    effects.keySet().removeAll(leftOut);
+  }
+
+  /** A dry run names exactly the keys that differ, and writes nothing. */
+  void requirePreview(SortedMap<ByteString, Effect> shown, CopiedRows rows) {
+    shown.keySet().removeAll(leftOut);
+    Check.that(shown.equals(effects), "dry run: it shows %s, and not %s", shown, effects);
+    require(Map.of(), rows);
+  }
+
+  /** A restore that only adds has added what its dry run has shown, and touched nothing else. */
+  void requireAdded(CopiedRows rows) {
+    require(effects, rows);
+  }
+
+  int effects() {
+    return effects.size();
+  }
+
+  private void require(Map<ByteString, Effect> added, CopiedRows rows) {
+    SortedMap<ByteString, KeyValue> after = byKey(rows);
+    for (ByteString key : added.keySet()) {
+      Optional<ByteString> value = Optional.ofNullable(after.remove(key)).map(KeyValue::getValue);
+      Check.that(
+          value.equals(Optional.ofNullable(wanted.get(key))),
+          "repair: %s is %s, and not as at the cut",
+          key.toStringUtf8(),
+          value);
+    }
+    SortedMap<ByteString, KeyValue> others = new TreeMap<>(before);
+    others.keySet().removeAll(leftOut);
+    after.keySet().removeAll(leftOut);
+    Check.that(after.equals(others), "repair: other keys are %s, and were %s", after, others);
+  }
+
+  private static SortedMap<ByteString, KeyValue> byKey(CopiedRows rows) {
+    SortedMap<ByteString, KeyValue> byKey = new TreeMap<>(KeyOrder.UNSIGNED);
+    rows.rows().forEach(row -> byKey.put(row.getKey(), row));
+    return byKey;
+  }
+}

@@ -1,0 +1,65 @@
+package io.flotilla.copies.backup;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A running cluster that keeps its keys: the records fill a new prefix, or the gaps in one. */
+final class AddingDestination implements Destination {
+  private final FlotillaClient client;
+  private final CopySeams seams;
+  private final boolean isOnlyMissing;
+  private final AtomicLong added = new AtomicLong();
+
+  AddingDestination(FlotillaClient client, CopySeams seams, Restore.Options options) {
+    this.client = client;
+    this.seams = seams;
+    this.isOnlyMissing = options.mode() == Restore.Mode.ONLY_MISSING;
+    Range first = Range.prefix(options.into()).keysOnly().pageSize(1);
+    if (!isOnlyMissing
+        && !options.accepts(Risk.OVERWRITE)
+        && !seams.await(client.scan(first)).rows().isEmpty()) {
+      throw CopyFailure.refused(
+          "the cluster has keys that start with --into-prefix; choose another, or add --overwrite");
+    }
+  }
+
+  @Override
+  public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
+    if (!isOnlyMissing) {
+      return Destination.put(client, changes);
+    }
+    return Futures.all(
+        changes.stream().filter(change -> change.isAlive(seams.now())).map(this::add).toList());
+  }
+
+  @Override
+  public void end() {
+    if (isOnlyMissing) {
+      seams.say("added %d keys that were missing", added.get());
+    }
+  }
+
+  @Override
+  public String unfinished() {
+    return isOnlyMissing
+        ? "some keys may be missing still, so repeat the command"
+        : "the prefix may be filled in part, so repeat the command with --overwrite";
+  }
+
+  private CompletableFuture<Long> add(JsonLine.Change record) {
+    PutOptions options = Destination.lifetimeOf(record);
+    // SAFETY missing-keys-only: a key that a client has written since must stay as it is
+    options = options.ifAbsent();
+    return client
+        .put(record.key(), record.value().orElseThrow(), options)
+        .thenApply(result -> added.addAndGet(result.stored() ? 1 : 0));
+  }
+}

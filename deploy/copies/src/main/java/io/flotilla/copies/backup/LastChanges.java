@@ -1,0 +1,60 @@
+package io.flotilla.copies.backup;
+
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.protobuf.ByteString;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.line.JsonLine;
+import java.io.IOException;
+
+/**
+ * Reduces the changes after a backup to the last one of each key, for a restore that must see every
+ * key once. It holds their keys in memory, and reads the changes twice.
+ */
+final class LastChanges implements Restore.Sequel {
+  private static final long BYTES_MAX = 128 << 20;
+
+  /** What the JVM needs for a key beside its bytes. */
+  private static final int ENTRY_BYTES = 128;
+
+  private final Restore.Sequel changes;
+  private final Multiset<ByteString> left = LinkedHashMultiset.create();
+  private long bytes;
+
+  LastChanges(Restore.Sequel changes, ByteString prefix) throws IOException {
+    this.changes = changes;
+    changes.write(
+        change -> {
+          if (change.key().startsWith(prefix) && left.add(change.key(), 1) == 0) {
+            hold(change.key());
+          }
+        });
+  }
+
+  @Override
+  public boolean replaces(ByteString key) {
+    return left.contains(key);
+  }
+
+  /** Call it once, after the last call of {@link #replaces}. */
+  @Override
+  public void write(JsonLine.Sink sink) throws IOException {
+    changes.write(
+        change -> {
+          // SAFETY only-the-last-change-counts: an earlier one would bring back an outdated value
+          if (left.remove(change.key(), 1) == 1) {
+            sink.write(change);
+          }
+        });
+  }
+
+  private void hold(ByteString key) {
+    bytes += key.size() + ENTRY_BYTES;
+    if (bytes > BYTES_MAX) {
+      throw CopyFailure.badInput(
+          "over %d keys have changed between the backup and that time, which is too many for"
+              + " --dry-run and --only-missing; give a longer --prefix",
+          left.elementSet().size() - 1);
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.flotilla.copies.backup;
+
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.hash.BloomFilter;
+import com.google.common.hash.Funnels;
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.ScanPage;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.GetResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/** Takes the place of a restore's destination, and only reads what the restore would change. */
+public final class Preview implements Destination {
+  /** A small filter errs far more often than it is built to. */
+  private static final long FILTER_KEYS_MIN = 100_000;
+
+  /** The chance to overlook a deletion. For that, the filter needs 7 bytes a key. */
+  private static final double FILTER_ERROR = 1e-12;
+
+  private final FlotillaClient client;
+  private final CopySeams seams;
+  private final Restore.Options options;
+  private final BiConsumer<Effect, ByteString> listener;
+  private final Multiset<Effect> counts = EnumMultiset.create(Effect.class);
+
+  /** The cluster's keys that the backup has too. It is present if the others would be deleted. */
+  private final Optional<BloomFilter<byte[]>> shared;
+
+  /** What a restore does to one key of the cluster. */
+  public enum Effect {
+    ADD,
+    /** The key gets another value or another deadline. */
+    CHANGE,
+    DELETE,
+    NONE
+  }
+
+  private record Compared(ByteString key, boolean exists, Effect effect) {}
+
+  Preview(
+      FlotillaClient client,
+      CopySeams seams,
+      Restore.Options options,
+      SavedBackup backup,
+      BiConsumer<Effect, ByteString> listener) {
+    this.client = client;
+    this.seams = seams;
+    this.options = options;
+    this.listener = listener;
+    boolean deletes = options.mode() == Restore.Mode.REPLACE && !backup.manifest().lacksShards();
+    this.shared = deletes ? Optional.of(newFilter()) : Optional.empty();
+  }
+
+  /** It reports on the caller's thread, because the listener may block. */
+  @Override
+  public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
+    CompletableFuture<List<Compared>> all =
+        Futures.all(changes.stream().map(this::compare).toList());
+    for (Compared one : seams.await(all)) {
+      if (one.exists()) {
+        shared.ifPresent(keys -> keys.put(one.key().toByteArray()));
+      }
+      report(one.effect(), one.key());
+    }
+    return all;
+  }
+
+  @Override
+  public void end() {
+    if (shared.isPresent()) {
+      Destination.scanKeys(client, seams, options.into(), this::reportUnshared);
+    }
+    seams.say(
+        "the restore would add %d keys, change %d and delete %d; nothing was changed",
+        counts.count(Effect.ADD), counts.count(Effect.CHANGE), counts.count(Effect.DELETE));
+  }
+
+  @Override
+  public String unfinished() {
+    return "the list is incomplete, and nothing was changed";
+  }
+
+  private BloomFilter<byte[]> newFilter() {
+    long keys = seams.await(client.count(Range.prefix(options.into())));
+    return BloomFilter.create(Funnels.byteArrayFunnel(), FILTER_KEYS_MIN + keys, FILTER_ERROR);
+  }
+
+  private CompletableFuture<Compared> compare(JsonLine.Change change) {
+    return client
+        .getResponse(change.key(), ReadLevel.LINEARIZABLE)
+        .thenApply(live -> new Compared(change.key(), live.getFound(), effectOf(change, live)));
+  }
+
+  private Effect effectOf(JsonLine.Change change, GetResponse live) {
+    boolean isAlive = change.isAlive(seams.now());
+    if (!live.getFound()) {
+      return isAlive ? Effect.ADD : Effect.NONE;
+    }
+    if (options.mode() == Restore.Mode.ONLY_MISSING) {
+      return Effect.NONE;
+    }
+    if (!isAlive) {
+      return Effect.DELETE;
+    }
+    boolean isSame =
+        change.value().orElseThrow().equals(live.getValue())
+            && change.expiresAt() == live.getExpiresAtMs()
+            && live.getLease() == 0;
+    return isSame ? Effect.NONE : Effect.CHANGE;
+  }
+
+  private void reportUnshared(List<ScanPage.Row> rows) {
+    for (ScanPage.Row row : rows) {
+      if (!shared.orElseThrow().mightContain(row.key().toByteArray())) {
+        report(Effect.DELETE, row.key());
+      }
+    }
+  }
+
+  private synchronized void report(Effect effect, ByteString key) {
+    if (effect != Effect.NONE) {
+      counts.add(effect);
+      listener.accept(effect, key);
+    }
+  }
+}
