@@ -3,6 +3,7 @@ package io.flotilla.deploy.ctl;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
@@ -44,11 +45,11 @@ final class Bundle {
   }
 
   /** Returns one line for each part that is missing. */
-  List<String> collect(List<String> endpoints, AdminClient admin) throws IOException {
+  List<String> collect(List<String> endpoints, FlotillaClient client) throws IOException {
+    AdminClient admin = client.admin();
     // These run meanwhile, so that a controller without a leader costs one timeout.
     Map<String, CompletableFuture<JsonText>> views = new TreeMap<>();
-    views.put(
-        "status.json", admin.status().thenApply(status -> json -> StatusJson.write(json, status)));
+    views.put("status.json", StatusJson.ask(client));
     views.put("nodes.json", admin.nodes().thenApply(nodes -> ClusterTables.nodes(nodes)::write));
     views.put(
         "moves.json", admin.moves(true).thenApply(moves -> ClusterTables.moves(moves)::write));

@@ -54,8 +54,7 @@ final class BundleCommand extends ClientCommand {
     try (out;
         ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out));
         GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
-      missing =
-          new Bundle(zip, new MonitorClient(rpc, timeout())).collect(endpoints(), client.admin());
+      missing = new Bundle(zip, new MonitorClient(rpc, timeout())).collect(endpoints(), client);
     } catch (IOException | RuntimeException failure) {
       Files.deleteIfExists(file);
       throw failure;

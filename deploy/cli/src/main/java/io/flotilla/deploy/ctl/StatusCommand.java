@@ -2,10 +2,8 @@ package io.flotilla.deploy.ctl;
 
 import static java.util.stream.Collectors.joining;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.JsonText;
@@ -17,8 +15,6 @@ import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -28,8 +24,6 @@ import picocli.CommandLine.Command;
     name = "status",
     description = "The cluster, its controller's leader, and each group's leader and positions.")
 final class StatusCommand extends ListingCommand {
-  private static final Duration LOOK_MAX = Duration.ofSeconds(2);
-
   StatusCommand(Shell shell) {
     super(shell);
   }
@@ -37,7 +31,7 @@ final class StatusCommand extends ListingCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     StatusResponse status = awaitController(client.admin().status());
-    Optional<ReservedStatus> reserved = reserved(client, status);
+    Optional<ReservedStatus> reserved = await(ReservedStatus.ask(client, status));
     if (isJson()) {
       JsonText.print(shell().out(), json -> StatusJson.write(json, status, reserved));
       return Exit.DONE;
@@ -74,20 +68,6 @@ final class StatusCommand extends ListingCommand {
     shell().out().flush();
     status.getWarningsList().forEach(line -> shell().say("warning: %s", line));
     return Exit.DONE;
-  }
-
-  /** The status matters most when a group is down, so it does not wait long for shard 0. */
-  private Optional<ReservedStatus> reserved(FlotillaClient client, StatusResponse status) {
-    if (status.getFeatureLevel() < FeatureLevel.FOURTH
-        || status.getGroupsList().stream().noneMatch(group -> group.getShards() > 0)) {
-      return Optional.empty();
-    }
-    try {
-      return ReservedStatus.of(
-          await(client.withDeadline(LOOK_MAX).reservations().first()), Instant.now());
-    } catch (FlotillaException unknown) {
-      return Optional.empty();
-    }
   }
 
   private void printWarnings(StatusResponse status) {

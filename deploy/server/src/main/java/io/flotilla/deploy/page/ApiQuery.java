@@ -1,6 +1,7 @@
 package io.flotilla.deploy.page;
 
 import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.view.ClusterTables;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.MapJson;
@@ -29,10 +30,11 @@ enum ApiQuery {
   }
 
   /** The answer as bytes of JSON; it fails as the client's call does. */
-  CompletableFuture<byte[]> ask(AdminClient admin) {
+  CompletableFuture<byte[]> ask(FlotillaClient client) {
+    AdminClient admin = client.admin();
     CompletableFuture<JsonText> answer =
         switch (this) {
-          case STATUS -> admin.status().thenApply(status -> json -> StatusJson.write(json, status));
+          case STATUS -> StatusJson.ask(client);
           case NODES -> admin.nodes().thenApply(nodes -> ClusterTables.nodes(nodes)::write);
           case MOVES -> admin.moves(false).thenApply(moves -> ClusterTables.moves(moves)::write);
           case MAP -> admin.query(-1).thenApply(map -> json -> MapJson.write(json, map));

@@ -109,7 +109,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     }
     answers
         .computeIfAbsent(query, any -> new ResponseCache<>())
-        .get(() -> query.ask(asking.get().admin()))
+        .get(() -> query.ask(asking.get()))
         .whenComplete(
             (json, failure) -> threads.execute(() -> answer(exchange, Optional.ofNullable(json))));
   }

@@ -1,12 +1,17 @@
 package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What a status says about a cluster that has only one writer.
@@ -14,11 +19,25 @@ import java.util.Optional;
  * @param first the reservation of shard 0
  */
 public record ReservedStatus(ReservationResponse first, Instant now) {
-  /** Empty if the cluster takes all writes. */
-  public static Optional<ReservedStatus> of(ReservationResponse first, Instant now) {
-    return first.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
-        ? Optional.empty()
-        : Optional.of(new ReservedStatus(first, now));
+  /** The status matters most when a group is down, so it does not wait long for shard 0. */
+  private static final Duration LOOK_MAX = Duration.ofSeconds(2);
+
+  /** Empty if the cluster takes all writes, or does not say. The future never fails. */
+  public static CompletableFuture<Optional<ReservedStatus>> ask(
+      FlotillaClient client, StatusResponse status) {
+    if (status.getFeatureLevel() < FeatureLevel.FOURTH
+        || status.getGroupsList().stream().noneMatch(group -> group.getShards() > 0)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return client
+        .withDeadline(LOOK_MAX)
+        .reservations()
+        .first()
+        .handle(
+            (first, unknown) ->
+                Optional.ofNullable(first)
+                    .filter(found -> found.getPurpose() != Purpose.PURPOSE_UNSPECIFIED)
+                    .map(found -> new ReservedStatus(found, Instant.now())));
   }
 
   /** One line for an operator. */

@@ -2,23 +2,31 @@ package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.DownLink;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The state of a cluster as JSON. */
 public final class StatusJson {
   private StatusJson() {}
 
-  /** Writes it as one object. */
-  public static void write(JsonGenerator json, StatusResponse status) throws IOException {
-    write(json, status, Optional.empty());
+  /** Asks the cluster for it. */
+  public static CompletableFuture<JsonText> ask(FlotillaClient client) {
+    return client.admin().status().thenCompose(status -> withReserved(client, status));
   }
 
-  /** Also writes what the cluster is reserved for. */
+  private static CompletableFuture<JsonText> withReserved(
+      FlotillaClient client, StatusResponse status) {
+    return ReservedStatus.ask(client, status)
+        .thenApply(reserved -> json -> write(json, status, reserved));
+  }
+
+  /** Writes it as one object, with what the cluster is reserved for. */
   public static void write(
       JsonGenerator json, StatusResponse status, Optional<ReservedStatus> reserved)
       throws IOException {

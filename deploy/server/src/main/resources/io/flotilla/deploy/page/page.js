@@ -73,6 +73,20 @@ function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
   }
 }
 
+/** The alert FlotillaStandbyBehind has the same limit. */
+const LAG_SECONDS_MAX = 60;
+
+/** A standby's nodes can be healthy while it takes no writes and its data is old. */
+function showRole({status: {reserved}}) {
+  at('role').hidden = !reserved;
+  if (reserved) {
+    const lag = reserved.lag_seconds;
+    const age = lag === undefined ? 'in a full copy' : `${count.format(Math.round(lag))} s behind`;
+    at('role').textContent = reserved.for === 'standby' ? `standby, ${age}` : 'being restored';
+    at('role').className = `pill ${lag > LAG_SECONDS_MAX ? 'bad' : 'open'}`;
+  }
+}
+
 let shownEvents = '';
 
 /** An unchanged table is left alone, so that its text can be selected. */
@@ -200,7 +214,7 @@ async function look() {
   document.title = `${status.cluster} · Flotilla`;
   at('cluster').textContent = status.cluster;
   document.body.classList.remove('stale');
-  [showTiles, showCommits, showShards, showReplicas, showGroups, showMoves].forEach(show => show(lastSeen));
+  [showRole, showTiles, showCommits, showShards, showReplicas, showGroups, showMoves].forEach(show => show(lastSeen));
 }
 
 async function repeat(everyMs, refresh, onFailure) {
