@@ -39,6 +39,10 @@ final class MirrorCommandTest {
       run(standby, from + login)
           .refused("the primary: a password or token needs TLS; give --from-ca");
       run(primary, mirror).refused("name the same cluster");
+      run(primary, "ctl user add job --new-password-file " + password).succeeded();
+      run(primary, "ctl user backup-right job").succeeded();
+      run(standby, mirror.replace("--from-user ada", "--from-user job"))
+          .refused("the primary: ", "role read");
       assertNo(run(standby, "ctl promote"), "is not a standby");
 
       Future<CommandResult> running = thread.submit(() -> run(standby, mirror));

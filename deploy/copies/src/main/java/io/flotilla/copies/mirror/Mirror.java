@@ -52,7 +52,8 @@ public final class Mirror {
         .thenCompose(
             seen -> {
               checkStandby(seen);
-              return Primary.ask(primary.client.cut())
+              return primary
+                  .cut()
                   .thenCombine(
                       setting.standby().admin().status(),
                       (cut, status) -> checkPair(seen, cut.cluster(), status.getCluster()))

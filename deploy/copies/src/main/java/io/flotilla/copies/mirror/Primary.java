@@ -3,6 +3,8 @@ package io.flotilla.copies.mirror;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.UserList;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,7 @@ final class Primary {
   /** What the standby needs of the primary's controller. */
   record Facts(long highestEpoch, UserList users) {}
 
-  final FlotillaClient client;
+  private final FlotillaClient client;
   private final boolean withUsers;
 
   Primary(FlotillaClient client, boolean withUsers) {
@@ -39,6 +41,12 @@ final class Primary {
                 Futures.causeOf(thrown) instanceof FlotillaException known
                     ? new Failure(known)
                     : thrown));
+  }
+
+  /** The backup right allows a cut, but not the copy that may follow and spoil the standby. */
+  CompletableFuture<Cut> cut() {
+    Range first = Range.all().keysOnly().pageSize(1);
+    return ask(client.cut().thenCombine(client.scan(first), (cut, readable) -> cut));
   }
 
   CompletableFuture<Facts> facts() {
