@@ -8,6 +8,10 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
+      # Each attempt may copy all the data.
+      backoffLimit: 2
+      # A job that hangs would block all later ones. Other backups give it up after a day too.
+      activeDeadlineSeconds: 82800
       template:
         metadata:
           labels:

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
@@ -112,9 +113,9 @@ class ManifestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"archive", "backup"})
-  void scheduledCommandIsValidAndItsPodIsNoNode(String name) throws IOException {
-    JsonNode pod = tree("../k8s/overlays/backups/" + name + ".yaml").findValue("template");
+  @CsvSource({"backups,archive", "backups,backup", "standby,mirror"})
+  void scheduledCommandIsValidAndItsPodIsNoNode(String overlay, String name) throws IOException {
+    JsonNode pod = tree("../k8s/overlays/" + overlay + "/" + name + ".yaml").findValue("template");
     String[] arguments = STRICT.treeToValue(pod.findValue("args"), String[].class);
 
     assertThat(new CommandTree(Shell.real()).parser().parseArgs(arguments).asCommandLineList())
@@ -168,7 +169,8 @@ class ManifestsTest {
         "../compose.yaml",
         "../k8s/base/statefulset.yaml",
         "../k8s/overlays/backups/archive.yaml",
-        "../k8s/overlays/backups/backup.yaml"
+        "../k8s/overlays/backups/backup.yaml",
+        "../k8s/overlays/standby/mirror.yaml"
       })
   void imageTagIsTheProjectVersion(String file) throws IOException {
     String version = Resources.toString(Resources.getResource("version"), StandardCharsets.UTF_8);
