@@ -169,6 +169,7 @@
       </file>
       <file name="S3.*" regex="true">
         <allow pkg="java.net"/>
+        <allow class="java.nio.file.Path"/>
         <allow pkg="software.amazon"/>
       </file>
       <file name="Encryption">
