@@ -48,6 +48,8 @@
     <groups>none()</groups>
     <tagged.groups>sample</tagged.groups>
     <tagged.phase>integration-test</tagged.phase>
+    <!-- The profiles lint and full check the format and the rules of .build in this phase. -->
+    <lint.phase>none</lint.phase>
     <!-- -Donly=raft or -Donly=shardkv/store limits the tests to the packages with that name. -->
     <only>flotilla</only>
     <!-- Bounds for one test and for the tests of one module. Build machines can be very slow. -->
@@ -672,7 +674,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -701,7 +703,7 @@
         <executions>
           <execution>
             <id>rooms</id>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -712,7 +714,7 @@
           </execution>
           <execution>
             <id>determinism</id>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -764,11 +766,14 @@
       </modules>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway, which take as long as all quick tests. -->
+      <!-- The format, Checkstyle, Error Prone and NullAway, which take longer than the quick tests. -->
       <id>lint</id>
       <modules>
         <module>.build</module>
       </modules>
+      <properties>
+        <lint.phase>verify</lint.phase>
+      </properties>
     </profile>
     <profile>
       <!-- Every test and check. -->
@@ -777,6 +782,7 @@
         <module>.build</module>
       </modules>
       <properties>
+        <lint.phase>verify</lint.phase>
         <tagged.groups>any()</tagged.groups>
       </properties>
     </profile>

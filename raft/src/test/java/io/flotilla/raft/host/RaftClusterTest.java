@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * replicas converge.
  */
 @Tag("seeds")
-@Tag("sample")
 class RaftClusterTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final long MILLI = 1_000_000L;

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("process")
-@Tag("sample")
 final class FeedCommandTest {
   private static final String ON_DISK =
       "feed:\n  history-size: 16MiB\nlimits:\n  checkpoint-log: 1B\n";

@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one command or a spreadsheet writes, the next command reads unchanged, or one warns. */
 @Tag("process")
-@Tag("sample")
 final class RoundTripTest {
   /** Each character is one byte. The last two are U+0085 and a byte order mark in UTF-8. */
   private static final List<String> ODD =

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code flotilla txn} on a real node with two groups. In the inputs, ' stands for a JSON quote.
  */
 @Tag("process")
-@Tag("sample")
 final class TxnCommandTest {
   @TempDir static Path temp;
   private static SingleNode node;

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("process")
-@Tag("sample")
 final class WatchCommandTest {
   @TempDir static Path temp;
   private static SingleNode node;

@@ -59,7 +59,6 @@ final class ExamplesTest {
   }
 
   @TestFactory
-  @Tag("sample")
   @Order(1)
   Stream<DynamicTest> pagesDoWhatTheyShow() {
     return Checkout.pages().stream()

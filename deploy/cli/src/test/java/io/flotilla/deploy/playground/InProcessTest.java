@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands against a cluster that runs in this process, on real disks and sockets. */
 @Tag("process")
-@Tag("sample")
 final class InProcessTest {
   @TempDir static Path temp;
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * grows; the first put of a shard's only key makes it 1, as in the lab.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class Lab2Test {
   private static final ByteString KEY = LabCluster.bytes("k");
   private static final int MANY = 60;

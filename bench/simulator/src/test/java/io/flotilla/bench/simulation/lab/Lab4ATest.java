@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * value's length is the count.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class Lab4ATest {
   private static final long SECOND = LabCluster.SECOND;
   private static final String COUNTER = "counter";

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code LabControllerTest}.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class LabCtrlerTest {
   private static final int OPERATORS = 10;
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The second half of the course's lab 2: a lock on top of versioned puts. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class LabLockTest {
   private static final long SECOND = LabCluster.SECOND;
   private static final long MILLI = LabCluster.MILLI;

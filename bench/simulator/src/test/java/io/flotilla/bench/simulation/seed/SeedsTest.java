@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 final class SeedsTest {
   private static final long SEEDS = 200;
   private static final long SEEDS_OF_COMMIT = 20;
+  private static final long SAMPLE = 4;
 
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
@@ -57,10 +58,19 @@ final class SeedsTest {
 
   @Test
   @Tag("sample")
-  void seedsOfThisCommitHold() throws Exception {
+  void firstSeedsOfThisCommitHold() throws Exception {
+    runSeedsOfCommit(0, SAMPLE);
+  }
+
+  @Test
+  void otherSeedsOfThisCommitHold() throws Exception {
+    runSeedsOfCommit(SAMPLE, SEEDS_OF_COMMIT - SAMPLE);
+  }
+
+  private void runSeedsOfCommit(long skipped, long seeds) throws Exception {
     assumeFalse(areSeedsChosen());
 
-    run(Mix.DRAWN, firstOfCommit(), SEEDS_OF_COMMIT);
+    run(Mix.DRAWN, firstOfCommit() + skipped, seeds);
 
     judge();
   }

@@ -23,9 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks and caches in virtual time: their order, their cost, pauses and outages. */
+@Tag("slow")
 final class CoordinationTest extends WatchScene {
   private static final String LOCK = "{a}job";
   private static final Duration TTL = Duration.ofSeconds(3);

@@ -15,12 +15,14 @@ import io.flotilla.v1.JoinRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Where an operator's commands put replicas under manual placement. Group 1 and the controller are
  * on nodes 1 to 3, and nodes 4 and 5 are empty.
  */
+@Tag("slow")
 final class FullTargetsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long MARGIN = 1 << 20;

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a group serves while disks of its members are above their quota, or full. */
+@Tag("slow")
 final class NoSpaceTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long MARGIN = 1 << 20;

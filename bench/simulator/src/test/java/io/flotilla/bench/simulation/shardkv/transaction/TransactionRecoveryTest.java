@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions whose client, leaders or links fail between their steps. */
+@Tag("slow")
 final class TransactionRecoveryTest {
   private final TransactionScene world = new TransactionScene();
   private final Scene scene = world.scene;

@@ -25,9 +25,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The two streams, as a caller without our library uses them. Node 1 has no replica of the key. */
+@Tag("slow")
 final class PlainWatchTest extends WatchScene {
   private final WatchKeysRequest.Builder request =
       WatchKeysRequest.newBuilder().setKey(OF_KEY.key());

@@ -13,9 +13,11 @@ import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PutRequest;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Faults and moves that a watch survives, one at a time. */
+@Tag("slow")
 final class WatchFaultsTest extends WatchScene {
   @Test
   void theSourceOfAMoveKeepsItsHistory() {
