@@ -107,8 +107,14 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
+          <!-- All later modules wait for these tests, so the second core is free. -->
           <execution>
-            <!-- These tests often wait, and all later modules wait for them. -->
+            <id>default-test</id>
+            <configuration>
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+          <execution>
             <id>tagged</id>
             <configuration>
               <forkCount>2</forkCount>

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes, real kills. */
 @Tag("process")
-@Tag("sample")
 final class ProcessTest {
   /** Generous, so that the test does not depend on an idle machine. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
