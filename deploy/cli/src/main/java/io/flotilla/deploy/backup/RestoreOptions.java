@@ -97,7 +97,7 @@ final class RestoreOptions {
 
   /** Whether the restore changes keys that a cluster in use may have, or has lost. */
   boolean touchesLiveKeys() {
-    return into.isEmpty() && (mode() != Restore.Mode.CLUSTER || overwrites);
+    return overwrites || (into.isEmpty() && mode() != Restore.Mode.CLUSTER);
   }
 
   private void checkAdding() {

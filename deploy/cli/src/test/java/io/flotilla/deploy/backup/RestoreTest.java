@@ -234,6 +234,7 @@ final class RestoreTest {
         new String[] {"--prefix=a/", "--replace-all", "--overwrite", "--only-missing"}) {
       old.run("ctl", "restore", series, flag).refused("--to TIME", newest);
     }
+    old.run("ctl", "restore", series, "--into-prefix=a/", "--overwrite").refused("--to TIME");
     old.run("exists", "a/3").succeeded();
 
     old.run("ctl", "restore", newest, "--prefix=a/").succeeded();
