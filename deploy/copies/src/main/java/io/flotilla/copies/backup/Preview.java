@@ -1,9 +1,8 @@
 package io.flotilla.copies.backup;
 
-import com.google.common.collect.EnumMultiset;
-import com.google.common.collect.Multiset;
 import com.google.common.hash.BloomFilter;
 import com.google.common.hash.Funnels;
+import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
@@ -31,7 +30,7 @@ public final class Preview implements Destination {
   private final CopySeams seams;
   private final Restore.Options options;
   private final BiConsumer<Effect, ByteString> listener;
-  private final Multiset<Effect> counts = EnumMultiset.create(Effect.class);
+  private final AtomicLongMap<Effect> counts = AtomicLongMap.create();
 
   /** The cluster's keys that the backup has too. It is present if the others would be deleted. */
   private final Optional<BloomFilter<byte[]>> shared;
@@ -82,7 +81,7 @@ public final class Preview implements Destination {
     }
     seams.say(
         "the restore would add %d keys, change %d and delete %d; nothing was changed",
-        counts.count(Effect.ADD), counts.count(Effect.CHANGE), counts.count(Effect.DELETE));
+        counts.get(Effect.ADD), counts.get(Effect.CHANGE), counts.get(Effect.DELETE));
   }
 
   @Override
@@ -127,9 +126,9 @@ public final class Preview implements Destination {
     }
   }
 
-  private synchronized void report(Effect effect, ByteString key) {
+  private void report(Effect effect, ByteString key) {
     if (effect != Effect.NONE) {
-      counts.add(effect);
+      counts.incrementAndGet(effect);
       listener.accept(effect, key);
     }
   }

@@ -102,7 +102,7 @@ public final class Restore {
     this.options = options;
   }
 
-  /** Makes this a dry run, which only tells {@code listener} of each key that it would touch. */
+  /** Makes this a dry run. It tells {@code listener}, on any thread, of each key to touch. */
   public void preview(BiConsumer<Preview.Effect, ByteString> listener) {
     preview = Optional.of(listener);
   }
