@@ -8,7 +8,8 @@ import io.flotilla.copies.backup.Preview.Effect;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.KeyValue;
-import java.util.Map;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,21 +67,21 @@ final class Repairs {
   void requirePreview(SortedMap<ByteString, Effect> shown, CopiedRows rows) {
     shown.keySet().removeAll(leftOut);
     Check.that(shown.equals(effects), "dry run: it shows %s, and not %s", shown, effects);
-    require(Map.of(), rows);
+    require(List.of(), rows);
   }
 
   /** A restore that only adds has added what its dry run has shown, and touched nothing else. */
   void requireAdded(CopiedRows rows) {
-    require(effects, rows);
+    require(effects.keySet(), rows);
   }
 
   int effects() {
     return effects.size();
   }
 
-  private void require(Map<ByteString, Effect> added, CopiedRows rows) {
+  private void require(Collection<ByteString> added, CopiedRows rows) {
     SortedMap<ByteString, KeyValue> after = byKey(rows);
-    for (ByteString key : added.keySet()) {
+    for (ByteString key : added) {
       Optional<ByteString> value = Optional.ofNullable(after.remove(key)).map(KeyValue::getValue);
       Check.that(
           value.equals(Optional.ofNullable(wanted.get(key))),
