@@ -19,12 +19,30 @@ import java.util.regex.Pattern;
  * @param deadline the total time a call may take, including retries: above 0, at most 1 h
  * @param maxPending the maximum number of calls in flight; further calls fail immediately with BUSY
  * @param tls how connections are secured; see {@link #withTls(Path, Path, Path)}
+ * @param cluster the id of the expected cluster, or empty; see {@link #withCluster}
+ * @param onSuccessor what the client does when another cluster takes over from its own
  */
-public record ClientConfig(List<String> endpoints, Duration deadline, int maxPending, Tls tls) {
+public record ClientConfig(
+    List<String> endpoints,
+    Duration deadline,
+    int maxPending,
+    Tls tls,
+    String cluster,
+    OnSuccessor onSuccessor) {
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
   private static final int PENDING_DEFAULT = 65_536;
   private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*");
+
+  /** What a client does at a cluster that has a successor. */
+  public enum OnSuccessor {
+    /** It goes to the successor. This is the default. */
+    FOLLOW,
+    /** It stays, and reads data that may be old. Its writes fail with RESERVED. */
+    READ_COPY,
+    /** It stays. Its writes and its linearizable reads fail with RESERVED. */
+    FAIL
+  }
 
   public ClientConfig {
     endpoints =
@@ -40,6 +58,15 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
     if (maxPending < 1) {
       throw invalid("at least one call must be allowed");
     }
+    cluster = cluster.strip();
+    if (!cluster.isEmpty() && onSuccessor != OnSuccessor.FOLLOW) {
+      throw invalid("only a client that follows can name its cluster");
+    }
+  }
+
+  /** Settings for a client that names no cluster, and follows to a successor. */
+  public ClientConfig(List<String> endpoints, Duration deadline, int maxPending, Tls tls) {
+    this(endpoints, deadline, maxPending, tls, "", OnSuccessor.FOLLOW);
   }
 
   /** Settings without TLS. */
@@ -54,7 +81,26 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
 
   /** A copy with a different deadline. */
   public ClientConfig withDeadline(Duration changed) {
-    return new ClientConfig(endpoints, changed, maxPending, tls);
+    return new ClientConfig(endpoints, changed, maxPending, tls, cluster, onSuccessor);
+  }
+
+  /**
+   * A copy for a client that uses only this cluster and its successors.
+   *
+   * @param id the whole id, as {@code flotilla ctl status} prints it
+   */
+  public ClientConfig withCluster(String id) {
+    return new ClientConfig(endpoints, deadline, maxPending, tls, id, onSuccessor);
+  }
+
+  /** A copy for a client that stays at its cluster, and reads it even after a switch-over. */
+  public ClientConfig withoutFollowing() {
+    return with(OnSuccessor.READ_COPY);
+  }
+
+  /** A copy that treats a successor differently. */
+  public ClientConfig with(OnSuccessor changed) {
+    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, changed);
   }
 
   /**
@@ -84,7 +130,7 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
 
   /** A copy that shares the {@link #tls} of another configuration. */
   public ClientConfig withTls(Tls shared) {
-    return new ClientConfig(endpoints, deadline, maxPending, shared);
+    return new ClientConfig(endpoints, deadline, maxPending, shared, cluster, onSuccessor);
   }
 
   static void checkDeadline(Duration deadline) {

@@ -75,7 +75,7 @@ public final class DataNode {
     this.server = new LoopServer(seams.loop(), seams.server());
     List<String> controllers = controllersOf(node);
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
-    ClientConfig clientConfig = ClientConfig.of(controllers);
+    ClientConfig clientConfig = ClientConfig.of(controllers).withoutFollowing();
     SteadyClock steady = new SteadyClock(seams.loop(), clock);
     VoterClocks clocks = new VoterClocks(node, steady);
     StoreSeams stores = storeSeams(store, node.level()::value);
@@ -103,7 +103,9 @@ public final class DataNode {
     this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
     this.groups = new LocalGroups(node, scope, sizes, stores, operations.room(), new Replicas());
     this.memory = new MapMemory(seams, scope, groups::reconcile);
-    FlotillaClient scans = FlotillaClient.over(clientSeams, clientConfig);
+    // A plain gRPC read promises the newest data, which a cluster with a successor does not have.
+    FlotillaClient scans =
+        FlotillaClient.over(clientSeams, clientConfig.with(ClientConfig.OnSuccessor.FAIL));
     scope.onClose(scans::close);
     this.sessions = new SessionIssuer(node, scope, controllers);
     this.chains = new ChainWatch(node, scope, operations);

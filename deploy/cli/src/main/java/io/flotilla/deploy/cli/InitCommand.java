@@ -160,7 +160,10 @@ final class InitCommand extends TlsCommand {
 
   private FlotillaClient connect() {
     return FlotillaClient.connect(
-        ClientConfig.of(List.copyOf(named().values())).withTls(tls()).withDeadline(patience()));
+        ClientConfig.of(List.copyOf(named().values()))
+            .withTls(tls())
+            .withDeadline(patience())
+            .withoutFollowing());
   }
 
   private Duration patience() {

@@ -40,7 +40,7 @@ public abstract class EndpointsCommand extends TlsCommand {
 
   /** The client configuration from the options and the environment. */
   protected final ClientConfig config() {
-    return ClientConfig.of(endpoints()).withTls(tls()).withDeadline(timeout);
+    return ClientConfig.of(endpoints()).withTls(tls()).withDeadline(timeout).withoutFollowing();
   }
 
   /** The nodes to ask. */

@@ -111,7 +111,8 @@ final class RecoverControllerCommand extends EndpointsCommand {
 
   private void awaitLeader(List<String> addresses) {
     try (FlotillaClient client =
-        FlotillaClient.connect(ClientConfig.of(addresses).withTls(tls()).withDeadline(timeout()))) {
+        FlotillaClient.connect(
+            ClientConfig.of(addresses).withTls(tls()).withDeadline(timeout()).withoutFollowing())) {
       Await.end(client.admin().query(-1));
     } catch (FlotillaException silent) {
       throw CommandFailure.of(

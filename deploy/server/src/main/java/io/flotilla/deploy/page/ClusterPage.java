@@ -128,7 +128,8 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   private synchronized Optional<FlotillaClient> client() {
     if (client.isEmpty() && !isClosed) {
-      ClientConfig config = ClientConfig.of(List.of(endpoint)).withTls(tls).withDeadline(DEADLINE);
+      ClientConfig config =
+          ClientConfig.of(List.of(endpoint)).withTls(tls).withDeadline(DEADLINE).withoutFollowing();
       client = Optional.of(FlotillaClient.connect(config));
     }
     return client;

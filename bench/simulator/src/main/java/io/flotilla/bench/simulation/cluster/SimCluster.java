@@ -55,7 +55,11 @@ public final class SimCluster {
     for (int id = 1; id <= config.nodes(); id++) {
       nodes.add(new ClusterNode(simulation, config, site, id, this::sent, frames));
     }
-    this.operator = client(site + "operator", Duration.ofSeconds(10));
+    this.operator =
+        client(
+            site + "operator",
+            ClientConfig.of(addresses()).withoutFollowing(),
+            UnaryOperator.identity());
   }
 
   /** Shows {@code tap} every message between nodes as it is sent. */
@@ -88,7 +92,7 @@ public final class SimCluster {
     return nodes;
   }
 
-  /** The operator's client. */
+  /** The operator's client. Like the commands, it never follows to a successor. */
   public FlotillaClient operator() {
     return operator;
   }
@@ -100,6 +104,11 @@ public final class SimCluster {
 
   /** The same, with {@code wrapper} around its network. */
   public FlotillaClient client(String name, Duration deadline, UnaryOperator<Rpc> wrapper) {
+    return client(name, ClientConfig.of(addresses()).withDeadline(deadline), wrapper);
+  }
+
+  /** A client with settings of its own, which may name the nodes of other clusters too. */
+  public FlotillaClient client(String name, ClientConfig settings, UnaryOperator<Rpc> wrapper) {
     SimNode machine = simulation.node(name);
     EventLoop loop = machine.loop("client");
     return FlotillaClient.over(
@@ -107,7 +116,7 @@ public final class SimCluster {
             loop,
             wrapper.apply(frames.client(simulation.network().rpc(machine), loop, machine)),
             machine.random("client")),
-        ClientConfig.of(addresses()).withDeadline(deadline));
+        settings);
   }
 
   /** The newest map on any running node. */
