@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
@@ -9,6 +10,8 @@ import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.rules.ReservedStep;
+import io.flotilla.shardkv.rules.StoredLineage;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ReservedStepRequest;
@@ -23,6 +26,9 @@ import java.util.Optional;
 public final class ReservedCodec {
   /** A note holds at least one change of the largest size. */
   private static final int BYTES_MAX = KeyLimits.VALUE_BYTES_MAX + (32 << 10);
+
+  /** Every refusal of a demoted cluster carries its lineage. */
+  private static final int LINEAGE_BYTES_MAX = 16 << 10;
 
   private ReservedCodec() {}
 
@@ -40,6 +46,7 @@ public final class ReservedCodec {
             && shard < Limits.SHARDS_MAX
             && request.getWriter() > 0
             && request.getWriter() < Long.MAX_VALUE
+            && request.getLineage().getSerializedSize() <= LINEAGE_BYTES_MAX
             && request.getSerializedSize() <= BYTES_MAX;
     return step(request)
         .filter(step -> isSound)
@@ -48,7 +55,7 @@ public final class ReservedCodec {
 
   private static Optional<ReservedStep> step(ReservedStepRequest request) {
     return switch (request.getStepCase()) {
-      case RESERVE -> reserve(request.getReserve());
+      case RESERVE -> reserve(request.getReserve(), lineage(request));
       case WRITE -> write(request.getWrite().getRowsList());
       case REMEMBER ->
           given(
@@ -64,15 +71,35 @@ public final class ReservedCodec {
                   request.getPutNote().getNumber(), request.getPutNote().getContent()));
       case DROP_NOTES -> given(request.getDropNotes(), new ReservedStep.DropNotes());
       case RELEASE ->
-          given(isFloor(request.getRelease()), new ReservedStep.Release(request.getRelease()));
+          given(
+              isFloor(request.getRelease()),
+              new ReservedStep.Release(request.getRelease(), lineage(request)));
+      case END_LEASES -> given(request.getEndLeases(), new ReservedStep.EndLeases());
       case STEP_NOT_SET -> Optional.empty();
     };
   }
 
-  private static Optional<ReservedStep> reserve(ReservedStepRequest.Reserve reserve) {
+  private static Optional<StoredLineage> lineage(ReservedStepRequest request) {
+    Lineage lineage = request.getLineage();
+    return request.hasLineage()
+        ? Optional.of(new StoredLineage(lineage.toByteString(), !lineage.getSuccessor().isEmpty()))
+        : Optional.empty();
+  }
+
+  /** The message that a step has stored. */
+  public static Lineage message(StoredLineage stored) {
+    try {
+      return Lineage.parseFrom(stored.message());
+    } catch (InvalidProtocolBufferException impossible) {
+      throw new AssertionError("a lineage was parsed before it was stored", impossible);
+    }
+  }
+
+  private static Optional<ReservedStep> reserve(
+      ReservedStepRequest.Reserve reserve, Optional<StoredLineage> lineage) {
     return Reservation.Use.ofCode(reserve.getPurposeValue())
         .filter(use -> use != Reservation.Use.FREE && isFloor(reserve.getFloor()))
-        .map(use -> new ReservedStep.Reserve(use, reserve.getSeen(), reserve.getFloor()));
+        .map(use -> new ReservedStep.Reserve(use, reserve.getSeen(), reserve.getFloor(), lineage));
   }
 
   private static Optional<ReservedStep> write(List<ReservedRow> rows) {
@@ -110,6 +137,7 @@ public final class ReservedCodec {
           .setPurposeValue(reserve.use().code())
           .setSeen(reserve.seen())
           .setFloor(reserve.floor());
+      reserve.lineage().map(ReservedCodec::message).ifPresent(request::setLineage);
     } else if (step instanceof ReservedStep.Write write) {
       request
           .getWriteBuilder()
@@ -124,6 +152,9 @@ public final class ReservedCodec {
       request.getPutNoteBuilder().setNumber(note.number()).setContent(note.content());
     } else if (step instanceof ReservedStep.Release release) {
       request.setRelease(release.floor());
+      release.lineage().map(ReservedCodec::message).ifPresent(request::setLineage);
+    } else if (step instanceof ReservedStep.EndLeases) {
+      request.setEndLeases(true);
     } else {
       request.setDropNotes(true);
     }

@@ -51,14 +51,16 @@ public record Answer(Kind kind, long version) {
     LEASE_FULL(19),
     /** A step of a range delete has reached the range's end. The number is its count of keys. */
     RANGE_ENDED(20),
-    /** The same, but keys remain for a further step. */
+    /** The same, but keys remain for a further step. The end of leases answers so too. */
     RANGE_GOES_ON(21),
     /** A step found a key above its ceiling, and removed nothing. The number is a new ceiling. */
     RANGE_CHANGED(22),
     /** The shard belongs to a standby. */
     STANDBY(30),
     /** The shard is being restored. */
-    RESTORING(31);
+    RESTORING(31),
+    /** The shard belongs to a former primary. */
+    DEMOTED(32);
 
     private static final Kind[] BY_CODE = byCode();
 
@@ -81,7 +83,7 @@ public record Answer(Kind kind, long version) {
     }
 
     private static Kind[] byCode() {
-      Kind[] kinds = new Kind[RESTORING.code + 1];
+      Kind[] kinds = new Kind[DEMOTED.code + 1];
       kinds[0] = WRITTEN;
       for (Kind kind : values()) {
         kinds[kind.code] = kind;

@@ -34,7 +34,8 @@ final class DecisionRules {
           Answer.Kind.OTHER_LEASE,
           Answer.Kind.LEASE_FULL,
           Answer.Kind.STANDBY,
-          Answer.Kind.RESTORING);
+          Answer.Kind.RESTORING,
+          Answer.Kind.DEMOTED);
 
   private final ShardStates states;
   private final TransactionRows table;
@@ -111,6 +112,10 @@ final class DecisionRules {
     // SAFETY decide-needs-every-shard: each has voted, or is served here now
     if (decide.votes() == Branch.NONE || !parts.isServed(part)) {
       return ABORTED;
+    }
+    // SAFETY superseded-shards-decide-nothing: even a false compare would be a stale read
+    if (parts.isSuperseded(part)) {
+      return answered(Answer.Kind.DEMOTED);
     }
     // SAFETY decide-respects-locks: another transaction has voted on these keys
     if (table.index().blocks(part)) {

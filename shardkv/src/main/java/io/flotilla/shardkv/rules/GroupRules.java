@@ -34,7 +34,7 @@ public final class GroupRules {
     KeyRules keys = new KeyRules(states, rows, changes, listener);
     this.transactions = new TransactionRows(states, rows);
     this.reservations = new ReservationRows(states, rows);
-    this.reserving = new ReservationRules(states, reservations, keys, transactions);
+    this.reserving = new ReservationRules(states, rows, reservations, keys, transactions);
     this.reaping = new ReapRules(states, rows, keys, transactions);
     ChangeRules writes = new ChangeRules(states, rows, keys, reaping);
     this.client = new ClientRules(states, rows, writes, reaping, transactions, reservations);

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,6 +60,21 @@ public final class LeaseRows {
 
   Optional<Held> get(int shard, long id) throws StoreDamage {
     return rows.get(namespace(shard), RowKind.SESSION, rowKey(id)).map(row -> decode(id, row));
+  }
+
+  /** The {@code max} oldest leases of a shard. */
+  List<Held> first(int shard, int max) throws StoreDamage {
+    List<Held> found = new ArrayList<>();
+    RowCursor cursor = rows.scan(namespace(shard), RowKind.SESSION, rowKey(0));
+    // The rows that follow the leases have longer keys.
+    while (found.size() < max && cursor.next() && cursor.key().size() == SessionRows.KEY_BYTES) {
+      found.add(decode(idOf(cursor.key()), cursor.row()));
+    }
+    return found;
+  }
+
+  List<ByteString> keysOf(int shard, Held lease) throws StoreDamage {
+    return ExpiryIndex.keysOf(rows, namespace(shard), lease.id);
   }
 
   void add(int shard, Held lease) {

@@ -69,6 +69,15 @@ public final class PartRules {
     return true;
   }
 
+  boolean isSuperseded(Part part) throws StoreDamage {
+    for (Part.Claim claim : part.claims()) {
+      if (reservations.get(claim.key().shard()).isSuperseded()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Removes the due keys of a part; false if the command lacks the time for that. */
   boolean clear(Part part) throws StoreDamage {
     return branches.clear(part);

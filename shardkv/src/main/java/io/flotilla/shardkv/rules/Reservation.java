@@ -14,19 +14,28 @@ import java.util.Optional;
  * @param memo what the writer needs to continue; no rule reads it
  */
 public record Reservation(
-    Use use, long writer, Content content, long momentMillis, ByteString memo) {
+    Use use,
+    long writer,
+    Content content,
+    long momentMillis,
+    ByteString memo,
+    StoredLineage lineage) {
   /** The state of a shard that was never reserved. */
   public static final Reservation NONE =
-      new Reservation(Use.FREE, 0, Content.MIXED, 0, ByteString.EMPTY);
+      new Reservation(Use.FREE, 0, Content.MIXED, 0, ByteString.EMPTY, StoredLineage.NONE);
 
   private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
-  private static final int USE_BITS = 4;
+  private static final int CONTENT_SHIFT = 4;
+  private static final int USE_MASK = 0x07;
+  private static final int HAS_LINEAGE = 0x08;
+  private static final int LINEAGE_HEAD_BYTES = 1 + Integer.BYTES;
 
   /** What the shard is reserved for. The codes are stored, and are those of the wire. */
   public enum Use {
     FREE(0),
     RESTORE(1),
-    STANDBY(2);
+    STANDBY(2),
+    DEMOTED(3);
 
     private final int code;
 
@@ -64,40 +73,48 @@ public record Reservation(
 
   /** Whether this reservation, if it is that of shard 0, forbids a cut of the cluster. */
   public boolean isBetweenMoments() {
-    return use != Use.FREE && content == Content.MIXED;
+    return use != Use.FREE && use != Use.DEMOTED && content == Content.MIXED;
+  }
+
+  /** Whether another cluster may have taken writes that this shard lacks. */
+  public boolean isSuperseded() {
+    return use != Use.FREE && lineage.hasSuccessor();
   }
 
   boolean isHeldBy(long asker) {
     return use != Use.FREE && writer == asker;
   }
 
-  Reservation passedTo(Use newUse, long newWriter) {
+  Reservation passedTo(Use newUse, long newWriter, Optional<StoredLineage> newLineage) {
     Content kept = newUse == Use.FREE ? Content.MIXED : content;
-    return new Reservation(newUse, newWriter, kept, momentMillis, memo);
+    return new Reservation(newUse, newWriter, kept, momentMillis, memo, newLineage.orElse(lineage));
   }
 
   Reservation remembering(ReservedStep.Remember step) {
     Content told = step.isMoment() ? Content.MOMENT : Content.MIXED;
     Content next = content == Content.RECOVERED ? content : told;
-    return new Reservation(use, writer, next, step.momentMillis(), step.memo());
+    return new Reservation(use, writer, next, step.momentMillis(), step.memo(), lineage);
   }
 
   /** After a forced recovery. The writer is fenced, so that it learns of the loss. */
   Reservation recovered() {
     // SAFETY a-recovered-standby-is-marked: its mirror would never send the lost changes again
     if (use != Use.FREE) {
-      return new Reservation(use, writer + 1, Content.RECOVERED, momentMillis, memo);
+      return new Reservation(use, writer + 1, Content.RECOVERED, momentMillis, memo, lineage);
     }
     return this;
   }
 
   ByteString encode() {
-    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + memo.size());
-    memo.copyTo(
-        bytes
-            .put((byte) (content.code << USE_BITS | use.code))
-            .putLong(writer)
-            .putLong(momentMillis));
+    ByteString message = lineage.message();
+    ByteBuffer bytes =
+        ByteBuffer.allocate(HEAD_BYTES + LINEAGE_HEAD_BYTES + message.size() + memo.size());
+    int codes = content.code << CONTENT_SHIFT | (message.isEmpty() ? 0 : HAS_LINEAGE) | use.code;
+    bytes.put((byte) codes).putLong(writer).putLong(momentMillis);
+    if (!message.isEmpty()) {
+      message.copyTo(bytes.put((byte) (lineage.hasSuccessor() ? 1 : 0)).putInt(message.size()));
+    }
+    memo.copyTo(bytes);
     return ByteString.copyFrom(bytes.flip());
   }
 
@@ -105,15 +122,30 @@ public record Reservation(
     if (bytes.size() < HEAD_BYTES) {
       return Optional.empty();
     }
-    ByteBuffer head = bytes.asReadOnlyByteBuffer();
-    int codes = head.get();
-    long writer = head.getLong();
-    long momentMillis = head.getLong();
-    ByteString memo = bytes.substring(HEAD_BYTES);
-    return Use.ofCode(codes & ((1 << USE_BITS) - 1))
-        .flatMap(
-            use ->
-                Content.ofCode(codes >> USE_BITS)
-                    .map(content -> new Reservation(use, writer, content, momentMillis, memo)));
+    ByteBuffer in = bytes.asReadOnlyByteBuffer();
+    int codes = in.get();
+    long writer = in.getLong();
+    long momentMillis = in.getLong();
+    Optional<Use> use = Use.ofCode(codes & USE_MASK);
+    Optional<Content> content = Content.ofCode(codes >> CONTENT_SHIFT);
+    Optional<StoredLineage> lineage =
+        (codes & HAS_LINEAGE) == 0 ? Optional.of(StoredLineage.NONE) : decodeLineage(in);
+    if (use.isEmpty() || content.isEmpty() || lineage.isEmpty()) {
+      return Optional.empty();
+    }
+    ByteString memo = ByteString.copyFrom(in);
+    return Optional.of(
+        new Reservation(use.get(), writer, content.get(), momentMillis, memo, lineage.get()));
+  }
+
+  private static Optional<StoredLineage> decodeLineage(ByteBuffer in) {
+    if (in.remaining() < LINEAGE_HEAD_BYTES) {
+      return Optional.empty();
+    }
+    boolean hasSuccessor = in.get() != 0;
+    int size = in.getInt();
+    return size < 0 || size > in.remaining()
+        ? Optional.empty()
+        : Optional.of(new StoredLineage(ByteString.copyFrom(in, size), hasSuccessor));
   }
 }

@@ -69,6 +69,7 @@ public final class ReservationRows {
       case FREE -> Optional.empty();
       case RESTORE -> Optional.of(Answer.Kind.RESTORING);
       case STANDBY -> Optional.of(Answer.Kind.STANDBY);
+      case DEMOTED -> Optional.of(Answer.Kind.DEMOTED);
     };
   }
 

@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.rules;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -8,25 +10,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Gives a shard to one writer, and applies that writer's steps. A restore and a mirror write in
- * this way. Pure over states and rows.
+ * Gives a shard to one writer, and applies that writer's steps. A restore, a mirror and a demotion
+ * write in this way. Pure over states and rows.
  */
 final class ReservationRules {
   private static final KvResult DONE = new KvResult.Answered(Answer.of(Answer.Kind.STORED));
   private static final KvResult FENCED = new KvResult.Answered(Answer.of(Answer.Kind.NOT_STORED));
+  private static final KvResult MORE = new KvResult.Answered(Answer.of(Answer.Kind.RANGE_GOES_ON));
   private static final KvResult BUSY = new KvResult.Refused(KvResult.Reason.BUSY);
 
+  /** One step ends so many leases, and writes so many of their keys, or fewer large ones. */
+  private static final int LEASE_ROWS_MAX = 256;
+
   private final ShardStates states;
+  private final LeaseRows leases;
   private final ReservationRows reservations;
   private final KeyRules keys;
   private final TransactionRows transactions;
 
   ReservationRules(
       ShardStates states,
+      ShardRows rows,
       ReservationRows reservations,
       KeyRules keys,
       TransactionRows transactions) {
     this.states = states;
+    this.leases = new LeaseRows(states, rows);
     this.reservations = reservations;
     this.keys = keys;
     this.transactions = transactions;
@@ -46,13 +55,16 @@ final class ReservationRules {
     }
     if (step instanceof ReservedStep.Write write) {
       return write(shard, write.entries());
+    } else if (step instanceof ReservedStep.EndLeases) {
+      return hasWritingLock(shard) ? BUSY : endLeases(shard);
     } else if (step instanceof ReservedStep.Remember remember) {
       reservations.set(shard, now.remembering(remember));
     } else if (step instanceof ReservedStep.PutNote note) {
       reservations.put(shard, note.number(), note.content());
     } else if (step instanceof ReservedStep.Release release) {
       reservations.dropNotes(shard);
-      reservations.set(shard, now.passedTo(Reservation.Use.FREE, now.writer() + 1));
+      reservations.set(
+          shard, now.passedTo(Reservation.Use.FREE, now.writer() + 1, release.lineage()));
       // SAFETY release-raises-the-counter: the old cluster has issued versions up to the floor
       states.raiseCounter(shard, release.floor());
     } else {
@@ -65,6 +77,8 @@ final class ReservationRules {
   private KvResult reserve(int shard, Reservation now, long writer, ReservedStep.Reserve reserve)
       throws StoreDamage {
     boolean isFree = now.use() == Reservation.Use.FREE;
+    boolean isDemoted = now.use() == Reservation.Use.DEMOTED;
+    boolean demotes = reserve.use() == Reservation.Use.DEMOTED;
     // SAFETY writers-only-ascend: a late reserve must not bring a fenced writer back
     if (writer < now.writer()) {
       return FENCED;
@@ -73,13 +87,56 @@ final class ReservationRules {
     if (isFree && reserve.seen() != now.writer()) {
       return FENCED;
     }
-    // SAFETY reserve-waits-for-locks: a committed transaction would write after the reservation
-    if (isFree && transactions.locks().stream().anyMatch(lock -> lock.id().shard() == shard)) {
+    // SAFETY only-a-primary-is-demoted: undoing the demotion would open a half-written copy
+    if (demotes && !isFree && !isDemoted) {
+      return FENCED;
+    }
+    // SAFETY no-restore-ends-a-demotion: its release would make a second primary
+    if (isDemoted && reserve.use() == Reservation.Use.RESTORE) {
+      return FENCED;
+    }
+    // A busy shard is never without locks. So a demotion first stops new ones, and is then
+    // repeated.
+    // SAFETY a-demotion-waits-for-locks: a transaction would commit after the last cut
+    if (isDemoted && hasWritingLock(shard)) {
       return BUSY;
     }
-    reservations.set(shard, now.passedTo(reserve.use(), writer));
+    // SAFETY reserve-waits-for-locks: a committed transaction would write after the reservation
+    if (isFree && !demotes && !transactions.index().inShard(shard).isEmpty()) {
+      return BUSY;
+    }
+    reservations.set(shard, now.passedTo(reserve.use(), writer, reserve.lineage()));
     states.raiseCounter(shard, reserve.floor());
     return DONE;
+  }
+
+  private boolean hasWritingLock(int shard) {
+    return transactions.index().inShard(shard).stream()
+        .flatMap(lock -> lock.prepare().part().claims().stream())
+        .anyMatch(Part.Claim::isWrite);
+  }
+
+  /** It changes no value, so it does not wait for the locks of readers, which may never end. */
+  private KvResult endLeases(int shard) throws StoreDamage {
+    List<LeaseRows.Held> found = leases.first(shard, LEASE_ROWS_MAX);
+    int cost = 0;
+    for (LeaseRows.Held lease : found) {
+      Lifetime rest = Lifetime.until(lease.lifetime().expiresAt());
+      for (ByteString key : leases.keysOf(shard, lease)) {
+        if (cost >= LEASE_ROWS_MAX) {
+          return MORE;
+        }
+        Row row =
+            keys.get(shard, key)
+                .orElseThrow(
+                    () -> new StoreDamage("shard " + shard, "a lease names an absent key"));
+        // SAFETY leased-keys-outlive-a-demotion: a lock would be free while its holder relies on it
+        keys.put(shard, key, Optional.of(row), row.value(), rest);
+        cost += 1 + row.value().size() / Limits.REAP_BYTES_PER_ROW;
+      }
+      leases.remove(shard, lease);
+    }
+    return found.size() < LEASE_ROWS_MAX ? DONE : MORE;
   }
 
   private KvResult write(int shard, List<ReservedStep.Entry> entries) throws StoreDamage {

@@ -10,8 +10,10 @@ public sealed interface ReservedStep {
    * Reserves a free shard, or takes it over from a lower writer.
    *
    * @param seen the {@link Reservation#writer} that a free shard must still have
+   * @param lineage replaces that of the shard, if present
    */
-  record Reserve(Reservation.Use use, long seen, long floor) implements ReservedStep {}
+  record Reserve(Reservation.Use use, long seen, long floor, Optional<StoredLineage> lineage)
+      implements ReservedStep {}
 
   /** Changes keys, in order. */
   record Write(List<Entry> entries) implements ReservedStep {}
@@ -28,6 +30,9 @@ public sealed interface ReservedStep {
   /** Removes all notes. */
   record DropNotes() implements ReservedStep {}
 
+  /** Ends some leases. Their keys stay until the deadlines that the leases had. */
+  record EndLeases() implements ReservedStep {}
+
   /** Opens the shard to all writers, and removes its notes. */
-  record Release(long floor) implements ReservedStep {}
+  record Release(long floor, Optional<StoredLineage> lineage) implements ReservedStep {}
 }

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.service.message.OperationTable;
+import io.flotilla.shardkv.service.message.ReservedCalls;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.v1.Operation;
 
@@ -16,7 +17,7 @@ final class LevelGate {
       case WRITE -> OperationTable.writeOf(operation).level();
       case PREPARE, LOOK, DECIDE -> TransactionIntake.levelOf(TransactionIntake.request(operation));
       case DELETE_RANGE -> FeatureLevel.FOURTH;
-      case RESERVED_STEP -> FeatureLevel.FOURTH;
+      case RESERVED_STEP -> ReservedCalls.levelOf(operation.getReservedStep());
       case UNKNOWN -> throw new AssertionError("an unknown operation was admitted");
     };
   }

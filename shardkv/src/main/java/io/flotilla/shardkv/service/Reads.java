@@ -11,6 +11,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.ReservedCalls;
+import io.flotilla.shardkv.service.message.Succession;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.store.KvStore;
@@ -86,6 +87,11 @@ final class Reads {
               boolean isServed =
                   result instanceof ReadResult.Ready
                       && group.machine().shard(get.getShard()).phase().serves();
+              // SAFETY followers-know-the-successor: the leader refuses the get
+              if (isServed && Succession.refusalOfRead(group.machine(), get).isPresent()) {
+                answer.accept(Optional.empty());
+                return;
+              }
               // SAFETY follower-reads-respect-locks: the leader makes the get wait
               if (isServed && writersOf(group, get).isEmpty()) {
                 traffic.count(get.getShard());
@@ -119,7 +125,7 @@ final class Reads {
     } else if (operation.request().hasLook()) {
       look(group, operation);
     } else if (gate.pass(group, operation)) {
-      if (!operation.request().hasReservation()) {
+      if (operation.request().hasGet()) {
         get(group, operation, false);
       } else if (group.machine().isOpen()) {
         operation.complete(ReservedCalls.look(group.machine(), operation.request()));
@@ -163,6 +169,10 @@ final class Reads {
   }
 
   private void scan(OpenGroup group, PendingOperation operation) {
+    // The shards of a page may have left when it is checked again.
+    if (refuseIfSuperseded(group, operation)) {
+      return;
+    }
     TransactionRows rows = group.machine().transactions();
     long arrivals = rows.arrivals();
     Consumer<Outcome> answer =
@@ -222,8 +232,18 @@ final class Reads {
       operation.complete(Refusals.notLeader(group.raft().status().leader()));
       // SAFETY row-of-an-owned-shard: the shard may have left while the row was read from files
     } else if (gate.pass(group, operation)) {
+      // SAFETY superseded-shards-refuse-reads: the successor may have acknowledged a newer value
+      if (refuseIfSuperseded(group, operation)) {
+        return;
+      }
       expiry.answer(group, operation, found);
     }
+  }
+
+  private static boolean refuseIfSuperseded(OpenGroup group, PendingOperation read) {
+    Optional<Outcome> refusal = Succession.refusalOfRead(group.machine(), read.request());
+    refusal.ifPresent(read::complete);
+    return refusal.isPresent();
   }
 
   /** Answers with the row as of this call, possibly later if it must be read from a file. */

@@ -8,6 +8,7 @@ import io.flotilla.shardkv.service.message.OperationTable;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.ReservedStepRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.util.Arrays;
@@ -116,10 +117,13 @@ final class SpaceGate {
       case WRITE -> OperationTable.writeOf(request).addsData().test(request);
       case PREPARE -> addsData(request.getPrepare().getPart());
       case DECIDE -> addsData(request.getDecide().getPart());
-      case RESERVED_STEP ->
-          request.getReservedStep().hasWrite() || request.getReservedStep().hasPutNote();
+      case RESERVED_STEP -> addsData(request.getReservedStep());
       case GET, SCAN, LOOK, DELETE_RANGE, RESERVATION, UNKNOWN -> false;
     };
+  }
+
+  private static boolean addsData(ReservedStepRequest step) {
+    return step.hasPutNote() || (step.hasWrite() && !step.getPastQuota());
   }
 
   private static boolean addsData(TransactRequest part) {

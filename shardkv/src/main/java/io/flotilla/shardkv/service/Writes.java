@@ -14,6 +14,7 @@ import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.RangeSteps;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.Succession;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.v1.Operation;
@@ -72,12 +73,12 @@ final class Writes {
               entry,
               result -> {
                 unreserve.run();
-                proposed(operation, result);
+                proposed(group, operation, result);
               });
     } else if (command instanceof KvCommand.DeleteRange step) {
       group.raft().propose(operation, entry, result -> stepped(group, operation, step, result));
     } else {
-      group.raft().propose(operation, entry, result -> proposed(operation, result));
+      group.raft().propose(operation, entry, result -> proposed(group, operation, result));
     }
     operation.joined(group.raft().proposalRound());
   }
@@ -90,9 +91,10 @@ final class Writes {
     if (result instanceof ProposeResult.Applied<KvResult> applied
         && applied.result() instanceof KvResult.Stepped stepped) {
       locks.stepped(group, step, stepped.answer());
-      operation.complete(RangeSteps.outcome(operation.request(), stepped.answer(), stepped.next()));
+      Outcome outcome = RangeSteps.outcome(operation.request(), stepped.answer(), stepped.next());
+      operation.complete(Succession.named(group.machine(), operation.request(), outcome));
     } else {
-      proposed(operation, result);
+      proposed(group, operation, result);
     }
   }
 
@@ -111,10 +113,11 @@ final class Writes {
         : Intake.command(request, now);
   }
 
-  private void proposed(PendingOperation operation, ProposeResult<KvResult> result) {
+  private void proposed(
+      OpenGroup group, PendingOperation operation, ProposeResult<KvResult> result) {
     space.ended(operation.request());
     if (result instanceof ProposeResult.Applied<KvResult> applied) {
-      applied(operation, applied.result());
+      applied(group, operation, applied.result());
     } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {
       operation.complete(Refusals.notLeader(refused.leader()));
     } else if (result instanceof ProposeResult.Busy<KvResult>) {
@@ -125,7 +128,7 @@ final class Writes {
     }
   }
 
-  private void applied(PendingOperation operation, KvResult result) {
+  private void applied(OpenGroup group, PendingOperation operation, KvResult result) {
     if (result instanceof KvResult.Answered || result instanceof KvResult.Prepared) {
       locks.endPriorities(operation.request());
     }
@@ -134,10 +137,13 @@ final class Writes {
       if (outcome.hasDecide()) {
         meter.count("flotilla_txn_outcomes_total", outcome.getDecide().getOutcome().name(), 1);
       }
-      operation.complete(outcome);
+      operation.complete(Succession.named(group.machine(), operation.request(), outcome));
     } else if (result instanceof KvResult.Prepared prepared) {
-      operation.complete(
-          TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared));
+      Outcome vote =
+          TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared);
+      // SAFETY superseded-shards-give-no-vote: it is a read; the client's abort frees the lock
+      vote = Succession.refusalOfRead(group.machine(), operation.request()).orElse(vote);
+      operation.complete(vote);
     } else if (result instanceof KvResult.WrongOwner wrong) {
       operation.complete(Refusals.wrongOwner(wrong.forward()));
     } else if (result instanceof KvResult.Refused refused) {

@@ -107,7 +107,8 @@ final class EveryCommandTest {
                   new KvCommand.Prepare(SHARD, 1, ID, 1, PART),
                   new KvCommand.Decide(SHARD, ID, PART, List.of(), Branch.THEN, List.of(), true),
                   new KvCommand.Settle(STEPS),
-                  new KvCommand.Reserved(SHARD, ID, 1, new ReservedStep.Release(7)),
+                  new KvCommand.Reserved(
+                      SHARD, ID, 1, new ReservedStep.Release(7, Optional.empty())),
                   new KvCommand.DeleteRange(SHARD, ID, KeyRange.ofPrefix(BYTES), 1, 2, true),
                   new KvCommand.DeleteRange(
                       SHARD, ID, new KeyRange(BYTES, BYTES, true), 1, 2, true),

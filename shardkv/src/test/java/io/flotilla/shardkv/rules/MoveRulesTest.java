@@ -9,6 +9,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.rules.ShardStatus.Verdict;
 import io.flotilla.shardkv.store.row.Namespace;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +54,7 @@ class MoveRulesTest {
   @Test
   void aShardMovesAfterItsNotesWereDropped() {
     Stream.of(
-            new ReservedStep.Reserve(Reservation.Use.STANDBY, 0, 0),
+            new ReservedStep.Reserve(Reservation.Use.STANDBY, 0, 0, Optional.empty()),
             new ReservedStep.PutNote(1, TestGroup.bytes("staged")),
             new ReservedStep.DropNotes())
         .forEach(step -> source.apply(new KvCommand.Reserved(SHARD, OpId.NONE, 1, step)));

@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -166,7 +167,10 @@ final class RangeRulesTest {
     put("{t}a");
     group.apply(
         new KvCommand.Reserved(
-            SHARD, nextId(), 1, new ReservedStep.Reserve(Reservation.Use.STANDBY, 0, 0)));
+            SHARD,
+            nextId(),
+            1,
+            new ReservedStep.Reserve(Reservation.Use.STANDBY, 0, 0, Optional.empty())));
 
     assertThat(group.apply(step(9, ANY, false))).isEqualTo(stepped(Kind.STANDBY, 0, ""));
     assertThat(group.value("{t}a")).isPresent();

@@ -104,7 +104,8 @@ public final class Requests {
     return operation.hasGet()
         || operation.hasScan()
         || operation.hasLook()
-        || operation.hasReservation();
+        || operation.hasReservation()
+        || operation.hasRole();
   }
 
   /** What a pending operation counts against the client's limit. */

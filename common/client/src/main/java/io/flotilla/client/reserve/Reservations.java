@@ -9,6 +9,8 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.RoleRequest;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
 public final class Reservations {
   /** The low bits of a writer's id are drawn, so that two that start at once differ. */
   private static final int DRAWN_BITS = 32;
+
+  /** No draw sets this bit. */
+  static final long BRIEF = 1L << (DRAWN_BITS - 1);
 
   /** Sends an operation to the shard of a slot, and retries it until the deadline. */
   public interface Sender {
@@ -39,6 +44,12 @@ public final class Reservations {
   /** The reservation of shard 0. */
   public CompletableFuture<ReservationResponse> first() {
     return read(0, 1, 0);
+  }
+
+  /** The purpose and the lineage of shard 0. Unlike the other calls, it is open to every user. */
+  public CompletableFuture<ReservationResponse> role() {
+    return send(0, 1, Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()))
+        .thenApply(Outcome::getRole);
   }
 
   /** The reservations of all shards. That of shard 0, with the memo, is read last. */
@@ -70,6 +81,15 @@ public final class Reservations {
 
   /** A writer that is newer than all in {@code seen}, and has not reserved anything yet. */
   public CompletableFuture<ReservedWriter> next(Standing seen) {
+    return draw(seen, 0);
+  }
+
+  /** The same for a command that ends soon, so that a mirror waits for it. */
+  public CompletableFuture<ReservedWriter> nextBrief(Standing seen) {
+    return draw(seen, BRIEF);
+  }
+
+  private CompletableFuture<ReservedWriter> draw(Standing seen, long mark) {
     CompletableFuture<ReservedWriter> next = seams.loop().newFuture();
     seams
         .loop()
@@ -77,7 +97,7 @@ public final class Reservations {
             () -> {
               long generation = (seen.writer() >>> DRAWN_BITS) + 1;
               long id = (generation << DRAWN_BITS) + seams.random().nextInt(Integer.MAX_VALUE);
-              next.complete(new ReservedWriter(this, seen, id));
+              next.complete(new ReservedWriter(this, seen, id | mark, Optional.empty(), false));
             });
     return next;
   }

@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ReservedStepRequest;
+import io.flotilla.v1.ReservedStepResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,12 +33,34 @@ public final class ReservedWriter {
   private final Standing seen;
   private final long id;
   private final int count;
+  private final Optional<Lineage> lineage;
+  private final boolean isPastQuota;
 
-  ReservedWriter(Reservations reservations, Standing seen, long id) {
+  ReservedWriter(
+      Reservations reservations,
+      Standing seen,
+      long id,
+      Optional<Lineage> lineage,
+      boolean isPastQuota) {
     this.reservations = reservations;
     this.seen = seen;
     this.id = id;
     this.count = seen.shards().size();
+    this.lineage = lineage;
+    this.isPastQuota = isPastQuota;
+  }
+
+  /** The same writer, which stores {@code next} in each shard that it reserves or releases. */
+  public ReservedWriter with(Lineage next) {
+    return new ReservedWriter(reservations, seen, id, Optional.of(next), isPastQuota);
+  }
+
+  /**
+   * The same writer, whose keys are written even above a disk's quota. A promotion finishes one
+   * interval with it.
+   */
+  public ReservedWriter pastQuota() {
+    return new ReservedWriter(reservations, seen, id, lineage, true);
   }
 
   /** What {@link Standing#writer} shows while this is the newest writer. */
@@ -44,14 +68,20 @@ public final class ReservedWriter {
     return id;
   }
 
-  /** See {@link Reservations#reserve}. The writer may repeat it with a higher floor. */
+  /**
+   * See {@link Reservations#reserve}. The writer may repeat it with a higher floor. When a demotion
+   * returns, no transaction can write any more.
+   */
   public CompletableFuture<Void> reserve(Purpose purpose, long floor) {
     IntFunction<CompletableFuture<Void>> reserve = shard -> reserve(shard, purpose, floor);
+    // The first step of a demotion stops new locks, and the second waits for the old ones.
+    int repeated = purpose == Purpose.DEMOTED ? count : 0;
     // The epochs come first, or a forced recovery would start the versions below the floor.
     return reservations
         .raiseEpochs(floor)
         .thenCompose(done -> reserve.apply(0))
-        .thenCompose(done -> each(IntStream.range(1, count), reserve));
+        .thenCompose(done -> each(IntStream.range(1, count), reserve))
+        .thenCompose(done -> each(IntStream.range(0, repeated), reserve));
   }
 
   private CompletableFuture<Void> reserve(int shard, Purpose purpose, long floor) {
@@ -60,16 +90,21 @@ public final class ReservedWriter {
         .setPurpose(purpose)
         .setSeen(seen.shards().get(shard).getWriter())
         .setFloor(floor);
+    lineage.ifPresent(step::setLineage);
     return take(shard, step);
   }
 
   /** Ends a release that was interrupted, and does not touch the shards that are free already. */
   public CompletableFuture<Void> releaseRest(long floor) {
+    // A shard keeps naming its successor until the step that frees it.
+    ReservedWriter keeping =
+        new ReservedWriter(reservations, seen, id, Optional.empty(), isPastQuota);
     return releaseAll(
         floor,
         shard ->
             Standing.isHeld(seen.shards().get(shard))
-                ? reserve(shard, seen.shards().get(shard).getPurpose(), 0)
+                ? keeping
+                    .reserve(shard, seen.shards().get(shard).getPurpose(), 0)
                     .thenCompose(done -> release(shard, floor))
                 : CompletableFuture.completedFuture(null));
   }
@@ -92,7 +127,24 @@ public final class ReservedWriter {
   }
 
   private CompletableFuture<Void> release(int shard, long floor) {
-    return take(shard, ReservedStepRequest.newBuilder().setRelease(floor));
+    ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder().setRelease(floor);
+    lineage.ifPresent(step::setLineage);
+    return take(shard, step);
+  }
+
+  /**
+   * Ends all leases. Each leased key is written again with its lease's deadline, so that copies
+   * take it.
+   */
+  public CompletableFuture<Void> endLeases() {
+    return each(IntStream.range(0, count), this::endLeases);
+  }
+
+  private CompletableFuture<Void> endLeases(int shard) {
+    return ask(shard, ReservedStepRequest.newBuilder().setEndLeases(true))
+        .thenCompose(
+            answer ->
+                answer.getMore() ? endLeases(shard) : CompletableFuture.completedFuture(null));
   }
 
   /** Writes and removes keys. The rows of one key are applied in their order. */
@@ -119,7 +171,7 @@ public final class ReservedWriter {
       to++;
     }
     ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
-    step.getWriteBuilder().addAllRows(rows.subList(from, to));
+    step.setPastQuota(isPastQuota).getWriteBuilder().addAllRows(rows.subList(from, to));
     int next = to;
     CompletableFuture<Void> batch = take(shard, step);
     return next == rows.size() ? batch : batch.thenCompose(done -> write(shard, rows, next));
@@ -171,9 +223,17 @@ public final class ReservedWriter {
   }
 
   private CompletableFuture<Void> take(int shard, ReservedStepRequest.Builder step) {
+    return ask(shard, step).thenAccept(answer -> {});
+  }
+
+  private CompletableFuture<ReservedStepResponse> ask(int shard, ReservedStepRequest.Builder step) {
     return reservations
         .send(shard, count, Operation.newBuilder().setReservedStep(step.setWriter(id)))
-        .thenAccept(outcome -> requireHeld(outcome.getReservedStep().getDone()));
+        .thenApply(
+            outcome -> {
+              requireHeld(outcome.getReservedStep().getDone());
+              return outcome.getReservedStep();
+            });
   }
 
   private static void requireHeld(boolean isHeld) {

@@ -1,6 +1,7 @@
 package io.flotilla.client.reserve;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.List;
@@ -38,6 +39,16 @@ public record Standing(List<ReservationResponse> shards) {
   /** What a writer has last {@link ReservedWriter#remember remembered}. */
   public ByteString memo() {
     return shards.get(0).getMemo();
+  }
+
+  /** How the cluster is related to others, according to shard 0. */
+  public Lineage lineage() {
+    return shards.get(0).getLineage();
+  }
+
+  /** Whether the newest writer came from {@link Reservations#nextBrief}. */
+  public boolean hasBriefWriter() {
+    return (writer() & Reservations.BRIEF) != 0;
   }
 
   /** No key has a higher version. */

@@ -47,7 +47,7 @@ public final class Intake {
     if (TransactionIntake.covers(operation)) {
       return TransactionIntake.problemOf(operation).or(() -> opProblem(operation));
     }
-    if (operation.hasReservedStep() || operation.hasReservation()) {
+    if (operation.hasReservedStep() || operation.hasReservation() || operation.hasRole()) {
       return ReservedCalls.problemOf(operation).or(() -> opProblem(operation));
     }
     if (operation.hasDeleteRange()) {

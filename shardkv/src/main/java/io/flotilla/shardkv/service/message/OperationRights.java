@@ -52,7 +52,8 @@ public final class OperationRights {
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
       case DELETE_RANGE -> access.check(Role.WRITE, prefixOf(operation.getDeleteRange()));
-      case RESERVED_STEP, RESERVATION -> access.check(Role.ADMIN, ByteString.EMPTY);
+      case RESERVED_STEP, RESERVATION ->
+          operation.hasRole() ? access.checkLogin() : access.check(Role.ADMIN, ByteString.EMPTY);
       // It may be an operation of a newer release, which another node would execute.
       case UNKNOWN -> access.check(Role.ADMIN, ByteString.EMPTY);
     };

@@ -215,7 +215,7 @@ public final class OperationTable {
       case DECIDE -> Family.DECIDE;
       case DELETE_RANGE -> Family.DELETE_RANGE;
       case RESERVED_STEP -> Family.RESERVED_STEP;
-      case RESERVATION -> Family.RESERVATION;
+      case RESERVATION, ROLE -> Family.RESERVATION;
       case REQUEST_NOT_SET -> Family.UNKNOWN;
     };
   }
@@ -245,6 +245,7 @@ public final class OperationTable {
           DELETE_RANGE,
           RESERVED_STEP,
           RESERVATION,
+          ROLE,
           REQUEST_NOT_SET ->
           throw new AssertionError("no write to one key: " + operation.getRequestCase());
     };

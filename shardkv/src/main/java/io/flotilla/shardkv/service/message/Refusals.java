@@ -5,6 +5,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.v1.DecideResponse;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 
@@ -47,6 +48,15 @@ public final class Refusals {
   static Outcome reserved(String message) {
     return Outcome.newBuilder()
         .setRefusal(invalid(message).getRefusal().toBuilder().setReserved(true))
+        .build();
+  }
+
+  static Outcome superseded(Lineage lineage) {
+    String message =
+        "this cluster is no longer the primary; use its successor at "
+            + String.join(",", lineage.getSuccessorEndpointsList());
+    return Outcome.newBuilder()
+        .setRefusal(reserved(message).getRefusal().toBuilder().setLineage(lineage))
         .build();
   }
 

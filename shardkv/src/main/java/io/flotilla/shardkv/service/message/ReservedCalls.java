@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.ReservedCodec;
@@ -8,7 +9,9 @@ import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.ReservedStepRequest;
 import io.flotilla.v1.ReservedStepResponse;
 import java.util.Optional;
 
@@ -17,7 +20,7 @@ public final class ReservedCalls {
   private ReservedCalls() {}
 
   static Optional<String> problemOf(Operation operation) {
-    if (operation.hasReservation()) {
+    if (!operation.hasReservedStep()) {
       return Optional.empty();
     }
     if (ReservedCodec.command(operation).isEmpty()) {
@@ -30,6 +33,15 @@ public final class ReservedCalls {
         : Optional.of("a key does not belong to shard " + shard);
   }
 
+  /** The lowest feature level at which a step is admitted. */
+  public static int levelOf(ReservedStepRequest step) {
+    return step.hasLineage()
+            || step.hasEndLeases()
+            || step.getReserve().getPurpose() == Purpose.DEMOTED
+        ? FeatureLevel.FIFTH
+        : FeatureLevel.FOURTH;
+  }
+
   /** The answer for a shard that {@code machine} serves. */
   public static Outcome look(KvMachine machine, Operation request) {
     int shard = request.getShard();
@@ -39,13 +51,19 @@ public final class ReservedCalls {
       ReservationResponse.Builder response =
           ReservationResponse.newBuilder()
               .setPurposeValue(reservation.use().code())
-              .setWriter(reservation.writer())
-              .setRecovered(reservation.content() == Reservation.Content.RECOVERED)
-              .setMemo(reservation.memo())
-              .setMomentMs(reservation.momentMillis())
-              .setRows(machine.shard(shard).tally().rows())
-              .setCounter(machine.shard(shard).tally().counter())
-              .setShardCount(request.getShardCount());
+              .setLineage(ReservedCodec.message(reservation.lineage()));
+      // SAFETY a-role-shows-no-memo: every user may ask, and a standby's memo has password hashes
+      if (request.hasRole()) {
+        return Outcome.newBuilder().setRole(response).build();
+      }
+      response
+          .setWriter(reservation.writer())
+          .setRecovered(reservation.content() == Reservation.Content.RECOVERED)
+          .setMemo(reservation.memo())
+          .setMomentMs(reservation.momentMillis())
+          .setRows(machine.shard(shard).tally().rows())
+          .setCounter(machine.shard(shard).tally().counter())
+          .setShardCount(request.getShardCount());
       if (note > 0) {
         machine.note(shard, note).ifPresent(response::setNote);
       }
@@ -56,9 +74,12 @@ public final class ReservedCalls {
   }
 
   static Outcome stepped(Answer answer) {
+    boolean hasMore = answer.kind() == Answer.Kind.RANGE_GOES_ON;
     return Outcome.newBuilder()
         .setReservedStep(
-            ReservedStepResponse.newBuilder().setDone(answer.kind() == Answer.Kind.STORED))
+            ReservedStepResponse.newBuilder()
+                .setDone(hasMore || answer.kind() == Answer.Kind.STORED)
+                .setMore(hasMore))
         .build();
   }
 }

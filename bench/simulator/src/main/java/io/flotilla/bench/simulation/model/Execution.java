@@ -172,7 +172,7 @@ final class Execution {
       case PUT_WITH ->
           put(call.getPutWith()).map(outcome::setPutWith).orElseGet(INVALID::toBuilder);
       case TOUCH -> touch(call.getTouch()).map(outcome::setTouch).orElseGet(INVALID::toBuilder);
-      case LEASE, SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, REQUEST_NOT_SET ->
+      case LEASE, SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, ROLE, REQUEST_NOT_SET ->
           throw new AssertionError("the model does not know " + call.getRequestCase());
     };
   }
