@@ -65,6 +65,12 @@ public final class DirectSeams implements CopySeams {
 
   @Override
   public Display progress(String what) {
-    throw new UnsupportedOperationException();
+    return new Display() {
+      @Override
+      public void at(long done, double fraction) {}
+
+      @Override
+      public void end(String verb, long done) {}
+    };
   }
 }

@@ -159,6 +159,21 @@ class ColdRowsTest {
     assertThat(pages.found).hasSize(1);
   }
 
+  @Test
+  void pageLeavesOutAShardThatFrozeWhileItsFilesWereRead() {
+    Pages pages = new Pages();
+    machine.reads().page(List.of(SHARD), Pages.query(bytes(""), bytes(""), 9), pages);
+    Stamp move = new Stamp(2, SHARD, 2, GROUP);
+    apply(new KvCommand.BeginExport(move, 2, 1), new KvCommand.Freeze(move));
+
+    for (int reads = 0; reads < 2; reads++) {
+      readLoop.run();
+      simulation.runFor(HOUR);
+    }
+
+    assertThat(pages.found).containsExactly(new ScanPage(List.of(), false, List.of(), List.of()));
+  }
+
   private static KvCommand put(String key, long seq) {
     return new KvCommand.Mutate(
         SHARD, new OpId(EARLY, seq, seq), bytes(key), new Change.Put(bytes("value")));

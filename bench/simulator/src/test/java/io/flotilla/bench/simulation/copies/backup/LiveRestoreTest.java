@@ -1,0 +1,75 @@
+package io.flotilla.bench.simulation.copies.backup;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.line.JsonLine;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A restore into a cluster whose clients have gone on writing since the backup. */
+final class LiveRestoreTest {
+  private final CopyScene scene = new CopyScene();
+
+  LiveRestoreTest() {
+    scene.put("p/changed", "saved");
+    scene.put("p/deleted", "saved");
+    scene.backUp();
+    scene.put("p/changed", "later");
+    scene.await(scene.client.delete("p/deleted"));
+    scene.put("p/added", "later");
+    scene.put("outside", "later");
+  }
+
+  @Test
+  void replacedPrefixHasExactlyTheKeysOfTheBackup() {
+    restore(Restore.Mode.REPLACE, Restore.Sequel.NONE);
+
+    assertThat(get("p/changed")).contains("saved");
+    assertThat(get("p/deleted")).contains("saved");
+    assertThat(get("p/added")).isEmpty();
+    assertThat(get("outside")).contains("later");
+  }
+
+  @Test
+  void onlyMissingLeavesWhatClientsHaveWritten() {
+    restore(Restore.Mode.ONLY_MISSING, Restore.Sequel.NONE);
+
+    assertThat(get("p/changed")).contains("later");
+    assertThat(get("p/deleted")).contains("saved");
+    assertThat(get("p/added")).contains("later");
+  }
+
+  @Test
+  void onlyMissingBringsBackTheLastArchivedValue() {
+    restore(
+        Restore.Mode.ONLY_MISSING,
+        sink -> {
+          // It fills a batch, so the next change cannot take its place there.
+          sink.write(change("p/deleted", "x".repeat(512 << 10)));
+          sink.write(change("p/deleted", "last"));
+        });
+
+    assertThat(get("p/deleted")).contains("last");
+  }
+
+  private void restore(Restore.Mode mode, Restore.Sequel sequel) {
+    Restore.Options options =
+        new Restore.Options(mode, copyFromUtf8("p/"), copyFromUtf8("p/"), Set.of(), false);
+    scene.run(
+        (job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(BackupSeries.choose(series), sequel));
+  }
+
+  private Optional<String> get(String key) {
+    return scene.await(scene.client.get(key));
+  }
+
+  private static JsonLine.Change change(String key, String value) {
+    return new JsonLine.Change(copyFromUtf8(key), Optional.of(copyFromUtf8(value)), 0);
+  }
+}

@@ -1,0 +1,120 @@
+package io.flotilla.bench.simulation.copies.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.copies.SimProcess;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.backup.ArchiveJob;
+import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.backup.Verification;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The backups in a bucket stay usable while others are written, pruned or deleted. */
+final class SeriesRacesTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final String LIST = "SHA256SUMS";
+
+  private final CopyScene scene = new CopyScene();
+  private final List<String> written = new ArrayList<>();
+
+  SeriesRacesTest() {
+    scene.bucket.onWritten((path, content) -> written.add(path));
+    scene.put("first", "1");
+  }
+
+  @Test
+  void overtakenBackupKeepsItsFilesAndDisplacesNoLaterOne() {
+    SimProcess slow = scene.startBackup();
+    scene.until("its records are stored", () -> writtenWith("/records-").findAny().isPresent());
+    scene.simulation.node(slow.name()).pause(5 * SECOND);
+
+    scene.put("second", "2");
+    scene.backUp();
+    scene.finish(slow);
+
+    assertThat(recordsOfBackups()).containsExactly(1L, 2L);
+  }
+
+  /** The bucket deletes the files of a directory in any order, so there are several rounds. */
+  @Test
+  void prunedBackupNeverLooksCompleteWithoutAllItsFiles() {
+    scene.backUp();
+    for (int round = 1; round <= 5; round++) {
+      List<String> files = writtenWith("/0000000" + round + "-").toList();
+      SimProcess next = scene.startBackup();
+
+      scene.until("the pruning begins", () -> !files.stream().allMatch(scene.bucket::has));
+
+      assertThat(files).filteredOn(scene.bucket::has).noneMatch(path -> path.endsWith(LIST));
+      scene.finish(next);
+    }
+  }
+
+  @Test
+  void archiverReplacesDeletedBackupsBeforeItReportsAgain() {
+    Reports reports = new Reports();
+    SimProcess archiver =
+        scene.start(
+            (job, series) ->
+                new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), reports)
+                    .run());
+    scene.until("the first report", () -> reports.count == 1);
+
+    scene.bucket.deleteAll(path -> path.startsWith("series/00000001-"));
+    scene.put("first", "changed");
+    scene.until("the next report", () -> reports.count == 2);
+    archiver.kill();
+
+    assertThat(recordsOfBackups()).containsExactly(1L);
+  }
+
+  /** Half of the failed requests take effect, so it takes some attempts until a list arrives. */
+  @Test
+  void backupIsWholeIfItsListArrivesWithoutAnAnswer() {
+    for (int attempt = 0; attempt < 20 && writtenWith(LIST).findAny().isEmpty(); attempt++) {
+      written.clear();
+      long failures = scene.bucket.failures();
+      SimProcess backup = scene.startBackup();
+      scene.until("only the list is left", () -> writtenWith("backup.json").findAny().isPresent());
+      scene.bucket.fail(1);
+      scene.until("its upload fails", () -> scene.bucket.failures() > failures);
+      scene.bucket.fail(0);
+      scene.until("the backup gives up", () -> backup.failure().isPresent());
+    }
+
+    assertThat(recordsOfBackups()).containsExactly(1L);
+  }
+
+  private Stream<String> writtenWith(String part) {
+    return written.stream().filter(path -> path.contains(part));
+  }
+
+  /** Reads every good backup, from the highest number down, and counts the records of each. */
+  private List<Long> recordsOfBackups() {
+    List<Long> records = new ArrayList<>();
+    scene.run(
+        (job, series) -> {
+          for (SavedBackup backup : BackupSeries.good(series)) {
+            records.add(new Verification(job.seams()).read(backup).records());
+          }
+        });
+    return records;
+  }
+
+  private static final class Reports implements ArchiveJob.Listener {
+    int count;
+
+    @Override
+    public void backedUp(Cut cut) {}
+
+    @Override
+    public void archived(Cut cut) {
+      count++;
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.flotilla.copies.backup;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.line.JsonLine;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** The changed keys that a restore holds in memory are limited to 128 MiB. */
+final class LastChangesTest {
+  /** All keys share these bytes. With its number and its entry, each key counts as 4 KiB. */
+  private static final ByteString PADDING = ByteString.copyFrom(new byte[4_096 - 128 - 6]);
+
+  private static final int KEYS_MAX = 32_768;
+
+  @Test
+  void firstKeyAboveTheLimitIsRefusedWithAdvice() {
+    assertThatExceptionOfType(CopyFailure.class)
+        .isThrownBy(() -> new LastChanges(tooMany(LastChangesTest::key), ByteString.EMPTY))
+        .withMessageContainingAll("over " + KEYS_MAX + " keys", "give a longer --prefix")
+        .extracting(CopyFailure::kind)
+        .isEqualTo(CopyFailure.Kind.BAD_INPUT);
+  }
+
+  @Test
+  void keysOutsideThePrefixDoNotCount() throws IOException {
+    LastChanges last = new LastChanges(tooMany(LastChangesTest::key), copyFromUtf8("10000"));
+
+    assertThat(last.replaces(key(9))).isTrue();
+    assertThat(last.replaces(key(10))).isFalse();
+  }
+
+  @Test
+  void keyThatChangesOftenCountsOnce() throws IOException {
+    ByteString key = key(0);
+
+    assertThat(new LastChanges(tooMany(number -> key), ByteString.EMPTY).replaces(key)).isTrue();
+  }
+
+  private static Restore.Sequel tooMany(IntFunction<ByteString> keys) {
+    return sink -> {
+      for (int number = 0; number <= KEYS_MAX; number++) {
+        sink.write(new JsonLine.Change(keys.apply(number), Optional.empty(), 0));
+      }
+    };
+  }
+
+  private static ByteString key(int number) {
+    return copyFromUtf8(Integer.toString(100_000 + number)).concat(PADDING);
+  }
+}
