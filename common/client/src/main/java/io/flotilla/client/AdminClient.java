@@ -31,6 +31,7 @@ import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.QueryRequest;
+import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
@@ -174,6 +175,14 @@ public final class AdminClient {
         Controller.QUERY,
         QueryRequest.newBuilder().setVersion(version).build(),
         response -> ShardMaps.decode(response.getMap()));
+  }
+
+  /** Returns the id of the cluster. Unlike {@link #status}, it waits for no group. */
+  public CompletableFuture<String> clusterId() {
+    return call(
+        Controller.QUERY,
+        QueryRequest.newBuilder().setVersion(-1).build(),
+        QueryResponse::getCluster);
   }
 
   /** Returns the moves in progress and, if {@code finished} is set, the latest finished ones. */

@@ -128,7 +128,8 @@ final class Reads {
       if (operation.request().hasGet()) {
         get(group, operation, false);
       } else if (group.machine().isOpen()) {
-        operation.complete(ReservedCalls.look(group.machine(), operation.request()));
+        operation.complete(
+            ReservedCalls.look(group.machine(), operation.request(), level.getAsInt()));
       } else {
         operation.complete(Refusals.notLeader(0));
       }

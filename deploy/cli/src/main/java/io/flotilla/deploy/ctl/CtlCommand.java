@@ -6,7 +6,9 @@ import io.flotilla.deploy.backup.VerifyBackupCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.mirror.DemoteCommand;
 import io.flotilla.deploy.mirror.PromoteCommand;
+import io.flotilla.deploy.mirror.SwitchOverCommand;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -48,7 +50,9 @@ public final class CtlCommand extends FlotillaCommand {
             new BackupCommand(shell),
             new VerifyBackupCommand(shell),
             new RestoreCommand(shell),
+            new SwitchOverCommand(shell),
             new PromoteCommand(shell),
+            new DemoteCommand(shell),
             new RecoverCommand(shell),
             new RecoverControllerCommand(shell));
     commands.forEach(line::addSubcommand);

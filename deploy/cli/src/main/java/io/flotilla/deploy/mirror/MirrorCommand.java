@@ -1,11 +1,9 @@
 package io.flotilla.deploy.mirror;
 
-import io.flotilla.base.text.Printable;
-import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.Mirror;
-import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.MirrorSetting;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
@@ -13,8 +11,10 @@ import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,11 +25,12 @@ import picocli.CommandLine.Option;
     description =
         "Keep the cluster at --endpoints, the standby, at the newest cut of the cluster at --from, and print each cut."
             + " The standby must be empty at first, and then refuses other writers until ctl promote."
+            + " After a switch-over or a promotion, it demotes the old primary and runs the other way."
             + " Run it again, on any machine, to continue.")
 public final class MirrorCommand extends ClientCommand {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
-  @Mixin private final PrimaryOptions from = new PrimaryOptions();
+  @Mixin private final PairOptions pair = new PairOptions();
 
   @Option(
       names = "--interval",
@@ -39,9 +40,12 @@ public final class MirrorCommand extends ClientCommand {
   private Duration interval = Duration.ofSeconds(5);
 
   @Option(
-      names = "--no-users",
-      description = "Do not give the standby the primary's users at its promotion.")
-  private boolean withoutUsers;
+      names = "--lost-writes",
+      paramLabel = "FILE",
+      description =
+          "Save the writes that the primary lacks in FILE, and undo them in its standby."
+              + " Without this, the mirror stops at such writes.")
+  private Optional<Path> lostWrites = Optional.empty();
 
   public MirrorCommand(Shell shell) {
     super(shell);
@@ -53,10 +57,8 @@ public final class MirrorCommand extends ClientCommand {
         || interval.toSeconds() > Duration.ofHours(1).toSeconds()) {
       throw CommandFailure.usage("--interval must be between 100ms and 1h");
     }
-    ClientConfig config = from.config(shell()).withDeadline(timeout());
-    // A cluster without TLS has no users.
-    boolean withUsers = !withoutUsers && config.tls().isEnabled();
-    try (FlotillaClient primary = FlotillaClient.connect(config);
+    Optional<LostWritesFile> file = lostWrites.map(path -> new LostWritesFile(path, shell()));
+    try (FlotillaClient primary = pair.connect(shell(), timeout());
         SignalStop signals = new SignalStop(shell(), () -> {})) {
       if (!isShared()) {
         signals.armService();
@@ -70,25 +72,19 @@ public final class MirrorCommand extends ClientCommand {
                           loop,
                           System::currentTimeMillis,
                           interval,
-                          withUsers,
+                          pair.withUsers(),
+                          file.map(LostWrites.class::cast),
                           new Lines()))
                   .run());
+    } finally {
+      file.ifPresent(LostWritesFile::close);
     }
     return Exit.DONE;
   }
 
-  private final class Lines implements MirrorListener {
-    private static final long REPEAT_NANOS = 60_000_000_000L;
-
-    private String lastProblem = "";
-    private long warnedNanos;
-
-    @Override
-    public void copying(boolean isAfterGap) {
-      shell()
-          .say(
-              "%scopying all keys; the standby cannot be promoted until that is done",
-              isAfterGap ? "the primary no longer has the changes that the standby needs; " : "");
+  private final class Lines extends Notices {
+    Lines() {
+      super(shell());
     }
 
     @Override
@@ -98,17 +94,6 @@ public final class MirrorCommand extends ClientCommand {
           .out()
           .printf(Locale.ROOT, "at %s, %.1f s behind, %d changes%n", cut.time(), lag, changes);
       shell().out().flush();
-    }
-
-    /** An outage is reported once a minute, and not at each retry. */
-    @Override
-    public void warn(String problem) {
-      long now = System.nanoTime();
-      if (!problem.equals(lastProblem) || now - warnedNanos > REPEAT_NANOS) {
-        shell().warn(Printable.of(problem));
-        lastProblem = problem;
-        warnedNanos = now;
-      }
     }
   }
 }

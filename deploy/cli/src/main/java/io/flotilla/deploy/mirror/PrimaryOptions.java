@@ -16,15 +16,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The address, TLS files and login for the primary. None is taken from those for the standby. */
+/** The TLS files and login for the primary. None is taken from those for the standby. */
 final class PrimaryOptions {
-  @Option(
-      names = "--from",
-      required = true,
-      paramLabel = "ENDPOINTS",
-      description = "Client ports of any nodes of the primary, separated by commas.")
-  private String endpoints = "";
-
   @Option(names = "--from-ca", paramLabel = "FILE", description = "For TLS: the primary's CA.")
   private Optional<Path> ca = Optional.empty();
 
@@ -61,7 +54,7 @@ final class PrimaryOptions {
   private Optional<Path> tokenFile = Optional.empty();
 
   /** The options mean what those without "from" mean, so the same code checks them. */
-  ClientConfig config(Shell shell) {
+  ClientConfig config(Shell shell, String endpoints) {
     if (endpoints.replace(",", "").isBlank()) {
       throw CommandFailure.usage("--from needs the address of a node of the primary");
     }

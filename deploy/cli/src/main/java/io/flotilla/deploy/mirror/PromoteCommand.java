@@ -1,31 +1,55 @@
 package io.flotilla.deploy.mirror;
 
-import io.flotilla.base.text.Reasons;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.deploy.command.ClientCommand;
-import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Makes a standby a cluster of its own. */
+/** Opens a standby or a demoted cluster to all writers. */
 @Command(
     name = "promote",
     description =
         "Open a standby to all writers, and print the moment of the primary that it has reached."
-            + " It needs neither the primary nor the mirror, and can be run again after a failure."
-            + " It does not stop the primary.")
+            + " Later writes of the primary are lost, so use ctl switch-over while that is healthy."
+            + " It demotes the primary if that answers, but needs neither it nor the mirror."
+            + " It also opens a demoted cluster again, and can be run again after a failure.")
 public final class PromoteCommand extends ClientCommand {
+  /** A primary that was not named is probably lost, and a script waits for this command. */
+  private static final Duration UNNAMED_DEADLINE = Duration.ofSeconds(3);
+
   @Option(
       names = "--force",
       description =
-          "Promote even in the middle of a full copy, or after the standby has lost shards."
-              + " Keys may then be missing or outdated, and transactions torn.")
+          "Promote even in the middle of the first copy, or after the standby has lost shards."
+              + " Keys may then be missing or outdated, and transactions torn."
+              + " Open a demoted cluster even if its successor does not answer.")
   private boolean force;
+
+  @Option(
+      names = "--detach",
+      description =
+          "Make the standby a cluster of its own, and leave the primary and its clients alone.")
+  private boolean detach;
+
+  @Option(
+      names = "--from",
+      paramLabel = "ENDPOINTS",
+      description =
+          "Client ports of the other cluster; else those last known."
+              + " Without any --from-* option, the login is the same as for this cluster.")
+  private Optional<String> from = Optional.empty();
+
+  @Mixin private final PrimaryOptions login = new PrimaryOptions();
+
+  private volatile Optional<FlotillaClient> other = Optional.empty();
 
   public PromoteCommand(Shell shell) {
     super(shell);
@@ -33,26 +57,37 @@ public final class PromoteCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    Optional<Promotion.Reached> reached;
+    // A mistake in the options must show before anything is promoted.
+    other = from.map(named -> connect(named, timeout()));
     try {
-      reached =
-          StandbyRun.of(loop -> new Promotion(client, loop, System::currentTimeMillis, force).run())
-              .orElseThrow(
-                  () -> CommandFailure.of(Exit.UNKNOWN, "interrupted; run ctl promote again"));
-    } catch (FlotillaException failure) {
-      if (failure.isDenial()) {
-        throw failure;
-      }
-      String reason = Reasons.of(failure).replace("; nothing was changed", "");
-      throw CommandFailure.of(
-          Exit.afterAnEffect(Exit.of(failure.code())),
-          "the promotion is not finished: %s; run ctl promote again",
-          reason);
+      StandbyRun.toEnd(
+              "promotion",
+              "ctl promote",
+              loop ->
+                  new Promotion(
+                          client,
+                          this::other,
+                          loop,
+                          System::currentTimeMillis,
+                          force,
+                          detach,
+                          new Notices(shell()))
+                      .run())
+          .ifPresent(moment -> shell().out().println(moment.time()));
+    } finally {
+      other.ifPresent(FlotillaClient::close);
     }
-    reached.ifPresentOrElse(
-        moment -> shell().out().println(moment.time()),
-        () -> shell().warn("the cluster is promoted, but its keys are no moment of the primary"));
     shell().out().flush();
     return Exit.DONE;
+  }
+
+  private FlotillaClient other(List<String> known) {
+    other = other.or(() -> Optional.of(connect(String.join(",", known), UNNAMED_DEADLINE)));
+    return other.orElseThrow();
+  }
+
+  private FlotillaClient connect(String endpoints, Duration deadline) {
+    ClientConfig config = login.config(shell(), endpoints).withDeadline(deadline);
+    return FlotillaClient.connect(config.tls().isEnabled() ? config : config.withTls(tls()));
   }
 }

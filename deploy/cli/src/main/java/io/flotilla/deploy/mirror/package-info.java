@@ -1,2 +1,2 @@
-/** The commands that keep a standby and promote it. Their logic is in {@code copies/mirror}. */
+/** The commands that keep a standby and change roles. Their logic is in {@code copies/mirror}. */
 package io.flotilla.deploy.mirror;

@@ -1,78 +1,148 @@
 package io.flotilla.copies.mirror;
 
+import io.flotilla.base.shard.Epochs;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservedRow;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
-/** Copies the primary if need be, and then follows its feed, as one writer. One step at a time. */
+/** Brings a standby from one cut of its primary to the next, as one writer. One step at a time. */
 final class Following {
   private final MirrorSetting setting;
-  private final Supplier<CompletableFuture<Primary.Facts>> askFacts;
   private final Standby standby;
+
   private Primary.Facts facts;
   private CompletableFuture<Primary.Facts> newerFacts;
   private long changes;
 
-  Following(
-      MirrorSetting setting,
-      Supplier<CompletableFuture<Primary.Facts>> askFacts,
-      Standby standby,
-      Primary.Facts facts) {
+  Following(MirrorSetting setting, Standby standby, Primary.Facts facts) {
     this.setting = setting;
-    this.askFacts = askFacts;
     this.standby = standby;
     this.facts = facts;
     this.newerFacts = CompletableFuture.completedFuture(facts);
   }
 
-  /** Brings the standby to a cut from which the feed can continue. */
-  CompletableFuture<Void> catchUp(boolean hasGap) {
-    if (!hasGap && state().getPhase() == StandbyState.Phase.FOLLOWING) {
-      return Steps.done();
-    }
-    // The view comes first, so a standby whose primary is lost during a gap stays promotable.
+  /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
+  CompletableFuture<Void> run() {
+    boolean isAtCut = standby.state().getPhase() == StandbyState.Phase.FOLLOWING;
+    return (isAtCut ? Steps.done() : withView(this::copy))
+        .thenCompose(
+            copied ->
+                Steps.repeat(
+                    setting.loop(),
+                    () -> Changes.orAtGap(follow(), this::closeGap).thenApply(closed -> true)));
+  }
+
+  /** Applies all changes that the primary has acknowledged before this call, as one interval. */
+  CompletableFuture<Void> catchUp() {
+    return Changes.upToNow(
+            setting.loop(), setting.primary(), true, standby.state().getToken(), this::stageChanges)
+        .thenCompose(this::commit);
+  }
+
+  /**
+   * Compares all keys, and applies the differences as one interval. Until then, the standby keeps
+   * the keys that it has.
+   *
+   * @param isLost which of the differences go into {@code lost}
+   */
+  CompletableFuture<Void> repair(LostList lost, Predicate<Differences.Difference> isLost) {
+    return withView(view -> repair(view, lost, isLost));
+  }
+
+  private CompletableFuture<Void> repair(
+      View view, LostList lost, Predicate<Differences.Difference> isLost) {
+    setting.listener().copying(true);
+    changes = 0;
+    Function<List<Differences.Difference>, CompletableFuture<Void>> stage =
+        found -> {
+          found.stream().filter(isLost).forEach(lost::add);
+          return stage(found.stream().map(Differences.Difference::repair).toList());
+        };
+    return standby
+        .recover()
+        .thenCompose(done -> new Differences(view, setting.standby()).walk(setting.loop(), stage))
+        .thenRun(lost::finish)
+        .thenCompose(done -> commit(view.cut()));
+  }
+
+  private CompletableFuture<Void> closeGap(FlotillaException gap) {
+    LostList lost =
+        new LostList(
+            setting,
+            "the primary has been put back or recovered by force, and may have lost writes that the standby has;"
+                + " either promote the standby, or");
+    Function<View, CompletableFuture<Void>> repair =
+        view -> {
+          setting.listener().warn("the primary: " + gap.getMessage());
+          boolean isForked = hasForked(gap, view.cut());
+          return repair(view, lost, found -> isForked && found.copy().isPresent());
+        };
+    // A switch-over ends the feed with a gap too, and has then fenced this writer.
+    return standby.record(standby.state()).thenCompose(held -> withView(repair));
+  }
+
+  /** Counters fall if the disks go back, and jump to a later epoch at a forced recovery. */
+  private boolean hasForked(FlotillaException gap, Cut now) {
+    WatchToken token = WatchToken.parse(standby.state().getToken());
+    long[] known = token.positions(now.cluster(), 0, now.shardCount());
+    return gap.code() == Code.FUTURE_VERSION
+        || IntStream.range(0, known.length)
+            .mapToLong(shard -> now.position(shard) - known[shard])
+            .anyMatch(since -> since < 0 || since > Epochs.CHANGES / 2);
+  }
+
+  private CompletableFuture<Void> withView(Function<View, CompletableFuture<Void>> work) {
     return Primary.ask(setting.primary().view())
         .thenCompose(
             view -> {
-              CompletableFuture<Void> copied = copy(view);
-              return copied
+              CompletableFuture<Void> worked = Steps.done().thenCompose(begun -> work.apply(view));
+              return worked
                   .exceptionally(failure -> null)
                   .thenCompose(ended -> view.release())
-                  .thenCompose(released -> copied);
+                  .thenCompose(released -> worked);
             });
   }
 
+  /** The standby is at no cut yet, so there is nothing to keep, and the keys need no staging. */
   private CompletableFuture<Void> copy(View view) {
-    setting.listener().copying(state().getPhase() == StandbyState.Phase.FOLLOWING);
-    StandbyState reached = at(view.cut());
+    setting.listener().copying(false);
     StandbyState copying =
-        reached.toBuilder().setPhase(StandbyState.Phase.COPYING).clearToken().clearCutMs().build();
-    FullCopy copy = new FullCopy(setting.loop(), view, setting.standby(), standby.writer);
-    long floor = Promotion.floor(reached, setting.wallMillis());
-    // The record comes first, or a promotion would open keys of two moments.
+        at(view.cut()).toBuilder()
+            .setPhase(StandbyState.Phase.COPYING)
+            .clearToken()
+            .clearCutMs()
+            .build();
+    Function<List<Differences.Difference>, CompletableFuture<Void>> write =
+        found -> {
+          changes += found.size();
+          return standby.writer.write(found.stream().map(Differences.Difference::repair).toList());
+        };
     return standby
         .record(copying)
-        .thenCompose(done -> setting.standby().reservations().look())
-        .thenCompose(now -> copy.run(Math.max(floor, now.highestVersion())))
-        .thenCompose(
-            rows ->
-                standby
-                    .record(reached)
-                    .thenRun(() -> setting.listener().reached(view.cut(), rows)));
+        .thenCompose(done -> standby.raise(Promotion.floor(copying, setting.wallMillis())))
+        .thenCompose(done -> new Differences(view, setting.standby()).walk(setting.loop(), write))
+        .thenCompose(done -> commit(view.cut()));
   }
 
-  /** Ends only with a failure. */
-  CompletableFuture<Void> follow() {
-    FeedSpec spec =
-        FeedSpec.all().from(WatchToken.parse(state().getToken())).every(setting.interval());
+  private CompletableFuture<Void> follow() {
+    WatchToken token = WatchToken.parse(standby.state().getToken());
+    FeedSpec spec = FeedSpec.all().from(token).every(setting.interval());
     return Primary.ask(setting.primary().feedWithLockKeys(spec))
         .thenCompose(
             feed -> {
@@ -80,7 +150,7 @@ final class Following {
                 setting
                     .listener()
                     .warn(
-                        "the primary keeps no history on disk, so a pause or a restart causes a full copy; set feed.history-size");
+                        "the primary keeps no history on disk, so the mirror must read all keys after a pause or a restart; set feed.history-size");
               }
               return Steps.repeat(
                       setting.loop(),
@@ -92,55 +162,73 @@ final class Following {
 
   private CompletableFuture<Void> take(FeedEvent event) {
     if (event instanceof FeedEvent.Changes batch) {
-      changes += batch.changes().size();
-      return standby.stage(
-          batch.changes().stream().map(JsonLine.Change::of).map(JsonLine.Change::toRow).toList());
+      return stageChanges(batch.changes());
     }
     if (event instanceof FeedEvent.Resolved resolved) {
       refreshFacts();
-      return standby
-          .commit(at(resolved.cut()))
-          .thenRun(
-              () -> {
-                setting.listener().reached(resolved.cut(), changes);
-                changes = 0;
-              });
+      return commit(resolved.cut());
     }
     setting.listener().warn("the primary: " + ((FeedEvent.Delayed) event).reason());
     // A mirror whose primary is lost learns in this way that the standby was promoted.
-    return standby.record(state());
+    return standby.record(standby.state());
+  }
+
+  private CompletableFuture<Void> stageChanges(List<FeedChange> batch) {
+    return stage(batch.stream().map(JsonLine.Change::of).map(JsonLine.Change::toRow).toList());
+  }
+
+  /** Adds rows to the open interval. */
+  CompletableFuture<Void> stage(List<ReservedRow> rows) {
+    changes += rows.size();
+    return standby.stage(rows);
+  }
+
+  private CompletableFuture<Void> commit(Cut cut) {
+    return standby
+        .commit(at(cut))
+        .thenRun(
+            () -> {
+              setting.listener().reached(cut, changes);
+              changes = 0;
+            });
   }
 
   /** The feed needs no controller, so an interval does not wait for one either. */
   private void refreshFacts() {
     if (newerFacts.isDone()) {
       facts = newerFacts.exceptionally(this::keepFacts).join();
-      newerFacts = askFacts.get();
+      newerFacts = Primary.facts(setting);
+    }
+    if (facts.role().getPurpose() == Purpose.DEMOTED) {
+      setting
+          .listener()
+          .warn(
+              "the primary is demoted, so neither cluster takes writes; run ctl switch-over, or ctl promote at the primary");
     }
   }
 
   private Primary.Facts keepFacts(Throwable thrown) {
-    Throwable cause = Futures.causeOf(thrown);
-    Throwable reason = cause instanceof Primary.Failure marked ? marked.reason : cause;
     if (setting.withUsers()) {
+      Throwable reason =
+          Primary.named(thrown).map(Throwable.class::cast).orElse(Futures.causeOf(thrown));
       setting.listener().warn("the users are not up to date: " + reason.getMessage());
     }
     return facts;
   }
 
   private StandbyState at(Cut cut) {
+    StandbyState before = standby.state();
     long highest = Arrays.stream(cut.positions()).max().orElseThrow();
-    return state().toBuilder()
+    return before.toBuilder()
         .setPhase(StandbyState.Phase.FOLLOWING)
         .setToken(cut.token().toString())
         .setCutMs(cut.time().toEpochMilli())
-        .setHighestVersion(Math.max(highest, state().getHighestVersion()))
-        .setHighestEpoch(Math.max(facts.highestEpoch(), state().getHighestEpoch()))
+        .setHighestVersion(Math.max(highest, before.getHighestVersion()))
+        .setHighestEpoch(Math.max(Primary.highestEpoch(facts.map()), before.getHighestEpoch()))
         .setUsers(facts.users().toByteString())
+        .setLineage(Lineages.after(cut.cluster(), facts.role().getLineage()).toByteString())
+        .clearPrimaryEndpoints()
+        .addAllPrimaryEndpoints(Lineages.endpoints(facts.map()))
         .build();
-  }
-
-  private StandbyState state() {
-    return standby.state().orElseThrow();
   }
 }

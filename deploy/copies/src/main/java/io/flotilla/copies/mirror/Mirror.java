@@ -4,36 +4,36 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.Futures;
-import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.Purpose;
-import io.flotilla.v1.UserList;
+import io.flotilla.v1.ReservationResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Keeps a standby at the newest cut of its primary. It keeps no state that it could not read from
- * the standby again. After any failure it starts anew as another writer, which fences its own calls
- * in flight. One step at a time.
+ * Keeps one cluster of a pair at the newest cut of the other, whichever is the primary. It keeps no
+ * state that it could not read from the clusters again. After any failure it starts anew as another
+ * writer, which fences its own calls in flight. One step at a time.
  */
 public final class Mirror {
   private static final long RETRY_NANOS = 1_000_000_000;
 
-  private final MirrorSetting setting;
-  private final Primary primary;
-  private final Reservations reservations;
+  /** A command that has changed nothing in the standby for this long is taken to be dead. */
+  private static final long COMMAND_IDLE_NANOS = 10_000_000_000L;
 
-  /** The newest writer that this mirror has tried to be; 0 before its first. */
+  private MirrorSetting setting;
+
+  /** The newest writer that this mirror has tried to be in its direction; 0 before its first. */
   private long writer;
 
-  private boolean hasGap;
+  private boolean hasStarted;
+  private ReservationResponse commandsState = ReservationResponse.getDefaultInstance();
+  private long commandsStateNanos;
 
   public Mirror(MirrorSetting setting) {
     this.setting = setting;
-    this.primary = new Primary(setting.primary(), setting.withUsers());
-    this.reservations = setting.standby().reservations();
   }
 
   /**
@@ -43,124 +43,170 @@ public final class Mirror {
   public CompletableFuture<Void> run() {
     return Steps.repeat(
         setting.loop(),
-        () -> attempt().exceptionallyCompose(this::pauseOrFail).thenApply(paused -> true));
+        () ->
+            Site.of(setting.standby())
+                .thenCompose(this::attempt)
+                .exceptionallyCompose(this::pauseOrFail)
+                .thenApply(ended -> true));
   }
 
-  private CompletableFuture<Void> attempt() {
-    return reservations
-        .look()
+  private CompletableFuture<Void> attempt(Site target) {
+    if (isHeldByCommand(target)) {
+      return pause();
+    }
+    return switch (target.role()) {
+      case STANDBY -> follow(target);
+      case PROMOTING -> Promotion.finish(target, false, setting.wallMillis());
+      case PRIMARY, DEMOTED -> findDirection(target);
+      case RESTORING ->
+          throw new StandbyRefusal(
+              "the cluster at --endpoints is being restored, and cannot become a standby");
+    };
+  }
+
+  private boolean isHeldByCommand(Site target) {
+    Standing seen = target.standing();
+    long finished = target.state().map(StandbyState::getFinishedWriter).orElse(0L);
+    if (seen.purpose().isEmpty() || !seen.hasBriefWriter() || seen.writer() == finished) {
+      return false;
+    }
+    ReservationResponse state =
+        ReservationResponse.newBuilder().setWriter(seen.writer()).setMemo(seen.memo()).build();
+    if (!state.equals(commandsState)) {
+      commandsState = state;
+      commandsStateNanos = setting.loop().nanoTime();
+    }
+    return setting.loop().nanoTime() - commandsStateNanos < COMMAND_IDLE_NANOS;
+  }
+
+  /** A login that is no admin of the primary is enough to begin a standby, but for nothing else. */
+  private CompletableFuture<Void> findDirection(Site target) {
+    CompletableFuture<Optional<Site>> source = Site.of(setting.primary()).thenApply(Optional::of);
+    return Primary.ask(Steps.orElse(source, Code.PERMISSION_DENIED, Optional.empty()))
         .thenCompose(
-            seen -> {
-              checkStandby(seen);
-              return primary
-                  .cut()
-                  .thenCombine(
-                      setting.standby().admin().status(),
-                      (cut, status) -> checkPair(seen, cut.cluster(), status.getCluster()))
-                  .thenCompose(name -> facts().thenCompose(facts -> follow(seen, name, facts)));
+            found -> {
+              if (found.isEmpty() && target.promotion().isPresent()) {
+                throw promoted(
+                    "; only an admin of the old primary can demote that and mirror to it");
+              }
+              return found.map(site -> findDirection(site, target)).orElseGet(() -> follow(target));
             });
   }
 
-  private void checkStandby(Standing seen) {
-    if (seen.purpose().equals(Optional.of(Purpose.RESTORE))) {
-      throw new StandbyRefusal(
-          "the cluster at --endpoints is being restored, and cannot become a standby");
+  private CompletableFuture<Void> findDirection(Site source, Site target) {
+    if (source.succeeds(target)) {
+      return becomeWriter(target)
+          .thenCompose(next -> WayBack.run(setting, source, target, next))
+          .thenAccept(standby -> {});
     }
-    Optional<StandbyState> state = Standby.stateOf(seen.memo());
-    checkNotPromoted(state);
-    boolean hadAllShards = state.filter(known -> !known.getToken().isEmpty()).isPresent();
+    boolean isTakingOver =
+        source.role() == Site.Role.PROMOTING
+            && source.state().orElseThrow().getPrimary().equals(target.name());
+    if (target.succeeds(source) || source.isStandbyOf(target) || isTakingOver) {
+      setting = setting.turned();
+      writer = 0;
+      setting.listener().tell("the mirror now runs from " + target.name() + " to " + source.name());
+      return Steps.done();
+    }
+    // The two looks were not at one moment, and the first may be long ago.
+    return target
+        .again()
+        .thenCompose(
+            now ->
+                now.standing().writer() == target.standing().writer() ? follow(now) : Steps.done());
+  }
+
+  private CompletableFuture<Void> follow(Site target) {
+    checkStandby(target);
+    return Primary.cut(setting.primary())
+        .thenApply(cut -> checkPair(target, cut.cluster()))
+        .thenCompose(
+            name -> Primary.facts(setting).thenCompose(facts -> follow(target, name, facts)));
+  }
+
+  private CompletableFuture<Void> follow(Site target, String name, Primary.Facts facts) {
+    return (hasStarted ? Steps.done() : warnUnlessAdmin())
+        .thenCompose(done -> becomeWriter(target))
+        .thenCompose(next -> Standby.take(setting.loop(), target, next))
+        .thenCompose(
+            standby -> {
+              // SAFETY promoted-stays-promoted: the mirror would undo a promotion that is recorded
+              if (standby.site.role() != Site.Role.STANDBY) {
+                return Steps.done();
+              }
+              return begin(standby, checkPair(standby.site, name))
+                  .thenCompose(done -> new Following(setting, standby, facts).run());
+            });
+  }
+
+  private CompletableFuture<Void> warnUnlessAdmin() {
+    return Steps.onFailure(
+        Primary.ask(setting.primary().reservations().first()).thenAccept(allowed -> {}),
+        FlotillaException::isDenial,
+        denied -> {
+          setting
+              .listener()
+              .warn(
+                  "the mirror is no admin of the primary, so it can neither demote it after a promotion nor turn round");
+          return Steps.done();
+        });
+  }
+
+  private CompletableFuture<ReservedWriter> becomeWriter(Site target) {
+    return target
+        .nextWriter(false)
+        .thenApply(
+            next -> {
+              writer = next.id();
+              hasStarted = true;
+              return next;
+            });
+  }
+
+  private void checkStandby(Site target) {
+    Standing seen = target.standing();
+    if (target.role() == Site.Role.DEMOTED) {
+      throw new StandbyRefusal(
+          "the cluster %s is demoted, and can follow only its successor, with the login of an admin",
+          target.name());
+    }
+    if (target.promotion().isPresent()) {
+      throw promoted("");
+    }
+    boolean hadAllShards = target.state().filter(known -> !known.getToken().isEmpty()).isPresent();
     if (seen.isRecovered() || (hadAllShards && !seen.isWhole())) {
       throw Standby.lost();
     }
-    if (writer != 0 && seen.writer() > writer) {
-      throw takenOver();
+    if (writer != 0 && seen.writer() > writer && !seen.hasBriefWriter()) {
+      throw new StandbyRefusal("another mirror has taken the standby over");
     }
   }
 
-  private static void checkNotPromoted(Optional<StandbyState> state) {
-    // SAFETY promoted-stays-promoted: the mirror would undo what applications have written
-    if (state.filter(known -> known.getPhase() == StandbyState.Phase.PROMOTED).isPresent()) {
-      throw new StandbyRefusal("the standby has been promoted, and follows no primary any more");
+  private static String checkPair(Site target, String name) {
+    requireTwo(name, target);
+    String followed = target.state().map(StandbyState::getPrimary).orElse(name);
+    if (!followed.equals(name)) {
+      throw new StandbyRefusal("the standby follows the cluster %s, not %s", followed, name);
     }
-  }
-
-  private static String checkPair(Standing seen, String primaryName, String standbyName) {
-    if (primaryName.equals(standbyName)) {
-      throw new FlotillaException(
-          Code.INVALID_ARGUMENT, "--endpoints and --from name the same cluster, " + primaryName);
-    }
-    Optional<StandbyState> state = Standby.stateOf(seen.memo());
-    checkPrimary(state, primaryName);
-    if (seen.purpose().isEmpty() && seen.rows() > 0) {
+    if (target.role() == Site.Role.PRIMARY && target.standing().rows() > 0) {
       throw holdsData();
     }
-    return primaryName;
+    return name;
   }
 
-  private static void checkPrimary(Optional<StandbyState> state, String name) {
-    String followed = state.map(StandbyState::getPrimary).orElse(name);
-    if (!followed.equals(name)) {
-      throw new StandbyRefusal("the standby follows the cluster " + followed + ", not " + name);
+  static void requireTwo(String primary, Site standby) {
+    if (primary.equals(standby.name())) {
+      throw new FlotillaException(
+          Code.INVALID_ARGUMENT, "--endpoints and --from name the same cluster, " + primary);
     }
-  }
-
-  /** Without users of its own, the standby would show all keys to everyone with a certificate. */
-  private CompletableFuture<Primary.Facts> facts() {
-    return primary
-        .facts()
-        .thenCompose(
-            facts ->
-                facts.users().getUsersCount() == 0
-                    ? CompletableFuture.completedFuture(facts)
-                    : setting
-                        .standby()
-                        .admin()
-                        .users()
-                        .handle((own, failure) -> requireUsers(own, failure))
-                        .thenApply(checked -> facts));
-  }
-
-  private static boolean requireUsers(UserList own, Throwable failure) {
-    boolean isPlaintext =
-        failure != null
-            && Futures.causeOf(failure) instanceof FlotillaException known
-            && known.code() == Code.INVALID_ARGUMENT;
-    if (failure != null && !isPlaintext) {
-      throw new CompletionException(Futures.causeOf(failure));
-    }
-    if (isPlaintext || own.getUsersCount() == 0) {
-      throw new StandbyRefusal(
-          "the primary has users and the standby has none; add an admin to the standby, or give --no-users");
-    }
-    return true;
-  }
-
-  private CompletableFuture<Void> follow(Standing seen, String name, Primary.Facts facts) {
-    return reservations
-        .next(seen)
-        .thenCompose(
-            next -> {
-              writer = next.id();
-              return Standby.take(setting.loop(), reservations, next);
-            })
-        .thenCompose(
-            standby -> {
-              checkNotPromoted(standby.state());
-              checkPrimary(standby.state(), name);
-              Following following = new Following(setting, this::facts, standby, facts);
-              return begin(standby, name)
-                  .thenCompose(done -> following.catchUp(hasGap))
-                  .thenRun(() -> hasGap = false)
-                  .thenCompose(done -> following.follow());
-            });
   }
 
   private static CompletableFuture<Void> begin(Standby standby, String name) {
-    if (standby.state().isPresent()) {
+    if (standby.site.state().isPresent()) {
       return standby.recover();
     }
     // An application has written between the look and the reservation.
-    if (standby.taken.rows() > 0) {
+    if (standby.site.standing().rows() > 0) {
       return standby
           .writer
           .release(0)
@@ -170,33 +216,29 @@ public final class Mirror {
   }
 
   private CompletableFuture<Void> pauseOrFail(Throwable thrown) {
-    Throwable cause = Futures.causeOf(thrown);
-    boolean isOfPrimary = cause instanceof Primary.Failure;
-    Throwable reason = cause instanceof Primary.Failure marked ? marked.reason : cause;
-    if (!(reason instanceof FlotillaException failure)) {
-      return CompletableFuture.failedFuture(cause);
-    }
+    FlotillaException failure =
+        Primary.named(thrown).orElseThrow(() -> new CompletionException(Futures.causeOf(thrown)));
+    // The next look shows who has taken the standby over.
     if (failure.code() == Code.RESERVED) {
-      return reservations
-          .look()
-          .handle((seen, unknown) -> seen != null && seen.isRecovered())
-          .thenCompose(
-              isLost -> CompletableFuture.failedFuture(isLost ? Standby.lost() : takenOver()));
+      return pause();
     }
-    String problem = (isOfPrimary ? "the primary: " : "the standby: ") + failure.getMessage();
-    if (writer == 0 || failure.isDenial() || failure.code() == Code.INVALID_ARGUMENT) {
-      return CompletableFuture.failedFuture(new FlotillaException(failure.code(), problem));
+    if (!hasStarted || failure.isDenial() || failure.code() == Code.INVALID_ARGUMENT) {
+      throw failure;
     }
-    hasGap |= failure.code() == Code.TOO_OLD || failure.code() == Code.FUTURE_VERSION;
-    setting.listener().warn(problem);
+    setting.listener().warn(String.valueOf(failure.getMessage()));
+    return pause();
+  }
+
+  private CompletableFuture<Void> pause() {
     CompletableFuture<Void> paused = new CompletableFuture<>();
     EventLoop loop = setting.loop();
     loop.execute(() -> loop.schedule(RETRY_NANOS, () -> paused.complete(null)));
     return paused;
   }
 
-  private static StandbyRefusal takenOver() {
-    return new StandbyRefusal("another mirror or a promotion has taken the standby over");
+  private static StandbyRefusal promoted(String advice) {
+    return new StandbyRefusal(
+        "the standby has been promoted, and follows no primary any more%s", advice);
   }
 
   private static StandbyRefusal holdsData() {

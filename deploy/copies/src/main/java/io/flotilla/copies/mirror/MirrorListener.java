@@ -2,14 +2,17 @@ package io.flotilla.copies.mirror;
 
 import io.flotilla.client.cut.Cut;
 
-/** Observes a mirror. Called by one thread at a time. */
+/** Observes a mirror, a switch-over or a promotion. Called by one thread at a time. */
 public interface MirrorListener {
-  /** A full copy begins. Until it ends, the standby cannot be promoted. */
+  /** All keys are read, for the first copy or to find those that differ after a gap. */
   default void copying(boolean isAfterGap) {}
 
   /** The standby is at {@code cut}, after so many changes or copied keys. */
   default void reached(Cut cut, long changes) {}
 
-  /** Something keeps the standby behind, or may do so. The mirror goes on. */
+  /** A cluster has got another role, or the mirror another direction. */
+  default void tell(String news) {}
+
+  /** Something needs the operator's attention. The work goes on. */
   default void warn(String problem) {}
 }

@@ -3,11 +3,13 @@ package io.flotilla.copies.mirror;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.client.reserve.Reservations;
+import io.flotilla.base.shard.Epochs;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.client.reserve.Standing;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ReservedStepRequest;
@@ -38,37 +40,51 @@ final class Standby {
 
   final ReservedWriter writer;
 
-  /** The reservations just after this writer has taken them. */
-  final Standing taken;
+  /** The cluster just after this writer has taken it. */
+  final Site site;
 
   private final EventLoop loop;
-  private Optional<StandbyState> state;
+  private StandbyState state;
+  private long lowestCounter;
   private ReservedStepRequest.Rows.Builder note = ReservedStepRequest.Rows.newBuilder();
   private int noteBytes;
   private int notes;
 
-  private Standby(EventLoop loop, ReservedWriter writer, Standing taken) {
+  Standby(EventLoop loop, ReservedWriter writer, Site taken) {
     this.loop = loop;
     this.writer = writer;
-    this.taken = taken;
-    this.state = stateOf(taken.memo());
+    this.site = taken;
+    this.state = taken.state().orElse(StandbyState.getDefaultInstance());
+    // The shards of a demoted cluster become those of a standby when their counters are raised.
+    this.lowestCounter =
+        taken.standing().shards().stream()
+            .mapToLong(shard -> shard.getPurpose() == Purpose.STANDBY ? shard.getCounter() : 0)
+            .min()
+            .orElseThrow();
   }
 
   /** Fences all earlier writers, and then reads what they have left. */
-  static CompletableFuture<Standby> take(
-      EventLoop loop, Reservations reservations, ReservedWriter writer) {
-    return writer
-        .reserve(Purpose.STANDBY, 0)
-        .thenCompose(done -> reservations.look())
-        .thenApply(taken -> new Standby(loop, writer, taken));
+  static CompletableFuture<Standby> take(EventLoop loop, Site seen, ReservedWriter writer) {
+    return seen.take(writer, Purpose.STANDBY).thenApply(taken -> new Standby(loop, writer, taken));
   }
 
   /** Empty if no mirror has written the memo. */
   static Optional<StandbyState> stateOf(ByteString memo) {
+    return memo.startsWith(MARK)
+        ? Optional.of(parse(StandbyState.parser(), memo.substring(MARK.size())))
+        : Optional.empty();
+  }
+
+  /** The lineage that a promotion gives. A mirror of release 0.4.0 records none. */
+  static Lineage lineageOf(StandbyState state) {
+    return state.getLineage().isEmpty() && !state.getPrimary().isEmpty()
+        ? Lineages.after(state.getPrimary(), Lineage.getDefaultInstance())
+        : parse(Lineage.parser(), state.getLineage());
+  }
+
+  static <T> T parse(Parser<T> parser, ByteString stored) {
     try {
-      return memo.startsWith(MARK)
-          ? Optional.of(StandbyState.parseFrom(memo.substring(MARK.size())))
-          : Optional.empty();
+      return parser.parseFrom(stored);
     } catch (InvalidProtocolBufferException damaged) {
       throw lost();
     }
@@ -78,21 +94,58 @@ final class Standby {
     return new StandbyRefusal("the standby has lost data of its own; set up a new one");
   }
 
-  Optional<StandbyState> state() {
+  StandbyState state() {
     return state;
+  }
+
+  /** Continues from a state that must not be recorded, because the keys are not at its token. */
+  void assume(StandbyState assumed) {
+    state = assumed;
+  }
+
+  /** Tells a mirror that waits for this command that it may take over. */
+  CompletableFuture<Void> handToMirror() {
+    return record(state.toBuilder().setFinishedWriter(writer.id()).build());
+  }
+
+  /** Fails with NO_SPACE if any shard would refuse new data. No interval may be open. */
+  CompletableFuture<Void> requireSpace() {
+    int shards = site.standing().shards().size();
+    return Futures.all(
+            IntStream.rangeClosed(1, shards)
+                .mapToObj(probe -> writer.putNote(probe, ByteString.EMPTY))
+                .toList())
+        .thenCompose(done -> writer.dropNotes(shards));
+  }
+
+  /** Makes all later versions higher than {@code floor}. */
+  CompletableFuture<Void> raise(long floor) {
+    return writer.reserve(Purpose.STANDBY, floor).thenRun(() -> lowestCounter = floor);
+  }
+
+  /** Keeps new versions far above the primary's, so that a switch-over needs no floor. */
+  private CompletableFuture<Void> keepAhead() {
+    // SAFETY standbys-stay-ahead: a version that was read at the primary must name no other value
+    if (lowestCounter < state.getHighestVersion() + Epochs.CHANGES / 2) {
+      return raise(state.getHighestVersion() + Epochs.CHANGES);
+    }
+    return Steps.done();
   }
 
   CompletableFuture<Void> record(StandbyState next) {
     boolean isReached = next.getPhase() != StandbyState.Phase.COPYING && next.getStaged() == 0;
     return writer
         .remember(MARK.concat(next.toByteString()), next.getCutMs(), isReached)
-        .thenRun(() -> state = Optional.of(next));
+        .thenRun(() -> state = next);
   }
 
   /** Finishes the interval that an earlier writer has recorded, and drops one that it has not. */
   CompletableFuture<Void> recover() {
+    note.clear();
+    noteBytes = 0;
+    notes = 0;
     // SAFETY staged-intervals-are-finished: the keys may hold half a transaction
-    boolean isUnfinished = state.orElseThrow().getStaged() > 0;
+    boolean isUnfinished = state.getStaged() > 0;
     CompletableFuture<Void> finished = isUnfinished ? apply() : Steps.done();
     return finished.thenCompose(done -> writer.dropNotes(Integer.MAX_VALUE));
   }
@@ -131,20 +184,19 @@ final class Standby {
   CompletableFuture<Void> commit(StandbyState next) {
     return flush()
         .thenCompose(done -> record(next.toBuilder().setStaged(notes).build()))
-        .thenCompose(done -> notes == 0 ? Steps.done() : apply())
+        .thenCompose(done -> notes == 0 ? keepAhead() : apply())
         .thenCompose(done -> writer.dropNotes(notes))
         .thenRun(() -> notes = 0);
   }
 
   /** Changes hold whole values, so it does no harm that some were applied before. */
   private CompletableFuture<Void> apply() {
-    StandbyState staged = state.orElseThrow();
+    StandbyState staged = state;
     Iterator<List<Integer>> rounds =
         Iterators.partition(IntStream.rangeClosed(1, staged.getStaged()).iterator(), NOTES_AT_ONCE);
-    return Steps.repeat(
-            loop,
-            () ->
-                read(rounds.next()).thenCompose(writer::write).thenApply(done -> rounds.hasNext()))
+    return keepAhead()
+        .thenCompose(
+            done -> Steps.each(loop, rounds, round -> read(round).thenCompose(writer::write)))
         .thenCompose(done -> record(staged.toBuilder().clearStaged().build()));
   }
 
@@ -165,10 +217,6 @@ final class Standby {
   }
 
   private static List<ReservedRow> rowsOf(ByteString note) {
-    try {
-      return ReservedStepRequest.Rows.parseFrom(note).getRowsList();
-    } catch (InvalidProtocolBufferException damaged) {
-      throw lost();
-    }
+    return parse(ReservedStepRequest.Rows.parser(), note).getRowsList();
   }
 }

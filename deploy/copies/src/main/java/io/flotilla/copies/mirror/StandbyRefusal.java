@@ -1,10 +1,14 @@
 package io.flotilla.copies.mirror;
 
-/** Why a cluster cannot be mirrored to or promoted. Trying again does not help. */
+import com.google.errorprone.annotations.FormatMethod;
+import java.util.Locale;
+
+/** Why a cluster cannot take the role that a command has for it. The message says what to do. */
 public final class StandbyRefusal extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  StandbyRefusal(String message) {
-    super(message);
+  @FormatMethod
+  StandbyRefusal(String format, Object... arguments) {
+    super(String.format(Locale.ROOT, format, arguments));
   }
 }

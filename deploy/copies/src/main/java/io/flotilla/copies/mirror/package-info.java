@@ -1,13 +1,20 @@
 /**
- * Keeps a second cluster at the newest cut of a first, and promotes it. All of this runs in a
- * client of both clusters, and all its state is in the standby.
+ * Keeps one cluster at the newest cut of another, and changes their roles. All of this runs in a
+ * client of both clusters, and all its state is in their reservations.
  *
  * <pre>
- * Mirror, MirrorSetting, MirrorListener  checks both clusters, and starts anew after a failure
- * ├ Following, Primary                   reads a view, then the feed, as one writer
- * └ FullCopy                             the first copy, and the repair of a gap
- * Promotion                              finishes the last interval, and releases the shards
- * Standby                                stages, records and applies an interval
+ * Mirror, MirrorSetting, MirrorListener  finds the direction, and starts anew after a failure
+ * SwitchOver                             demotes, applies the last cut, promotes, and turns round
+ * Promotion, Demotion                    open a cluster to writers, and close it
+ * WayBack                                makes an old primary the standby of its successor
+ *
+ * Following                              brings a standby to the next cut, as one writer
+ * ├ Primary, Changes, Differences        read the primary: its facts, its feed, or all its keys
+ * └ Standby                              stages, records and applies an interval
+ *
+ * Site, Lineages                         the role of a cluster, and which of two is the primary
+ * LostList, LostWrites                   the writes that a mirror undoes
+ * SharedUsers                            the users that a promotion carries over
  * StandbyRefusal, Steps                  why a cluster does not fit; asynchronous loops
  * </pre>
  */

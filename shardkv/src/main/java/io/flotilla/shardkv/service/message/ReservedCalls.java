@@ -43,7 +43,7 @@ public final class ReservedCalls {
   }
 
   /** The answer for a shard that {@code machine} serves. */
-  public static Outcome look(KvMachine machine, Operation request) {
+  public static Outcome look(KvMachine machine, Operation request, int level) {
     int shard = request.getShard();
     int note = request.getReservation().getNote();
     try {
@@ -57,6 +57,7 @@ public final class ReservedCalls {
         return Outcome.newBuilder().setRole(response).build();
       }
       response
+          .setFeatureLevel(level)
           .setWriter(reservation.writer())
           .setRecovered(reservation.content() == Reservation.Content.RECOVERED)
           .setMemo(reservation.memo())

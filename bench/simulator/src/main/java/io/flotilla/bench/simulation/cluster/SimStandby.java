@@ -1,14 +1,20 @@
 package io.flotilla.bench.simulation.cluster;
 
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.mirror.Demotion;
+import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.Mirror;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.MirrorSetting;
 import io.flotilla.copies.mirror.Promotion;
+import io.flotilla.copies.mirror.SwitchOver;
 import io.flotilla.sim.SimNode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** A standby beside a simulated cluster, and the processes that mirror to it and promote it. */
 public final class SimStandby {
@@ -59,21 +65,85 @@ public final class SimStandby {
 
   /** Starts a mirror from any cluster. */
   public Job<Void> mirror(SimCluster from, Duration interval, MirrorListener listener) {
-    SimNode machine = primary.simulation().node("mirror" + ++processes);
-    FlotillaClient source = from.client(machine.name(), DEADLINE);
-    FlotillaClient target = standby.client(machine.name(), DEADLINE);
-    MirrorSetting setting =
-        new MirrorSetting(
-            source, target, machine.loop("mirror"), primary::trueMillis, interval, false, listener);
-    return started(machine, new Mirror(setting).run());
+    return mirror(from, standby, interval, Optional.empty(), listener);
   }
 
-  /** Starts {@code flotilla ctl promote}. */
-  public Job<Optional<Promotion.Reached>> promote(boolean force) {
-    SimNode machine = primary.simulation().node("promoter" + ++processes);
-    FlotillaClient client = standby.client(machine.name(), DEADLINE);
+  /** Starts a mirror between any two clusters. */
+  public Job<Void> mirror(
+      SimCluster from,
+      SimCluster to,
+      Duration interval,
+      Optional<LostWrites> lostWrites,
+      MirrorListener listener) {
+    SimNode machine = machine("mirror");
     return started(
-        machine, new Promotion(client, machine.loop("mirror"), primary::trueMillis, force).run());
+        machine, new Mirror(setting(machine, from, to, interval, lostWrites, listener)).run());
+  }
+
+  /** Starts {@code flotilla ctl switch-over}. */
+  public Job<Void> switchOver(SimCluster from, SimCluster to, MirrorListener listener) {
+    SimNode machine = machine("switcher");
+    MirrorSetting setting = setting(machine, from, to, Duration.ZERO, Optional.empty(), listener);
+    return started(machine, new SwitchOver(setting).run());
+  }
+
+  /** Starts {@code flotilla ctl promote --detach} at the standby. */
+  public Job<Optional<Promotion.Reached>> promote(boolean force) {
+    return promote(standby, force, true, new MirrorListener() {});
+  }
+
+  /** Starts {@code flotilla ctl promote} at either cluster. */
+  public Job<Optional<Promotion.Reached>> promote(
+      SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
+    SimNode machine = machine("promoter");
+    Promotion promotion =
+        new Promotion(
+            client(machine, cluster),
+            endpoints -> client(machine, cluster == standby ? primary : standby, endpoints),
+            machine.loop("mirror"),
+            primary::trueMillis,
+            force,
+            detach,
+            listener);
+    return started(machine, promotion.run());
+  }
+
+  /** Starts {@code flotilla ctl demote}. */
+  public Job<Void> demote(SimCluster cluster) {
+    SimNode machine = machine("demoter");
+    return started(machine, Demotion.run(client(machine, cluster)));
+  }
+
+  private SimNode machine(String kind) {
+    return primary.simulation().node(kind + ++processes);
+  }
+
+  private MirrorSetting setting(
+      SimNode machine,
+      SimCluster from,
+      SimCluster to,
+      Duration interval,
+      Optional<LostWrites> lostWrites,
+      MirrorListener listener) {
+    return new MirrorSetting(
+        client(machine, from),
+        client(machine, to),
+        machine.loop("mirror"),
+        primary::trueMillis,
+        interval,
+        false,
+        lostWrites,
+        listener);
+  }
+
+  private static FlotillaClient client(SimNode machine, SimCluster cluster) {
+    return client(machine, cluster, cluster.addresses());
+  }
+
+  private static FlotillaClient client(
+      SimNode machine, SimCluster cluster, List<String> endpoints) {
+    ClientConfig config = ClientConfig.of(endpoints).withDeadline(DEADLINE).withoutFollowing();
+    return cluster.client(machine.name(), config, UnaryOperator.identity());
   }
 
   private <T> Job<T> started(SimNode machine, CompletableFuture<T> end) {

@@ -52,6 +52,7 @@ final class MirrorTest implements MirrorListener {
   private final FlotillaClient reader = standby.cluster().operator();
   private int cuts;
   private int copies;
+  private long changed;
 
   /** The kill comes after the first, second, third ... change of the standby's state. */
   @ParameterizedTest
@@ -155,7 +156,31 @@ final class MirrorTest implements MirrorListener {
   }
 
   @Test
-  void aGapIsRepairedByACopyThatCannotBePromoted() {
+  void aGapIsClosedByTheKeysThatDiffer() {
+    makeGap();
+    changed = 0;
+
+    follow();
+    await(standby.promote(false).end());
+
+    assertThat(values()).containsExactly("new", "old", "old");
+    assertThat(changed).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 4, 5})
+  void aStandbyCanBePromotedWhileItClosesAGap(int step) {
+    makeGap();
+    SimStandby.Job<Void> mirror = standby.mirror(INTERVAL, this);
+    until(() -> copies == 2);
+    awaitEntries(step);
+    mirror.kill();
+
+    assertThat(await(standby.promote(false).end())).isPresent();
+    assertThat(values()).isIn(List.of("old", "old", "old", "old"), List.of("new", "old", "old"));
+  }
+
+  private void makeGap() {
     writeAll("old");
     follow().kill();
     await(writer.delete("a"));
@@ -167,16 +192,6 @@ final class MirrorTest implements MirrorListener {
                     .reservations()
                     .reserve(await(writer.reservations().look()), Purpose.RESTORE, 1_000))
             .release(0));
-
-    SimStandby.Job<Void> mirror = standby.mirror(INTERVAL, this);
-    until(() -> copies == 2);
-    awaitEntries(1);
-    mirror.kill();
-    assertRefused(standby.promote(false), "in the middle of a full copy");
-
-    follow();
-    await(standby.promote(false).end());
-    assertThat(values()).containsExactly("new", "old", "old");
   }
 
   @Test
@@ -217,7 +232,7 @@ final class MirrorTest implements MirrorListener {
 
     await(standby.promote(false).end());
 
-    assertRefused(second, "has taken the standby over");
+    assertRefused(second, "has been promoted");
     assertRefused(standby.mirror(INTERVAL, this), "has been promoted");
     await(reader.put("a", "new"));
   }
@@ -246,6 +261,7 @@ final class MirrorTest implements MirrorListener {
   @Override
   public void reached(Cut cut, long changes) {
     cuts++;
+    changed += changes;
   }
 
   private SimCluster born(String site) {

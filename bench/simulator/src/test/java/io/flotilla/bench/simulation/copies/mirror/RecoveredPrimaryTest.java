@@ -1,0 +1,34 @@
+package io.flotilla.bench.simulation.copies.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.scene.RecoveryTool;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** After a forced recovery of the primary, the standby may have the only copy of some writes. */
+@Tag("slow")
+final class RecoveredPrimaryTest extends TwoSites {
+  @Override
+  ClusterConfig shapeOfEast() {
+    return ClusterConfig.smallest().with(5, 5);
+  }
+
+  @Test
+  void theStandbyKeepsItsKeysUntilTheOperatorDecides() {
+    put(east, "a", "before");
+    follow().kill();
+    east.nodes().subList(3, 5).forEach(node -> node.process().crash(true));
+    assertThat(new RecoveryTool(east, "tool").run()).isEmpty();
+    await(east.operator().delete("a"));
+
+    assertRefused(commands.mirror(INTERVAL, this), "either promote the standby, or");
+    assertThat(rows(west)).containsExactly("a=before");
+    mirrorAndUndo(east, west);
+    awaitCuts();
+
+    assertThat(lost).containsExactly("a=before");
+    assertThat(rows(west)).isEmpty();
+  }
+}

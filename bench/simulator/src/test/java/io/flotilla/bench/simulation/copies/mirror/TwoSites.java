@@ -1,0 +1,158 @@
+package io.flotilla.bench.simulation.copies.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.client.Range;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.copies.mirror.MirrorListener;
+import io.flotilla.copies.mirror.StandbyRefusal;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Purpose;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** The primary {@code east} and its standby {@code west}, with what their mirrors report. */
+abstract class TwoSites implements MirrorListener, LostWrites {
+  static final long SECOND = 1_000_000_000L;
+  static final Duration INTERVAL = Duration.ofMillis(200);
+
+  final Simulation simulation = new Simulation(12);
+  final SimCluster east = born();
+  final SimStandby commands = new SimStandby(east, shape(8));
+  final SimCluster west = commands.cluster();
+  final List<String> warnings = new ArrayList<>();
+  final List<String> lost = new ArrayList<>();
+
+  int cuts;
+  int comparisons;
+  long copied;
+
+  private final List<String> unsaved = new ArrayList<>();
+
+  static ClusterConfig shape(int shards) {
+    return ClusterConfig.smallest().with(1, 2).withShards(shards);
+  }
+
+  ClusterConfig shapeOfEast() {
+    return shape(4);
+  }
+
+  private SimCluster born() {
+    SimCluster cluster = new SimCluster(simulation, shapeOfEast());
+    cluster.bootstrap();
+    cluster.awaitLatestLevel();
+    return cluster;
+  }
+
+  @Override
+  public void copying(boolean isAfterGap) {
+    comparisons += isAfterGap ? 1 : 0;
+  }
+
+  @Override
+  public void reached(Cut cut, long changes) {
+    cuts++;
+    copied += changes;
+  }
+
+  @Override
+  public void warn(String problem) {
+    warnings.add(problem);
+  }
+
+  @Override
+  public void begin() {
+    unsaved.clear();
+  }
+
+  @Override
+  public void add(JsonLine.Change write) {
+    unsaved.add(
+        write.key().toStringUtf8()
+            + write.value().map(value -> "=" + value.toStringUtf8()).orElse(" deleted"));
+  }
+
+  @Override
+  public void finish(long writes) {
+    lost.addAll(unsaved);
+  }
+
+  /** A mirror that may undo no write, once it has reached some cuts. */
+  SimStandby.Job<Void> follow() {
+    SimStandby.Job<Void> mirror = commands.mirror(INTERVAL, this);
+    awaitCuts();
+    return mirror;
+  }
+
+  SimStandby.Job<Void> mirrorAndUndo(SimCluster from, SimCluster to) {
+    return commands.mirror(from, to, INTERVAL, Optional.of(this), this);
+  }
+
+  SimStandby.Job<?> promote(SimCluster cluster, boolean force) {
+    return commands.promote(cluster, force, false, this);
+  }
+
+  void awaitCuts() {
+    int goal = cuts + 3;
+    until(() -> cuts >= goal);
+  }
+
+  void put(SimCluster cluster, String key, String value) {
+    await(cluster.operator().put(key, value));
+  }
+
+  List<String> rows(SimCluster cluster) {
+    return await(cluster.operator().scan(Range.all().request())).getRowsList().stream()
+        .map(row -> row.getKey().toStringUtf8() + "=" + row.getValue().toStringUtf8())
+        .toList();
+  }
+
+  long version(SimCluster cluster, String key) {
+    return await(cluster.operator().getVersioned(ByteString.copyFromUtf8(key)))
+        .orElseThrow()
+        .version();
+  }
+
+  /** Whether any of its shards takes writes. */
+  boolean isOpen(SimCluster cluster) {
+    return await(cluster.operator().reservations().look()).shards().stream()
+        .anyMatch(shard -> shard.getPurpose() == Purpose.PURPOSE_UNSPECIFIED);
+  }
+
+  void stop(SimCluster cluster) {
+    cluster.nodes().forEach(node -> node.process().crash(true));
+  }
+
+  void restart(SimCluster cluster) {
+    cluster.nodes().forEach(ClusterNode::restart);
+    simulation.runFor(5 * SECOND);
+  }
+
+  void assertRefused(SimStandby.Job<?> process, String why) {
+    assertThatThrownBy(() -> await(process.end()))
+        .cause()
+        .isInstanceOf(StandbyRefusal.class)
+        .hasMessageContaining(why);
+  }
+
+  void until(BooleanSupplier condition) {
+    assertThat(simulation.runUntil(condition, 60 * SECOND)).as("%s", warnings).isTrue();
+  }
+
+  <T> T await(CompletableFuture<T> call) {
+    until(call::isDone);
+    return call.join();
+  }
+}

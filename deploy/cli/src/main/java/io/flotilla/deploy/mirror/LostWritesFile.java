@@ -1,0 +1,102 @@
+package io.flotilla.deploy.mirror;
+
+import io.flotilla.base.text.Reasons;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/** Saves lost writes as lines of JSON. It never replaces a file, which may be their only copy. */
+final class LostWritesFile implements LostWrites, AutoCloseable {
+  private record Part(Path path, FileChannel channel, OutputStream out) {}
+
+  private final Path file;
+  private final Shell shell;
+
+  private Optional<Part> part = Optional.empty();
+
+  /** A mirror may need the file only after months, so a bad place is refused now. */
+  LostWritesFile(Path file, Shell shell) {
+    this.file = file.toAbsolutePath();
+    this.shell = shell;
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw CommandFailure.usage("%s: is not a regular file", file);
+    }
+    begin();
+    close();
+  }
+
+  @Override
+  public void begin() {
+    close();
+    try {
+      // Only its owner can read a temporary file.
+      Path path = Files.createTempFile(file.resolveSibling(""), ".flotilla-lost-", "");
+      path.toFile().deleteOnExit();
+      FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE);
+      part =
+          Optional.of(
+              new Part(path, channel, new BufferedOutputStream(Channels.newOutputStream(channel))));
+    } catch (IOException failure) {
+      throw CommandFailure.usage("%s: its folder is missing, or takes no new file", file);
+    }
+  }
+
+  @Override
+  public void add(JsonLine.Change write) {
+    try {
+      JsonLine.write(part.orElseThrow().out(), write);
+      part.orElseThrow().out().write('\n');
+    } catch (IOException failure) {
+      throw unsaved(failure);
+    }
+  }
+
+  @Override
+  public void finish(long writes) {
+    Part whole = part.orElseThrow();
+    Path target = file;
+    for (int number = 2; Files.exists(target); number++) {
+      target = file.resolveSibling(file.getFileName() + "." + number);
+    }
+    try (FileChannel folder = FileChannel.open(file.resolveSibling(""))) {
+      whole.out().flush();
+      whole.channel().force(true);
+      Files.move(whole.path(), target);
+      folder.force(true);
+    } catch (IOException failure) {
+      throw unsaved(failure);
+    }
+    close();
+    shell.say("saved %d lost write%s in %s", writes, writes == 1 ? "" : "s", target);
+  }
+
+  /** Drops a list that is not finished. */
+  @Override
+  public void close() {
+    try {
+      if (part.isPresent()) {
+        part.get().channel().close();
+        Files.deleteIfExists(part.get().path());
+      }
+      part = Optional.empty();
+    } catch (IOException failure) {
+      throw unsaved(failure);
+    }
+  }
+
+  private CommandFailure unsaved(IOException failure) {
+    return CommandFailure.of(
+        Exit.UNAVAILABLE, "%s: %s; no write was undone", file, Reasons.of(failure));
+  }
+}

@@ -1,0 +1,49 @@
+package io.flotilla.deploy.mirror;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.mirror.MirrorSetting;
+import io.flotilla.copies.mirror.SwitchOver;
+import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Makes a primary and its standby change places. */
+@Command(
+    name = "switch-over",
+    description =
+        "Make the standby at --endpoints the primary, and the primary at --from its standby."
+            + " It loses no write, and pauses writers briefly. Java clients follow, and a running mirror turns round."
+            + " It needs an admin of both clusters, and can be run again after a failure.")
+public final class SwitchOverCommand extends ClientCommand {
+  @Mixin private final PairOptions pair = new PairOptions();
+
+  public SwitchOverCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient standby) {
+    try (FlotillaClient primary = pair.connect(shell(), timeout())) {
+      return StandbyRun.toEnd(
+          "switch-over",
+          "ctl switch-over",
+          loop -> {
+            MirrorSetting setting =
+                new MirrorSetting(
+                    primary,
+                    standby,
+                    loop,
+                    System::currentTimeMillis,
+                    Duration.ZERO,
+                    pair.withUsers(),
+                    Optional.empty(),
+                    new Notices(shell()));
+            return new SwitchOver(setting).run().thenApply(done -> Exit.DONE);
+          });
+    }
+  }
+}
