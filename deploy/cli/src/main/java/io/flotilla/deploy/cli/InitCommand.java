@@ -51,7 +51,8 @@ final class InitCommand extends TlsCommand {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      description = "Number of shards, a power of two; cannot be changed later (default 256).")
+      description =
+          "Number of shards, a power of two; only a switch-over to a new cluster changes it (default 256).")
   private int shards = 256;
 
   @Option(

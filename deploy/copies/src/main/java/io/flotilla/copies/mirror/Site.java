@@ -31,9 +31,10 @@ record Site(FlotillaClient client, String name, Standing standing) {
 
   static CompletableFuture<Site> of(FlotillaClient client) {
     return client
-        .admin()
-        .clusterId()
-        .thenCombine(client.reservations().look(), (name, seen) -> new Site(client, name, seen));
+        .reservations()
+        .look()
+        .thenCompose(
+            seen -> client.admin().clusterId().thenApply(name -> new Site(client, name, seen)));
   }
 
   CompletableFuture<Site> again() {
