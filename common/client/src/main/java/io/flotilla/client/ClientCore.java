@@ -1,11 +1,15 @@
 package io.flotilla.client;
 
 import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Printable;
+import io.flotilla.client.ClientConfig.OnSuccessor;
 import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.cut.Cuts;
+import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.routing.ShardRouter;
@@ -13,8 +17,14 @@ import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.Watchers;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Assembles and closes the parts of one client, which all its variants share. Any thread. */
@@ -31,9 +41,11 @@ final class ClientCore {
   final Cuts cuts;
   final Views views;
   final Tasks coordination;
+  final MapWatch watch;
+  final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
 
   private final Calls calls;
-  private final MapWatch watch;
+  private final Optional<Follower> follower;
   private final Sessions sessions;
   private final Inbox<PendingCall> inbox;
   private final ConflictBackoff conflicts;
@@ -43,6 +55,12 @@ final class ClientCore {
 
   /** The calls to the controller and to replicas, which need no map. */
   private final PendingWork maintenance;
+
+  /** The endpoints of the cluster in use. The parts that forward calls share this list. */
+  private final List<String> entrances;
+
+  private final List<Endpoints> rotations;
+  private final AtomicInteger clustersLeft = new AtomicInteger();
 
   private final Optional<Runnable> stopLoop;
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
@@ -56,6 +74,7 @@ final class ClientCore {
   ClientCore(ClientSeams seams, ClientConfig config, Optional<Runnable> stopLoop) {
     this.seams = seams;
     this.stopLoop = stopLoop;
+    this.entrances = new ArrayList<>(config.endpoints().stream().distinct().toList());
     long deadlineNanos = config.deadline().toNanos();
     this.admission = new Admission(seams.loop(), config.maxPending());
     this.runs = new PendingWork(seams.loop());
@@ -65,19 +84,20 @@ final class ClientCore {
     ShardRouter router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
     Endpoints issuers = new Endpoints(endpoints);
-    this.sessions = new Sessions(seams, issuers);
-    this.calls = new Calls(seams, router, sessions, watch, config.endpoints());
-    this.admin =
-        new AdminClient(
-            seams, new Endpoints(config.endpoints(), seams.random()), maintenance, deadlineNanos);
+    this.sessions = new Sessions(seams, issuers, watch);
+    this.calls = new Calls(seams, router, sessions, watch, entrances);
+    Endpoints controllers = new Endpoints(config.endpoints(), seams.random());
+    this.admin = new AdminClient(seams, controllers, maintenance, deadlineNanos);
     this.replicas = new ReplicaClient(seams, maintenance, deadlineNanos);
     this.coordination = new Tasks(seams.loop(), () -> router.map().isPresent());
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
     endpoints.onDenied(denial -> deny(FlotillaException.denied(denial)));
     issuers.onDenied(denial -> deny(FlotillaException.denied(denial)));
-    this.watchers = new Watchers(seams, config.endpoints(), watch);
-    this.cuts = new Cuts(seams, config.endpoints(), watch, runs);
-    this.views = new Views(seams, config.endpoints(), cuts);
+    this.watchers = new Watchers(seams, entrances, watch);
+    Endpoints cutters = new Endpoints(config.endpoints(), seams.random());
+    this.rotations = List.of(endpoints, issuers, controllers, cutters);
+    this.cuts = new Cuts(seams, cutters, watch, runs);
+    this.views = new Views(seams, entrances, cuts);
     this.flushes =
         new Flushes(
             seams.loop(),
@@ -90,16 +110,84 @@ final class ClientCore {
             flushes,
             conflicts,
             runs);
-    this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox);
+    this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox, clustersLeft::get);
     watch.onClusterChanged(this::forgetCluster);
-    watch.onMap(
-        map -> {
-          admin.learn(map);
-          calls.take(map);
-          watchers.mapChanged(map);
-          cuts.mapChanged(map);
-        });
+    watch.onMap(this::take);
+    calls.readCopies(config.onSuccessor() == OnSuccessor.READ_COPY);
+    this.follower =
+        config.onSuccessor() == OnSuccessor.FOLLOW
+            ? Optional.of(follow(config, endpoints, controllers, cutters))
+            : Optional.empty();
     seams.loop().execute(watch::start);
+  }
+
+  private Follower follow(
+      ClientConfig config, Endpoints maps, Endpoints controllers, Endpoints cutters) {
+    Follower guide = new Follower(this, calls, config);
+    watch.guideBy(guide);
+    watch.onMap(guide::take);
+    calls.onSuccessor(guide::refused);
+    maps.barWhile(guide::objection);
+    // These calls need no map, so nothing else keeps them from the wrong cluster.
+    Supplier<Optional<String>> unsettled =
+        () -> guide.isSettled() ? Optional.empty() : Optional.of(watch.cause());
+    cutters.barWhile(unsettled);
+    if (!config.cluster().isEmpty()) {
+      controllers.barWhile(unsettled);
+    }
+    return guide;
+  }
+
+  /** Passes a newer map to all parts. On the loop. */
+  void take(ShardMap map) {
+    admin.learn(map);
+    calls.take(map);
+    watchers.mapChanged(map);
+    cuts.mapChanged(map);
+  }
+
+  /** Leaves out the endpoints of other clusters. On the loop. */
+  void useEndpoints(List<String> own) {
+    if (!own.isEmpty() && !own.equals(entrances)) {
+      entrances.clear();
+      entrances.addAll(own);
+      rotations.forEach(rotation -> rotation.use(own));
+    }
+  }
+
+  /** Ends what belongs to the old cluster, and has all else wait for the next map. On the loop. */
+  void leaveCluster() {
+    String reason = "the client has gone to another cluster";
+    clustersLeft.incrementAndGet();
+    calls.forgetCluster(reason);
+    runs.startAnew();
+    coordination.loseLeases(new FlotillaException(FlotillaException.Code.LEASE_EXPIRED, reason));
+    watchers.failAll(new FlotillaException(FlotillaException.Code.TOO_OLD, reason));
+    watchers.forgetCluster();
+  }
+
+  /** Tells the log and the listeners of a change of the cluster. On the loop. */
+  void announce(String from, String to, boolean isSuccessor) {
+    String target =
+        isSuccessor
+            ? " to its successor " + to
+            : " to the unrelated cluster " + to + "; ClientConfig.withCluster prevents that";
+    log(
+        isSuccessor ? Level.INFO : Level.WARNING,
+        "the client has gone from the cluster " + from + target);
+    listeners.forEach(listener -> coordination.tell(() -> listener.changed(from, to, isSuccessor)));
+  }
+
+  static void log(Level level, String message) {
+    System.getLogger(FlotillaClient.class.getName()).log(level, Printable.of(message));
+  }
+
+  CompletableFuture<Views.Opened> openView(PinRequest pins, CallOptions options) {
+    // SAFETY views-are-of-the-primary: the view would lack what the successor has acknowledged
+    if (follower.isPresent()) {
+      return Probes.openView(this, pins, options);
+    }
+    return views.open(pins, options.deadlineNanos(), opened -> opened);
   }
 
   void close() {
@@ -112,11 +200,11 @@ final class ClientCore {
   }
 
   private void forgetCluster() {
-    calls.forgetCluster();
+    String reason = "a different cluster took over the endpoints";
+    clustersLeft.incrementAndGet();
+    calls.forgetCluster(reason);
     watchers.forgetCluster();
-    runs.interrupt(
-        new FlotillaException(
-            FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
+    runs.interrupt(new FlotillaException(FlotillaException.Code.UNAVAILABLE, reason));
   }
 
   private void deny(FlotillaException denial) {
@@ -148,6 +236,7 @@ final class ClientCore {
   }
 
   private void disconnect() {
+    follower.ifPresent(Follower::close);
     watch.close();
     sessions.close();
     calls.close();

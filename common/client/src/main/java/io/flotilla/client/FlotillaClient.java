@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -136,6 +137,13 @@ public final class FlotillaClient implements KeyValueStore {
   /** A variant that also reports its reads, writes, scans and transactions to {@code listener}. */
   public FlotillaClient withListener(CallListener listener) {
     return new FlotillaClient(core, options.withListener(listener));
+  }
+
+  /**
+   * Tells {@code listener} whenever this client, with all its variants, goes to another cluster.
+   */
+  public void onClusterChange(ClusterListener listener) {
+    core.listeners.add(Objects.requireNonNull(listener));
   }
 
   /**
@@ -324,7 +332,7 @@ public final class FlotillaClient implements KeyValueStore {
   private <T> CompletableFuture<T> openView(boolean isBackup, Function<Views.Opened, T> view) {
     return ResourceFuture.of(
         core.seams.loop(),
-        core.views.open(new PinRequest("", isBackup), options.deadlineNanos(), opened -> opened),
+        core.openView(new PinRequest("", isBackup), options),
         view,
         options.executor().orElse(Runnable::run),
         opened -> new ClientView(core, options, opened).close());

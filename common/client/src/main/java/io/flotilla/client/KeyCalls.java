@@ -13,6 +13,7 @@ import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Starts the calls of a client on one key, and those that consist of many of them. Any thread. */
@@ -22,18 +23,21 @@ final class KeyCalls {
   private final Flushes flushes;
   private final TransactionCalls transactions;
   private final Inbox<PendingCall> inbox;
+  private final IntSupplier clustersLeft;
 
   KeyCalls(
       ClientSeams seams,
       Admission admission,
       Flushes flushes,
       TransactionCalls transactions,
-      Inbox<PendingCall> inbox) {
+      Inbox<PendingCall> inbox,
+      IntSupplier clustersLeft) {
     this.seams = seams;
     this.admission = admission;
     this.flushes = flushes;
     this.transactions = transactions;
     this.inbox = inbox;
+    this.clustersLeft = clustersLeft;
   }
 
   <T> CompletableFuture<T> call(
@@ -95,7 +99,8 @@ final class KeyCalls {
     } catch (FlotillaException busy) {
       return flushes.track(options, CompletableFuture.failedFuture(busy));
     }
-    return flushes.track(options, start.apply(new RangeDelete(parts, seams.loop().newFuture())));
+    return flushes.track(
+        options, start.apply(new RangeDelete(parts, seams.loop().newFuture(), clustersLeft)));
   }
 
   /** Converts an outcome to the caller's result and completes the future. */

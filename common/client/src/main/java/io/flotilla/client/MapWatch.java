@@ -48,6 +48,15 @@ public final class MapWatch {
    */
   private static final long REST_NANOS = 60_000_000_000L;
 
+  /** Chooses the cluster for a client that follows. */
+  interface Guide {
+    /** Whether the watch takes an answer of {@code cluster} from {@code address}. */
+    boolean admits(String address, String cluster);
+
+    /** Is called after each poll while the client has watches, and so every few seconds. */
+    default void stillWatching() {}
+  }
+
   private final ClientSeams seams;
   private final Endpoints endpoints;
   private final Backoff backoff;
@@ -55,6 +64,7 @@ public final class MapWatch {
   private final Alarm rest;
   private Consumer<ShardMap> onMap = map -> {};
   private Runnable onClusterChanged = () -> {};
+  private Guide guide = (address, answering) -> true;
   private String cluster;
   private BooleanSupplier isFollowing = () -> false;
   private Optional<KnownMap> newest = Optional.empty();
@@ -90,6 +100,22 @@ public final class MapWatch {
   /** Sets the listener that runs when a different cluster responds, before its first map. */
   void onClusterChanged(Runnable listener) {
     onClusterChanged = listener;
+  }
+
+  void guideBy(Guide given) {
+    guide = given;
+  }
+
+  /** The newest map, if it is one of {@code wanted}. */
+  Optional<ShardMap> mapOf(String wanted) {
+    return newest.filter(any -> cluster.equals(wanted)).map(KnownMap::map);
+  }
+
+  /** Takes a map of the cluster that the guide has chosen. */
+  void goOnFrom(String chosen, ShardMap map) {
+    cluster = chosen;
+    adopt(KnownMap.of(map));
+    wake();
   }
 
   /** Follows every change of the map while {@code condition} holds, from the next {@link #wake}. */
@@ -185,14 +211,25 @@ public final class MapWatch {
 
   private void polled(String address, Optional<QueryResponse> answer) {
     if (answer.isPresent()) {
-      failures = 0;
       boolean hadMap = version() > 0;
       boolean hasNews = take(address, answer.get());
+      if (!answer.get().getCluster().equals(cluster)) {
+        pollElsewhere(address);
+        return;
+      }
+      failures = 0;
       pollLater(hadMap && hasNews);
+      if (hadMap && isFollowing.getAsBoolean()) {
+        guide.stillWatching();
+      }
     } else {
-      endpoints.leave(address);
-      seams.loop().schedule(backoff.nanosAfter(failures++ / endpoints.count()), this::poll);
+      pollElsewhere(address);
     }
+  }
+
+  private void pollElsewhere(String address) {
+    endpoints.leave(address);
+    seams.loop().schedule(backoff.nanosAfter(failures++ / endpoints.count()), this::poll);
   }
 
   private void pollLater(boolean hasChanged) {
@@ -215,7 +252,7 @@ public final class MapWatch {
     try {
       Optional<ShardMap> map =
           response.hasMap() ? Optional.of(ShardMaps.decode(response.getMap())) : Optional.empty();
-      if (!isOfOurCluster(response.getCluster())) {
+      if (!guide.admits(address, response.getCluster()) || !isOfOurCluster(response.getCluster())) {
         endpoints.leave(address);
         return false;
       }
@@ -243,7 +280,7 @@ public final class MapWatch {
     onMap.accept(known.map());
   }
 
-  /** A client goes on with whatever cluster it finds at its endpoints; a node never does. */
+  /** A client goes on with any cluster that its guide admits; a node never does. */
   private boolean isOfOurCluster(String answering) {
     if (answering.equals(cluster)) {
       return true;

@@ -115,7 +115,13 @@ public final class DataNode {
         new WatchService(
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
     KvService kv =
-        new KvService(seams.loop(), seams.rpc(), operations, scans, node.host()::cutOffPeers);
+        new KvService(
+            node.identity().cluster(),
+            seams.loop(),
+            seams.rpc(),
+            operations,
+            scans,
+            node.host()::cutOffPeers);
     kv.bind(server);
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());
     this.localClients =

@@ -34,6 +34,7 @@ final class SessionIssuer {
 
   private static final int WAITING_MAX = 10_000;
 
+  private final String cluster;
   private final Scope scope;
   private final BlockRequests blocks;
   private final List<Reply<OpenSessionResponse>> waiting = new ArrayList<>();
@@ -42,6 +43,7 @@ final class SessionIssuer {
   private SessionOffsets offsets = new SessionOffsets();
 
   SessionIssuer(NodeAccess node, Scope scope, List<String> controllers) {
+    this.cluster = node.identity().cluster();
     this.scope = scope;
     this.blocks = new BlockRequests(node, scope, controllers, this::leased);
     scope.onClose(this::serveWaiting);
@@ -89,6 +91,7 @@ final class SessionIssuer {
     // Only issued ids count, so retries during a controller outage do not empty the bucket.
     rates.charge(user, 1, now);
     return OpenSessionResponse.newBuilder()
+        .setCluster(cluster)
         .setSession((from.number() << OpId.OFFSET_BITS) | offsets.next(user))
         .setRemainingNanos(from.askedNanos() + from.lifeNanos() - now)
         .build();

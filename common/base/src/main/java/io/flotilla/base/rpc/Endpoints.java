@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,10 +20,11 @@ import java.util.random.RandomGenerator;
 public final class Endpoints {
   private static final int TIMEOUT_FACTOR_MAX = 4;
 
-  private final List<String> configured;
+  private List<String> configured;
   private List<String> all;
   private Consumer<RpcFailure> onDenied = denial -> {};
   private Map<Integer, GroupMembers> groups = Collections.emptyMap();
+  private Supplier<Optional<String>> objection = Optional::empty;
   private int current;
   private int timeoutFactor = 1;
   private Optional<RpcFailure> failure = Optional.empty();
@@ -80,6 +82,15 @@ public final class Endpoints {
     onDenied = listener;
   }
 
+  /** Makes a {@link Retry} ask no node while {@code reason} is present. */
+  public void barWhile(Supplier<Optional<String>> reason) {
+    objection = reason;
+  }
+
+  Optional<String> objection() {
+    return objection.get();
+  }
+
   /** Notes why a request failed. */
   public void failed(RpcFailure reason) {
     if (reason.isDenial()) {
@@ -107,9 +118,12 @@ public final class Endpoints {
 
   /** Why there is no response yet, for error messages. */
   public String cause() {
-    return failure
-        .filter(last -> last.code() != RpcFailure.Code.NO_ANSWER)
-        .map(RpcFailure::message)
+    return objection()
+        .or(
+            () ->
+                failure
+                    .filter(last -> last.code() != RpcFailure.Code.NO_ANSWER)
+                    .map(RpcFailure::message))
         .orElse("no answer from " + String.join(", ", configured));
   }
 
@@ -119,9 +133,15 @@ public final class Endpoints {
       return;
     }
     groups = map.groups();
+    use(configured);
+  }
+
+  /** Replaces the configured nodes; the current one stays current if it is still known. */
+  public void use(List<String> given) {
+    configured = given;
     String kept = current();
     TreeSet<String> known = new TreeSet<>();
-    for (GroupMembers group : map.groups().values()) {
+    for (GroupMembers group : groups.values()) {
       for (NodeAddress node : group.nodes()) {
         known.add(node.client());
       }

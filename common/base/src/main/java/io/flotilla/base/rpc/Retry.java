@@ -167,6 +167,11 @@ public final class Retry {
       isAsking = true;
       address = nodes.current();
       askedNanos = loop.nanoTime();
+      Optional<String> objection = nodes.objection();
+      if (objection.isPresent()) {
+        failed(new RpcFailure(RpcFailure.Code.UNSENT, objection.get()));
+        return;
+      }
       long timeoutNanos = time.mayOverrun ? wanted : Math.min(wanted, left);
       caller.ask(address, method, request.get(), timeoutNanos, this::answered, this::failed);
     }

@@ -13,10 +13,12 @@ import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.routing.ShardRouter.Route;
 import io.flotilla.client.session.Session;
 import io.flotilla.client.session.Sessions;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Tracks every call from submission to completion: sends attempts and retries them until the
@@ -50,6 +52,9 @@ public final class Calls {
   private final Alarm sweep;
 
   private List<PendingCall> waiting = new ArrayList<>();
+  private Optional<Consumer<Lineage>> onSuccessor = Optional.empty();
+  private String causeOfPause = "";
+  private boolean readsCopies;
   private long lastAttempt;
   private boolean isClosed;
 
@@ -64,7 +69,7 @@ public final class Calls {
     this.sessions = sessions;
     this.watch = watch;
     this.backoff = new Backoff(seams.random());
-    this.streams = new NodeStreams(seams, endpoints, new StreamEvents());
+    this.streams = new NodeStreams(seams, endpoints, watch::cluster, new StreamEvents());
     this.refusals = new Refusals(this, router, sessions, watch);
     this.sweep = new Alarm(loop, this::sweep);
     sessions.onOpened(this::resume);
@@ -81,18 +86,71 @@ public final class Calls {
     resume();
   }
 
-  /** Discards all cached state, because a different cluster now answers at the endpoints. */
-  public void forgetCluster() {
+  /** Discards all cached state, because the next map belongs to another cluster. */
+  public void forgetCluster(String reason) {
     router.forget();
     sessions.forget();
     for (PendingCall call : pending.entries()) {
-      if (call.mayHaveHappened()) {
-        fail(call, call.failure("a different cluster took over the endpoints"));
-      } else {
-        call.forgetId();
-        // A queued attempt would be sent without an operation id, so a retry could execute it
-        // twice.
-        call.queued().ifPresent(this::giveUp);
+      // SAFETY open-writes-stay-behind: the next cluster may have their effect, but not their ids
+      if (!call.isDone() && call.mayHaveHappened()) {
+        fail(call, call.failure(reason));
+      }
+    }
+    pending.entries().forEach(this::startAnew);
+    streams.close();
+  }
+
+  /** Sets whether the reads accept the old data of a cluster that has a successor. */
+  public void readCopies(boolean areAccepted) {
+    readsCopies = areAccepted;
+  }
+
+  /**
+   * A call whose refusal names a successor then starts anew, and {@code listener} must pause it.
+   */
+  public void onSuccessor(Consumer<Lineage> listener) {
+    onSuccessor = Optional.of(listener);
+  }
+
+  /** Takes such a refusal; false if this client does not follow. */
+  boolean follows(PendingCall call, Lineage lineage) {
+    onSuccessor.ifPresent(
+        listener -> {
+          listener.accept(lineage);
+          startAnew(call);
+        });
+    return onSuccessor.isPresent();
+  }
+
+  /** Makes new calls wait. They report {@code cause} at their deadline. */
+  public void pause(String cause) {
+    causeOfPause = cause;
+  }
+
+  public void unpause() {
+    causeOfPause = "";
+    resume();
+  }
+
+  public boolean isPaused() {
+    return !causeOfPause.isEmpty();
+  }
+
+  public String causeOfPause() {
+    return causeOfPause;
+  }
+
+  /** Whether a write may have taken effect, and has no answer yet. */
+  public boolean hasOpenWrites() {
+    return pending.entries().stream().anyMatch(PendingCall::mayHaveHappened);
+  }
+
+  /** Repeats a call that had no effect, so that no earlier attempt or timer reaches it. */
+  private void startAnew(PendingCall call) {
+    if (!call.isDone()) {
+      finish(call);
+      if (!call.completion.restartsWhole()) {
+        submit(call.anew());
       }
     }
   }
@@ -119,6 +177,9 @@ public final class Calls {
 
   /** For the client's own last calls, between {@link #refuse} and {@link #close}. */
   public void submitEvenIfClosing(PendingCall call) {
+    if (readsCopies && !call.isMutation) {
+      call.request.setOfCopy(true);
+    }
     pending.add(call);
     dispatch(call);
     sweep.ringBy(call.dueNanos());
@@ -166,7 +227,7 @@ public final class Calls {
       fail(call, timedOut(call));
       return;
     }
-    if (router.map().isEmpty()) {
+    if (router.map().isEmpty() || (isPaused() && call.waitsForSuccessor())) {
       park(call, now);
       return;
     }
@@ -274,6 +335,9 @@ public final class Calls {
   private String causeOfTimeout(PendingCall call) {
     if (router.map().isEmpty()) {
       return watch.cause();
+    }
+    if (isPaused()) {
+      return causeOfPause;
     }
     call.place(router.map().get().shardCount());
     Optional<GroupMembers> group = router.members(router.ownerOf(call.shard()));

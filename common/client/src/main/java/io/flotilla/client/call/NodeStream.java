@@ -57,6 +57,10 @@ final class NodeStream {
   private final List<Long> cancelled = new ArrayList<>();
 
   private final TreeMap<Integer, Lane> lanes = new TreeMap<>();
+
+  /** The id of the cluster, until the first frame has named it. */
+  private String cluster;
+
   private long receivedNanos;
   private int withdrawn;
   private boolean isFlushQueued;
@@ -64,8 +68,14 @@ final class NodeStream {
   private boolean isOver;
 
   NodeStream(
-      String address, Rpc rpc, EventLoop loop, Reachability reachability, Listener listener) {
+      String address,
+      String cluster,
+      Rpc rpc,
+      EventLoop loop,
+      Reachability reachability,
+      Listener listener) {
     this.address = address;
+    this.cluster = cluster;
     this.reachability = reachability;
     this.loop = loop;
     this.listener = listener;
@@ -202,7 +212,8 @@ final class NodeStream {
         pace.sent(first, frame.getOperationsCount(), now);
       }
       if (bytes > 0 || frame.getCancelledCount() > 0) {
-        stream.send(frame.build().toByteString());
+        stream.send(frame.setCluster(cluster).build().toByteString());
+        cluster = "";
       }
     }
   }

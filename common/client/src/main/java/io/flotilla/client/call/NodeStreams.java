@@ -7,6 +7,7 @@ import io.flotilla.client.ClientSeams;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** One stream per node, opened on demand. Owned by the loop. */
@@ -15,14 +16,21 @@ final class NodeStreams {
   private final NodeStream.Listener listener;
   private final TreeMap<String, NodeStream> streams = new TreeMap<>();
   private final List<String> endpoints;
+  private final Supplier<String> cluster;
   private final Reachability reachability;
 
   /** Index of the endpoint that forwards to hidden nodes. */
   private int forwarder;
 
-  NodeStreams(ClientSeams seams, List<String> endpoints, NodeStream.Listener listener) {
+  /** The list of {@code endpoints} changes when the client goes to another cluster. */
+  NodeStreams(
+      ClientSeams seams,
+      List<String> endpoints,
+      Supplier<String> cluster,
+      NodeStream.Listener listener) {
     this.seams = seams;
-    this.endpoints = endpoints.stream().distinct().toList();
+    this.endpoints = endpoints;
+    this.cluster = cluster;
     this.reachability = new Reachability(endpoints);
     this.listener = listener;
   }
@@ -35,12 +43,12 @@ final class NodeStreams {
     if (reachability.isRetryDue(address, seams.loop().nanoTime())) {
       direct(address);
     }
-    return direct(endpoints.get(forwarder));
+    return direct(endpoints.get(forwarder % endpoints.size()));
   }
 
   /** A call that {@code stream} was to forward got no answer, so the next endpoint is tried. */
   void notForwarded(NodeStream stream) {
-    if (stream.address.equals(endpoints.get(forwarder))) {
+    if (stream.address.equals(endpoints.get(forwarder % endpoints.size()))) {
       forwarder = (forwarder + 1) % endpoints.size();
     }
   }
@@ -59,7 +67,8 @@ final class NodeStreams {
     if (known != null && !known.isOver()) {
       return known;
     }
-    NodeStream opened = new NodeStream(address, seams.rpc(), seams.loop(), reachability, listener);
+    NodeStream opened =
+        new NodeStream(address, cluster.get(), seams.rpc(), seams.loop(), reachability, listener);
     streams.put(address, opened);
     return opened;
   }

@@ -40,6 +40,14 @@ public final class PendingCall extends DueHeap.Entry {
       return false;
     }
 
+    /**
+     * The call had no effect, and the next cluster may have other shards. A larger call that it is
+     * a part of starts again. With false, this call is sent again as it is.
+     */
+    default boolean restartsWhole() {
+      return false;
+    }
+
     /** The observed call that this one counts for, if there is one. */
     default Optional<CallTrace> trace() {
       return Optional.empty();
@@ -88,6 +96,16 @@ public final class PendingCall extends DueHeap.Entry {
     }
   }
 
+  /** The same call without its operation id and its attempts. */
+  PendingCall anew() {
+    return new PendingCall(request, isMutation, slot, dueNanos(), completion);
+  }
+
+  /** An open write must learn its outcome, and a transaction with locks must come to its end. */
+  boolean waitsForSuccessor() {
+    return id.isEmpty() && !request.hasPrepare() && !isForAnyReplica();
+  }
+
   /** A node has answered that another one leads, or that another group owns the shard. */
   void redirected() {
     trace.ifPresent(observed -> observed.redirects.incrementAndGet());
@@ -113,7 +131,7 @@ public final class PendingCall extends DueHeap.Entry {
     return request.hasScan();
   }
 
-  /** Computes the call's shard from the shard count, which never changes. */
+  /** Computes the call's shard from the shard count. */
   public void place(int count) {
     shardCount = count;
     shard = slot / (KeySlot.SLOTS / count);

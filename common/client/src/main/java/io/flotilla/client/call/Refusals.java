@@ -45,6 +45,9 @@ final class Refusals {
         // A cluster with another number of shards may have taken over the endpoints.
         watch.wake();
         // This depends only on the operation, or is recorded under its id, so retries get it too.
+        if (refusal.hasLineage() && calls.follows(call, refusal.getLineage())) {
+          return;
+        }
         Code code = refusal.getReserved() ? Code.RESERVED : Code.INVALID_ARGUMENT;
         calls.fail(call, new FlotillaException(code, refusal.getMessage()));
       }

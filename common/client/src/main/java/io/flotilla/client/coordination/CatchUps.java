@@ -52,7 +52,8 @@ final class CatchUps {
   /** The cache has loaded its rows, and takes its changes from {@code opened}. */
   void follow(Watch opened) {
     watch = Optional.of(opened);
-    waiting.forEach(waiter -> waiter.goal.ifPresent(this::hurry));
+    // An earlier goal may lie in another cluster, and would then never be reached.
+    waiting.forEach(waiter -> waiter.goal.ifPresent(earlier -> waiter.scan()));
   }
 
   /** Answers the callers whose goals the cache has reached. */

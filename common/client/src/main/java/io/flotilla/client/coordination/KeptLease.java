@@ -76,7 +76,7 @@ public final class KeptLease implements AutoCloseable {
         store.grantLease(key, ttl),
         lease -> {
           KeptLease kept = new KeptLease(store, tasks, lease, ttl.toNanos(), sentNanos);
-          tasks.remember(lease, kept.revoked);
+          tasks.remember(kept, kept.revoked);
           tasks.track(kept.ended, kept::lose);
           kept.renewed(sentNanos);
           if (kept.isAlive()) {

@@ -24,7 +24,7 @@ public final class Tasks {
 
   final EventLoop loop;
   private final Map<Long, Consumer<FlotillaException>> running = new ConcurrentSkipListMap<>();
-  private final Map<Long, Lease> unrevoked = new ConcurrentSkipListMap<>();
+  private final Map<Long, KeptLease> unrevoked = new ConcurrentSkipListMap<>();
   private final BooleanSupplier isConnected;
   private final AtomicLong numbers = new AtomicLong();
   private volatile boolean isClosed;
@@ -55,7 +55,14 @@ public final class Tasks {
 
   /** The kept leases that may still exist in the cluster. */
   public List<Lease> leases() {
-    return List.copyOf(unrevoked.values());
+    return unrevoked.values().stream().map(KeptLease::lease).toList();
+  }
+
+  /**
+   * Tells the holders that their leases have stayed behind in a cluster that the store has left.
+   */
+  public void loseLeases(FlotillaException cause) {
+    unrevoked.values().forEach(kept -> kept.lose(cause));
   }
 
   boolean isClosed() {
@@ -67,7 +74,7 @@ public final class Tasks {
   }
 
   /** Counts {@code lease} among the {@link #leases} until {@code revoked} completes. */
-  void remember(Lease lease, CompletableFuture<Void> revoked) {
+  void remember(KeptLease lease, CompletableFuture<Void> revoked) {
     long number = numbers.incrementAndGet();
     unrevoked.put(number, lease);
     var unused = revoked.thenRun(() -> unrevoked.remove(number));
@@ -90,7 +97,7 @@ public final class Tasks {
   }
 
   /** Runs an application's listener, which must not be able to stop the loop. */
-  void tell(Runnable listener) {
+  public void tell(Runnable listener) {
     loop.runContinuation(
         () -> {
           try {

@@ -51,9 +51,13 @@ public final class Cuts {
   private final AtomicInteger requests = new AtomicInteger();
 
   public Cuts(ClientSeams seams, List<String> configured, MapWatch maps, PendingWork pending) {
+    this(seams, new Endpoints(configured, seams.random()), maps, pending);
+  }
+
+  public Cuts(ClientSeams seams, Endpoints endpoints, MapWatch maps, PendingWork pending) {
     this.loop = seams.loop();
     this.maps = maps;
-    this.endpoints = new Endpoints(configured, seams.random());
+    this.endpoints = endpoints;
     this.retry = new Retry(loop, seams.rpc(), seams.random());
     this.pending = pending;
   }

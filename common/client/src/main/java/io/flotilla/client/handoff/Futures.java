@@ -34,7 +34,7 @@ public final class Futures {
   }
 
   /** Completes {@code mapped} after {@code source}, or gives the value to {@code onUnwanted}. */
-  static <S, T> void forward(
+  public static <S, T> void forward(
       CompletableFuture<S> source,
       CompletableFuture<T> mapped,
       Function<S, T> result,

@@ -29,6 +29,9 @@ public final class PendingWork {
 
     /** Fails it after its start. */
     void interrupt(FlotillaException failure);
+
+    /** Drops what it has done so far, if that depends on the cluster, and starts again. */
+    default void startAnew() {}
   }
 
   public PendingWork(EventLoop loop) {
@@ -74,6 +77,11 @@ public final class PendingWork {
   /** Fails the work that has started. */
   public void interrupt(FlotillaException failure) {
     List.copyOf(running).forEach(work -> work.interrupt(failure));
+  }
+
+  /** Starts the running work again, because the client has left its cluster. */
+  public void startAnew() {
+    List.copyOf(running).forEach(Work::startAnew);
   }
 
   /** Fails all work. */

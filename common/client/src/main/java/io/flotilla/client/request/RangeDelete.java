@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 
 /**
  * One range delete. It has the servers remove the keys in steps, a few shards at a time, and starts
@@ -46,12 +47,22 @@ public final class RangeDelete {
   private final CompletableFuture<Long> result;
   private final Queue<ByteString> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong deleted = new AtomicLong();
-  private final AtomicInteger lanes = new AtomicInteger(1);
+  private final AtomicInteger lanes = new AtomicInteger();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
+  private final IntSupplier clustersLeft;
   private volatile boolean mayHaveDeletedMore;
+  private volatile int clustersLeftAtStart;
+  private volatile boolean isAtomic;
 
   /** A call that completes {@code result} with its count, and stops if that is cancelled. */
   public RangeDelete(KeyValueStore store, CompletableFuture<Long> result) {
+    this(store, result, () -> 0);
+  }
+
+  /** The same for a client that counts in {@code clustersLeft} how often its cluster changes. */
+  public RangeDelete(
+      KeyValueStore store, CompletableFuture<Long> result, IntSupplier clustersLeft) {
+    this.clustersLeft = clustersLeft;
     this.store = store;
     this.result = result;
   }
@@ -84,8 +95,16 @@ public final class RangeDelete {
     DeleteRangeRequest.Builder first = request.toBuilder().setPrefix(prefix);
     boolean hasTag = KeySlot.hasTag(prefix);
     first.getStepBuilder().setIfUnchanged(true).setKeysMax(hasTag ? 0 : UNTAGGED_KEYS);
-    new Lane(first.build(), hasTag ? prefix : KeySlot.keyIn(0), !hasTag).run();
+    begin(first.build());
     return result;
+  }
+
+  private void begin(DeleteRangeRequest first) {
+    boolean hasTag = KeySlot.hasTag(first.getPrefix());
+    isAtomic = hasTag;
+    clustersLeftAtStart = clustersLeft.getAsInt();
+    lanes.set(1);
+    new Lane(first, hasTag ? first.getPrefix() : KeySlot.keyIn(0), !hasTag).run();
   }
 
   /** The failure of a call that has stopped for {@code reason}, and may have removed keys. */
@@ -98,8 +117,14 @@ public final class RangeDelete {
             + reason);
   }
 
-  private void finish() {
+  private void finish(DeleteRangeRequest request) {
     Throwable first = failure.get();
+    // SAFETY range-deletes-cover-the-successor: it has other shards and versions than the steps
+    // named
+    if (first == null && !isAtomic && clustersLeft.getAsInt() != clustersLeftAtStart) {
+      begin(request);
+      return;
+    }
     if (first == null) {
       result.complete(deleted.get());
     } else if (mayHaveDeletedMore || deleted.get() > 0) {
@@ -149,7 +174,7 @@ public final class RangeDelete {
         }
       }
       if (lanes.decrementAndGet() == 0) {
-        finish();
+        finish(first);
       }
     }
 
@@ -165,6 +190,7 @@ public final class RangeDelete {
           throw new FlotillaException(Code.BUSY, "other writers keep changing the range");
         }
       } else if (answer.getMore()) {
+        isAtomic = false;
         // A first step whose keys had all expired goes on too, and the next one needs the ceiling.
         step.getStepBuilder().setIfUnchanged(step.getStep().getCeiling() == 0);
         if (!answer.getNext().isEmpty()) {

@@ -32,6 +32,7 @@ public final class Count extends RangeCall {
   @Override
   void begin() {
     List<Integer> shards = shardsOf(request.getPrefix());
+    keys = 0;
     unfinishedShards = shards.size();
     count(shards, request.getAfter());
   }

@@ -39,6 +39,7 @@ public abstract class RangeCall implements PendingWork.Work {
   private final List<Owners.Asked> asked = new ArrayList<>();
   private Optional<CallTrace> trace = Optional.empty();
   private int retries;
+  private int round;
   private boolean isOver;
 
   RangeCall(Context client, long deadlineNanos, CompletableFuture<?> result) {
@@ -64,6 +65,14 @@ public abstract class RangeCall implements PendingWork.Work {
     } else {
       begin();
     }
+  }
+
+  @Override
+  public final void startAnew() {
+    round++;
+    retries = 0;
+    asked.forEach(request -> request.cancel().run());
+    unlessOver(round, this::start);
   }
 
   /** Ends the call without a result, also on the servers. */
@@ -144,12 +153,13 @@ public abstract class RangeCall implements PendingWork.Work {
               FlotillaException.Code.UNAVAILABLE, "deadline exceeded: " + cause.get()));
     } else {
       long pause = Math.min(left, backoff.nanosAfter(retries++));
-      client.seams().loop().schedule(pause, () -> unlessOver(step));
+      int planned = round;
+      client.seams().loop().schedule(pause, () -> unlessOver(planned, step));
     }
   }
 
-  private void unlessOver(Runnable step) {
-    if (!isOver) {
+  private void unlessOver(int planned, Runnable step) {
+    if (!isOver && planned == round) {
       step.run();
     }
   }
@@ -174,6 +184,12 @@ public abstract class RangeCall implements PendingWork.Work {
       } else if (!isOver) {
         then.accept(outcome.getScan());
       }
+    }
+
+    @Override
+    public boolean restartsWhole() {
+      startAnew();
+      return true;
     }
 
     @Override

@@ -58,6 +58,7 @@ public final class Scan extends RangeCall {
   void begin() {
     rows = new ScanRows(request);
     wantsAllValues = false;
+    missing.clear();
     missing.addAll(shardsOf(needsToken ? ByteString.EMPTY : request.getPrefix()));
     askOwners();
   }

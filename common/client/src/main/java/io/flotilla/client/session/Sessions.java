@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.MapWatch;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.OpenSessionResponse;
@@ -33,6 +34,7 @@ public final class Sessions {
 
   private final ClientSeams seams;
   private final Endpoints endpoints;
+  private final MapWatch watch;
   private final Backoff backoff;
   private final List<Session> sessions = new ArrayList<>();
   private Runnable onOpened = () -> {};
@@ -41,7 +43,8 @@ public final class Sessions {
   private boolean isOpening;
   private boolean isClosed;
 
-  public Sessions(ClientSeams seams, Endpoints endpoints) {
+  public Sessions(ClientSeams seams, Endpoints endpoints, MapWatch watch) {
+    this.watch = watch;
     this.seams = seams;
     this.endpoints = endpoints;
     this.backoff = new Backoff(seams.random());
@@ -102,6 +105,8 @@ public final class Sessions {
   public void forget() {
     sessions.clear();
     generation++;
+    isOpening = false;
+    failures = 0;
   }
 
   /** Why there is no session yet, for error messages. */
@@ -122,16 +127,28 @@ public final class Sessions {
             PublicApi.Kv.OPEN_SESSION,
             OpenSessionRequest.getDefaultInstance(),
             endpoints.timeoutNanos(OPEN_NANOS),
-            response -> opened(askedIn, asked, response),
+            response -> {
+              if (askedIn == generation) {
+                opened(asked, response);
+              }
+            },
             failure -> {
-              endpoints.failed(failure);
-              notOpened();
+              if (askedIn == generation) {
+                endpoints.failed(failure);
+                notOpened();
+              }
             });
   }
 
-  private void opened(long askedIn, long asked, OpenSessionResponse session) {
+  private void opened(long asked, OpenSessionResponse session) {
     long span = Math.min(session.getRemainingNanos(), SPAN_NANOS_MAX);
-    if (span <= 0 || askedIn != generation) {
+    // SAFETY sessions-are-of-one-cluster: another client may have the same id in this one
+    if (!session.getCluster().isEmpty() && !session.getCluster().equals(watch.cluster())) {
+      watch.refresh();
+      notOpened();
+      return;
+    }
+    if (span <= 0) {
       notOpened();
       return;
     }

@@ -195,7 +195,7 @@ final class CommitTry {
                           if (!Boolean.TRUE.equals(holds)) {
                             decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
                           }
-                          if (!run.isOver()) {
+                          if (run.isAt(this)) {
                             decide();
                           }
                         }));

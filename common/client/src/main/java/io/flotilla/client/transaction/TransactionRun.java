@@ -66,6 +66,7 @@ public final class TransactionRun implements PendingWork.Work {
   private Optional<CommitTry> current = Optional.empty();
   private Optional<CallTrace> trace = Optional.empty();
   private int tries;
+  private int round;
   private boolean isTriedOnce;
   private boolean isOver;
 
@@ -119,6 +120,8 @@ public final class TransactionRun implements PendingWork.Work {
       fail(new FlotillaException(Code.BUSY, "other transactions hold the keys"));
     } else if (context.router().map().isEmpty()) {
       later(this::start, context.watch()::cause);
+    } else if (context.calls().isPaused()) {
+      later(this::start, context.calls()::causeOfPause);
     } else {
       TransactionParts parts =
           new TransactionParts(request, context.router().map().get().shardCount());
@@ -130,6 +133,27 @@ public final class TransactionRun implements PendingWork.Work {
         current.get().start();
       }
     }
+  }
+
+  /** No decide of the present try may be open, or the transaction could commit twice. */
+  @Override
+  public void startAnew() {
+    if (!isOver) {
+      round++;
+      tries = 0;
+      sent.forEach(context.calls()::cancel);
+      // Without a map, the client has left the cluster that has the locks.
+      if (context.router().map().isPresent()) {
+        current.ifPresent(CommitTry::abort);
+      }
+      current = Optional.empty();
+      start();
+    }
+  }
+
+  /** Whether {@code attempt} is the try that may still send calls. */
+  boolean isAt(CommitTry attempt) {
+    return !isOver && current.filter(attempt::equals).isPresent();
   }
 
   /** Reads without a log entry. One group is read in one step. Several are read twice. */
@@ -299,7 +323,7 @@ public final class TransactionRun implements PendingWork.Work {
                 request,
                 Optional.of(id),
                 context.seams().loop().nanoTime() + nanos,
-                new Reaction(outcome -> {}, failure -> {})));
+                new Aside()));
   }
 
   private static PendingCall call(
@@ -325,10 +349,11 @@ public final class TransactionRun implements PendingWork.Work {
           new FlotillaException(
               Code.UNAVAILABLE, "deadline exceeded; nothing was changed: " + cause.get()));
     } else {
+      int planned = round;
       loop.schedule(
           POLL_NANOS,
           () -> {
-            if (!isOver) {
+            if (!isOver && planned == round) {
               step.run();
             }
           });
@@ -380,13 +405,31 @@ public final class TransactionRun implements PendingWork.Work {
     return true;
   }
 
-  private final class Reaction implements PendingCall.Completion {
+  /** An abort means nothing in another cluster, so it is never sent anew. */
+  private final class Aside extends Reaction {
+    Aside() {
+      super(outcome -> {}, failure -> {});
+    }
+
+    @Override
+    public boolean restartsWhole() {
+      return true;
+    }
+  }
+
+  private class Reaction implements PendingCall.Completion {
     private final Consumer<Outcome> onAnswer;
     private final Consumer<FlotillaException> onFailure;
 
     Reaction(Consumer<Outcome> onAnswer, Consumer<FlotillaException> onFailure) {
       this.onAnswer = onAnswer;
       this.onFailure = onFailure;
+    }
+
+    @Override
+    public boolean restartsWhole() {
+      startAnew();
+      return true;
     }
 
     @Override

@@ -74,7 +74,7 @@ final class StructuresTest {
     AttemptTable table = new AttemptTable();
     TreeMap<Long, Attempt> model = new TreeMap<>();
     FakeCluster cluster = new FakeCluster(1, 1);
-    NodeStreams streams = new NodeStreams(cluster.seams(), List.of("n1:1"), new Deaf());
+    NodeStreams streams = new NodeStreams(cluster.seams(), List.of("n1:1"), () -> "c", new Deaf());
     ShardRouter.Route route = new ShardRouter.Route(1, 1, new NodeAddress(1, 1, "n1:1", "p1:1"));
     long id = 0;
     for (int step = 0; step < STEPS; step++) {

@@ -47,6 +47,7 @@ final class BatchConnection implements RpcStream.Listener {
   private static final int UNREPORTED_BYTES_MAX = 16 << 10;
 
   private final RpcStream stream;
+  private final String cluster;
   private final CallerMemory memory;
   private final EventLoop loop;
   private final Forwarding forwarding;
@@ -65,8 +66,14 @@ final class BatchConnection implements RpcStream.Listener {
   private boolean isFlushQueued;
   private boolean isClosed;
 
-  BatchConnection(RpcStream stream, EventLoop loop, Forwarding forwarding, OperationStats stats) {
+  BatchConnection(
+      RpcStream stream,
+      String cluster,
+      EventLoop loop,
+      Forwarding forwarding,
+      OperationStats stats) {
     this.stream = stream;
+    this.cluster = cluster;
     this.memory = stream.memory();
     this.loop = loop;
     this.forwarding = forwarding;
@@ -136,6 +143,14 @@ final class BatchConnection implements RpcStream.Listener {
   }
 
   private void take(BatchRequest request) {
+    // SAFETY streams-name-their-cluster: a client's map may be older than the node at this address
+    if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
+      drain(
+          () ->
+              stream.fail(
+                  new RpcFailure(
+                      RpcFailure.Code.UNAVAILABLE, "this node belongs to the cluster " + cluster)));
+    }
     if (end.isPresent()) {
       return;
     }

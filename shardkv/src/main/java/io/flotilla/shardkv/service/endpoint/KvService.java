@@ -44,6 +44,7 @@ public final class KvService {
 
   private static final int FORWARDED_CALL_BYTES = 2 << 10;
 
+  private final String cluster;
   private final EventLoop loop;
   private final Rpc rpc;
   private final Operations operations;
@@ -58,12 +59,14 @@ public final class KvService {
    * @param cutOffPeers the nodes that run, but exchange no messages of Raft with this one
    */
   public KvService(
+      String cluster,
       EventLoop loop,
       Rpc rpc,
       Operations operations,
       FlotillaClient scans,
       Supplier<Set<Integer>> cutOffPeers) {
     this.cutOffPeers = cutOffPeers;
+    this.cluster = cluster;
     this.loop = loop;
     this.rpc = rpc;
     this.operations = operations;
@@ -92,7 +95,7 @@ public final class KvService {
   }
 
   private RpcStream.Listener accept(RpcStream stream) {
-    return new BatchConnection(stream, loop, forwarding, operations.stats());
+    return new BatchConnection(stream, cluster, loop, forwarding, operations.stats());
   }
 
   private void unary(Operation.Builder operation, Reply<?> reply) {

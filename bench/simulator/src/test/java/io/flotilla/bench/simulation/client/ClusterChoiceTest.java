@@ -1,0 +1,127 @@
+package io.flotilla.bench.simulation.client;
+
+import static io.flotilla.bench.simulation.client.Sites.SECOND;
+import static io.flotilla.bench.simulation.client.Sites.address;
+import static io.flotilla.bench.simulation.client.Sites.at;
+import static io.flotilla.bench.simulation.client.Sites.machine;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Lineage;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which cluster a client uses when its endpoints lead to several. */
+@Tag("slow")
+final class ClusterChoiceTest {
+  private static final String ALIAS = "db:1";
+
+  private final Sites sites = new Sites();
+  private final Simulation simulation = sites.simulation;
+  private final SimCluster a = sites.born("a", 4);
+  private final SimCluster b = sites.standby("b", 16);
+
+  @Test
+  void newClientsOfBothSitesStartAtTheNewestPrimary() {
+    sites.await(a.operator().put("k", "a"));
+    assertNewClientsRead("a");
+    sites.promote(b, sites.copy(a, b));
+    sites.await(b.operator().put("k", "b"));
+    assertNewClientsRead("b");
+  }
+
+  @Test
+  void aClientLeavesADeadPrimaryAndNeverGoesBack() {
+    FlotillaClient client = sites.client(a, at(a, b));
+    sites.await(client.put("k", "1"));
+    var open = sites.unanswered(client.increment("k", 1));
+    Lineage lineage = sites.copy(a, b);
+    machine(a).crash(false);
+    var read = client.get("k");
+    simulation.runFor(4 * SECOND);
+    assertThat(read).isNotDone();
+
+    sites.promote(b, lineage);
+    assertThat(sites.failure(open).code()).isEqualTo(Code.UNKNOWN_OUTCOME);
+    assertThat(sites.await(read)).contains("2");
+
+    a.nodes().get(0).restart();
+    machine(b).crash(false);
+    assertThat(sites.failure(client.get("k")).code()).isEqualTo(Code.UNAVAILABLE);
+    b.nodes().get(0).restart();
+    assertThat(sites.await(client.increment("k", 1))).isEqualTo(3);
+    assertThat(sites.changes).containsExactly("a-sim > b-sim");
+  }
+
+  @Test
+  void aClientThatFoundOnlyTheStandbyGoesToThePrimary() {
+    machine(a).crash(false);
+    FlotillaClient client = sites.client(a, at(a, b));
+    assertThat(sites.failure(client.put("k", "1")).code()).isEqualTo(Code.RESERVED);
+    a.nodes().get(0).restart();
+    sites.until(() -> !sites.changes.isEmpty());
+    assertThat(sites.await(client.increment("k", 1))).isEqualTo(1);
+  }
+
+  @Test
+  void aNamedClientUsesAStandbyOnlyAfterItsPromotion() {
+    FlotillaClient client = sites.client(a, at(b).withCluster(a.id()));
+    for (var call : List.of(client.get("k"), client.admin().status(), client.cut())) {
+      assertThat(sites.failure(call))
+          .hasMessageContaining("belong to b-sim, not to the cluster a-sim");
+    }
+    sites.switchOver(a, b);
+    assertThat(sites.await(client.increment("k", 1))).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAnUnnamedClientUsesAClusterThatHasReplacedItsOwn(boolean usesAlias) {
+    SimCluster other = sites.born("other", 4);
+    sites.redirects.put(ALIAS, address(a));
+    ClientConfig config = usesAlias ? ClientConfig.of(List.of(ALIAS)) : at(a);
+    FlotillaClient unnamed = sites.client(a, config);
+    FlotillaClient named = sites.client(a, config.withCluster(a.id()));
+    sites.await(named.put("k", "a"));
+    sites.await(unnamed.get("k"));
+    // Idle clients do not poll for maps, so only their next call meets the new cluster.
+    simulation.runFor(15 * SECOND);
+    sites.redirects.put(ALIAS, address(other));
+    sites.redirects.put(address(a), address(other));
+    machine(a).crash(false);
+    simulation.runFor(SECOND);
+
+    sites.failure(named.put("k", "lost"));
+    assertThat(sites.await(unnamed.get("k"))).isEmpty();
+    assertThat(sites.changes).containsExactly("a-sim ? other-sim");
+  }
+
+  @Test
+  void aSessionOfAnotherClusterIsNotUsed() {
+    sites.redirects.put(ALIAS, address(a));
+    FlotillaClient client = sites.client(a, ClientConfig.of(List.of(ALIAS)));
+    sites.await(client.get("k"));
+    // The two clusters issue the same ids, and these writers take those that come next at b.
+    for (int writer = 0; writer < 4; writer++) {
+      sites.await(sites.client(a, at(a)).increment("k", 1));
+    }
+    sites.redirects.put(ALIAS, address(b));
+
+    assertThat(sites.await(client.increment("k", 1))).isEqualTo(5);
+  }
+
+  /** Each starts at a random endpoint. */
+  private void assertNewClientsRead(String value) {
+    for (int client = 0; client < 8; client++) {
+      ClientConfig config = at(a, b).withCluster(client % 2 == 0 ? "" : a.id());
+      assertThat(sites.await(sites.client(a, config).get("k"))).contains(value);
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package io.flotilla.bench.simulation.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.client.reserve.VersionFloor;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Lineage;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservedRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Clusters of one node each, whose roles a test changes step by step. */
+final class Sites {
+  static final long MILLI = 1_000_000;
+  static final long SECOND = 1_000 * MILLI;
+
+  final Simulation simulation = new Simulation(5);
+
+  /** What the clients' listeners have heard. */
+  final List<String> changes = new ArrayList<>();
+
+  /** Where an address leads for the clients' new requests and streams, if not to its own node. */
+  final Map<String, String> redirects = new TreeMap<>();
+
+  private boolean dropsAnswers;
+  private long floor;
+
+  SimCluster born(String site, int shards) {
+    SimCluster cluster =
+        new SimCluster(
+            simulation, ClusterConfig.smallest().with(1, 2).withShards(shards), site + "-");
+    cluster.bootstrap();
+    cluster.awaitLatestLevel();
+    return cluster;
+  }
+
+  SimCluster standby(String site, int shards) {
+    SimCluster cluster = born(site, shards);
+    await(writer(cluster).reserve(Purpose.STANDBY, 0));
+    return cluster;
+  }
+
+  static ClientConfig at(SimCluster... clusters) {
+    return ClientConfig.of(Stream.of(clusters).map(Sites::address).toList());
+  }
+
+  static String address(SimCluster cluster) {
+    return cluster.addresses().get(0);
+  }
+
+  static SimNode machine(SimCluster cluster) {
+    return cluster.nodes().get(0).process();
+  }
+
+  /** A client on the {@link #newestMachine}. */
+  FlotillaClient client(SimCluster near, ClientConfig config) {
+    FlotillaClient client = near.client("app" + simulation.nodes().size(), config, Network::new);
+    client.onClusterChange(
+        (from, to, isSuccessor) -> changes.add(from + (isSuccessor ? " > " : " ? ") + to));
+    return client;
+  }
+
+  SimNode newestMachine() {
+    return simulation.nodes().get(simulation.nodes().size() - 1);
+  }
+
+  /** Lets a call that was just made take effect, and drops its answer. */
+  <T> CompletableFuture<T> unanswered(CompletableFuture<T> call) {
+    dropsAnswers = true;
+    simulation.runFor(50 * MILLI);
+    dropsAnswers = false;
+    return call;
+  }
+
+  void switchOver(SimCluster from, SimCluster to) {
+    demote(from, to);
+    promote(to, copy(from, to));
+  }
+
+  void demote(SimCluster from, SimCluster to) {
+    Lineage lineage =
+        lineageOf(from).setSuccessor(to.id()).addAllSuccessorEndpoints(to.addresses()).build();
+    ReservedWriter writer = writer(from).with(lineage);
+    await(writer.reserve(Purpose.DEMOTED, 0));
+    await(writer.endLeases());
+  }
+
+  /** Copies the plain keys, and returns the lineage for the promotion. */
+  Lineage copy(SimCluster from, SimCluster to) {
+    ReservedWriter writer = writer(to);
+    await(writer.reserve(Purpose.STANDBY, nextFloor()));
+    await(
+        writer.write(
+            await(from.operator().scan(Range.all())).rows().stream()
+                .map(
+                    row ->
+                        ReservedRow.newBuilder()
+                            .setKey(row.key())
+                            .setValue(row.value().value())
+                            .build())
+                .toList()));
+    Lineage.Builder lineage = lineageOf(from);
+    return lineage.setPromotions(lineage.getPromotions() + 1).addPredecessors(from.id()).build();
+  }
+
+  void promote(SimCluster cluster, Lineage lineage) {
+    ReservedWriter writer = writer(cluster);
+    await(writer.reserve(Purpose.STANDBY, 0));
+    await(writer.with(lineage).release(nextFloor()));
+  }
+
+  /** Without the successor. */
+  Lineage.Builder lineageOf(SimCluster cluster) {
+    return await(cluster.operator().reservations().role()).getLineage().toBuilder()
+        .clearSuccessor()
+        .clearSuccessorEndpoints();
+  }
+
+  <T> T await(CompletableFuture<T> call) {
+    until(call::isDone);
+    return call.join();
+  }
+
+  FlotillaException failure(CompletableFuture<?> call) {
+    until(call::isDone);
+    assertThat(call).isCompletedExceptionally();
+    return (FlotillaException) call.handle((value, failure) -> Futures.causeOf(failure)).join();
+  }
+
+  void until(BooleanSupplier condition) {
+    assertThat(simulation.runUntil(condition, 30 * SECOND)).isTrue();
+  }
+
+  private long nextFloor() {
+    floor = VersionFloor.above(floor, 0, 0);
+    return floor;
+  }
+
+  private ReservedWriter writer(SimCluster cluster) {
+    Reservations reservations = cluster.operator().reservations();
+    return await(reservations.look().thenCompose(reservations::next));
+  }
+
+  private final class Network implements Rpc {
+    private final Rpc rpc;
+
+    Network(Rpc rpc) {
+      this.rpc = rpc;
+    }
+
+    @Override
+    public void ask(
+        String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+      rpc.ask(redirects.getOrDefault(address, address), method, request, timeoutNanos, reply);
+    }
+
+    @Override
+    public RpcStream open(String address, String method, RpcStream.Listener listener) {
+      return rpc.open(
+          redirects.getOrDefault(address, address),
+          method,
+          new RpcStream.Listener() {
+            @Override
+            public void onFrame(ByteString frame, Runnable taken) {
+              if (dropsAnswers) {
+                taken.run();
+              } else {
+                listener.onFrame(frame, taken);
+              }
+            }
+
+            @Override
+            public void onReady() {
+              listener.onReady();
+            }
+
+            @Override
+            public void onClosed(RpcFailure reason) {
+              listener.onClosed(reason);
+            }
+          });
+    }
+  }
+}

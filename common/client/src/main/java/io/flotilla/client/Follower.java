@@ -1,0 +1,302 @@
+package io.flotilla.client;
+
+import io.flotilla.base.runtime.Alarm;
+import io.flotilla.base.runtime.Scope;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Printable;
+import io.flotilla.client.call.Calls;
+import io.flotilla.v1.Lineage;
+import io.flotilla.v1.ReservationResponse;
+import java.lang.System.Logger.Level;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Decides which cluster a client uses, and takes it to the successor. Owned by the loop.
+ *
+ * <p>A client whose endpoints are all of one cluster asks nothing, until a refusal names a
+ * successor. Its calls then wait, while a {@link Survey} looks for the cluster that takes writes
+ * again. A client that knows two sites keeps looking, because a dead primary sends no refusal.
+ */
+final class Follower implements MapWatch.Guide {
+  private static final long WAITING_LOOK_NANOS = 40_000_000;
+  private static final long USUAL_LOOK_NANOS = 1_000_000_000L;
+
+  /** After this time of waiting, the switch has stopped, and the client looks less often. */
+  private static final long HURRY_NANOS = 30_000_000_000L;
+
+  /** How long the old cluster may take to answer the open writes, once a successor is ready. */
+  private static final long DRAIN_NANOS = 3_000_000_000L;
+
+  private final ClientCore core;
+  private final Calls calls;
+  private final Scope scope;
+  private final Survey survey;
+  private final Alarm alarm;
+  private final boolean isNamed;
+  private final CallOptions options;
+  private Ancestry home;
+  private CompletableFuture<?> lastProbe = CompletableFuture.completedFuture(true);
+  private long pausedNanos;
+
+  /** The cluster that the calls went to last. */
+  private Optional<Ancestry> used = Optional.empty();
+
+  private Optional<Long> drainsSinceNanos = Optional.empty();
+
+  /** Whether the rest of the client gets the maps. */
+  private boolean isSettled;
+
+  Follower(ClientCore core, Calls calls, ClientConfig config) {
+    this.core = core;
+    this.calls = calls;
+    this.scope = new Scope(core.seams.loop());
+    this.survey = new Survey(core.seams, scope, this::decide);
+    this.alarm = new Alarm(scope, this::look);
+    this.options = CallOptions.of(config);
+    this.isNamed = !config.cluster().isEmpty();
+    this.home = new Ancestry(config.cluster());
+    survey.add(config.endpoints());
+  }
+
+  boolean isSettled() {
+    return isSettled;
+  }
+
+  /** Why the client uses none of the clusters that it has found. */
+  Optional<String> objection() {
+    if (isSettled || survey.clusters().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Printable.of(
+            survey.clusters().contains(home.cluster)
+                ? "some endpoints have not yet said which cluster they belong to"
+                : "the endpoints belong to "
+                    + String.join(" and ", survey.clusters())
+                    + ", not to the cluster "
+                    + home.cluster
+                    + " or a promoted successor"));
+  }
+
+  void close() {
+    scope.close();
+  }
+
+  @Override
+  public boolean admits(String address, String cluster) {
+    survey.found(address, cluster);
+    if (cluster.equals(core.watch.cluster())) {
+      return true;
+    }
+    if (!nodes().isEmpty() && !nodes().contains(address)) {
+      alarm.ringWithin(WAITING_LOOK_NANOS);
+      return false;
+    }
+    // This is the first answer, or another cluster has replaced the nodes. The choice begins anew.
+    isSettled = false;
+    survey.dismissScouts();
+    // SAFETY named-clients-keep-their-cluster: any cluster may answer at an address
+    if (!isNamed && !home.isRelated(cluster, Lineage.getDefaultInstance())) {
+      home = new Ancestry(cluster);
+    }
+    return true;
+  }
+
+  @Override
+  public void stillWatching() {
+    if (lastProbe.isDone()) {
+      lastProbe = Probes.send(core, options);
+    }
+  }
+
+  /** Takes a map of the cluster that {@link #admits} has let in. */
+  void take(ShardMap map) {
+    if (isSettled) {
+      core.take(map);
+    } else {
+      nodes().forEach(address -> survey.found(address, core.watch.cluster()));
+      look();
+    }
+  }
+
+  /** The cluster has refused a call, because it has a successor. */
+  void refused(Lineage lineage) {
+    home.learn(lineage);
+    survey.add(lineage.getSuccessorEndpointsList());
+    if (!calls.isPaused()) {
+      pauseFor(lineage.getSuccessor());
+      // What the scouts have seen is older than this refusal.
+      survey.dismissScouts();
+      alarm.ringWithin(0);
+    }
+  }
+
+  private void pauseFor(String successor) {
+    pausedNanos = scope.nanoTime();
+    calls.pause(
+        Printable.of(
+            "the cluster "
+                + home.cluster
+                + " is no longer the primary, and its successor "
+                + successor
+                + " is not promoted or cannot be reached"));
+  }
+
+  private void look() {
+    survey.identify();
+    survey.readRoles();
+    decide();
+  }
+
+  private void decide() {
+    if (scope.isClosed()) {
+      return;
+    }
+    sendScouts();
+    survey.scouts().forEach(scout -> scout.role().ifPresent(role -> learn(scout.cluster, role)));
+    // SAFETY new-clients-hear-all-sites: the first to answer may be a standby or an old primary
+    boolean mayChoose = isSettled || survey.isComplete();
+    if (mayChoose) {
+      successor().or(this::stranger).ifPresentOrElse(this::leaveFor, this::stay);
+    }
+    if (isSettled) {
+      core.useEndpoints(survey.endpointsOf(home.cluster));
+    }
+    if (!mayChoose || (calls.isPaused() && scope.nanoTime() - pausedNanos < HURRY_NANOS)) {
+      alarm.ringWithin(WAITING_LOOK_NANOS);
+    } else if (calls.isPaused() || !isSettled || !survey.hasOnly(home.cluster)) {
+      alarm.ringWithin(USUAL_LOOK_NANOS);
+    }
+  }
+
+  private void sendScouts() {
+    Set<String> clusters = survey.clusters();
+    clusters.add(core.watch.cluster());
+    boolean mayBeAtStandby = !isSettled && !isNamed && survey.hasSilentEndpoint();
+    if (calls.isPaused() || mayBeAtStandby || !clusters.stream().allMatch(home.cluster::equals)) {
+      clusters.forEach(
+          cluster ->
+              survey.send(cluster, cluster.equals(core.watch.cluster()) ? nodes() : List.of()));
+    } else {
+      survey.dismissScouts();
+    }
+  }
+
+  /** A successor may have a successor by now. */
+  private void learn(String cluster, ReservationResponse role) {
+    if (cluster.equals(home.cluster)) {
+      home.learn(role.getLineage());
+    }
+    if (home.isRelated(cluster, role.getLineage())) {
+      survey.add(role.getLineage().getSuccessorEndpointsList());
+    }
+  }
+
+  private Optional<Scout> successor() {
+    return survey
+        .scouts()
+        .filter(
+            scout ->
+                scout.role().filter(role -> home.isSucceededBy(scout.cluster, role)).isPresent())
+        .max(Comparator.comparingLong(scout -> lineageOf(scout).getPromotions()));
+  }
+
+  /**
+   * A client that names no cluster takes an unrelated one, if its own is only a copy or is gone.
+   */
+  private Optional<Scout> stranger() {
+    boolean isGone = isHomeSilent() && (!isSettled || survey.endpointsOf(home.cluster).isEmpty());
+    if (isNamed || !(isGone || homeRole().filter(Ancestry::isCopy).isPresent())) {
+      return Optional.empty();
+    }
+    return survey
+        .scouts()
+        .filter(
+            scout -> scout.role().isPresent() && !home.isRelated(scout.cluster, lineageOf(scout)))
+        .filter(
+            scout -> !Ancestry.isCopy(scout.role().orElseThrow()) || survey.hasOnly(scout.cluster))
+        .findFirst();
+  }
+
+  private void stay() {
+    drainsSinceNanos = Optional.empty();
+    if (!isSettled) {
+      core.watch
+          .mapOf(home.cluster)
+          .or(() -> survey.scout(home.cluster).flatMap(Scout::map))
+          .ifPresent(this::settle);
+    } else if (homeRole().filter(role -> !Ancestry.isSuperseded(role)).isPresent()) {
+      calls.unpause();
+    }
+  }
+
+  private void leaveFor(Scout next) {
+    pauseFor(next.cluster);
+    long sinceNanos = drainsSinceNanos.orElse(scope.nanoTime());
+    drainsSinceNanos = Optional.of(sinceNanos);
+    // SAFETY open-writes-are-asked-for: only the old cluster knows whether it has taken them
+    if (calls.hasOpenWrites() && !isHomeSilent() && scope.nanoTime() - sinceNanos < DRAIN_NANOS) {
+      return;
+    }
+    drainsSinceNanos = Optional.empty();
+    home = new Ancestry(next.cluster);
+    home.learn(lineageOf(next));
+    if (isSettled) {
+      core.leaveCluster();
+    }
+    settle(next.map().orElseThrow());
+  }
+
+  private void settle(ShardMap map) {
+    isSettled = true;
+    if (!isNamed
+        && !survey.hasOnly(home.cluster)
+        && homeRole().filter(Ancestry::isCopy).isPresent()) {
+      ClientCore.log(
+          Level.WARNING,
+          "no primary answers at the endpoints, so the client reads the standby "
+              + home.cluster
+              + ", whose data may be old; ClientConfig.withCluster prevents that");
+    }
+    core.useEndpoints(survey.endpointsOf(home.cluster));
+    used.filter(former -> !former.cluster.equals(home.cluster))
+        .ifPresent(
+            former ->
+                core.announce(
+                    former.cluster,
+                    home.cluster,
+                    homeRole()
+                        .filter(role -> former.isSucceededBy(home.cluster, role))
+                        .isPresent()));
+    used = Optional.of(home);
+    core.watch.goOnFrom(home.cluster, map);
+    calls.unpause();
+  }
+
+  /** The advertised addresses in the newest map. */
+  private List<String> nodes() {
+    return core.watch.mapOf(core.watch.cluster()).stream()
+        .flatMap(map -> map.groups().values().stream())
+        .flatMap(group -> group.nodes().stream())
+        .map(NodeAddress::client)
+        .distinct()
+        .toList();
+  }
+
+  private Optional<ReservationResponse> homeRole() {
+    return survey.scout(home.cluster).flatMap(Scout::role);
+  }
+
+  private boolean isHomeSilent() {
+    return survey.scout(home.cluster).filter(Scout::isSilent).isPresent();
+  }
+
+  private static Lineage lineageOf(Scout scout) {
+    return scout.role().orElseThrow().getLineage();
+  }
+}

@@ -1,0 +1,84 @@
+package io.flotilla.client;
+
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.RoleRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads the role of one cluster, with a client that stays there. Owned by the loop. */
+final class Scout {
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  final String cluster;
+  final List<String> addresses;
+
+  private final ClientCore core;
+  private final CallOptions options;
+  private Optional<ReservationResponse> role = Optional.empty();
+  private boolean isAsking;
+  private boolean hasReported;
+
+  Scout(ClientSeams seams, String cluster, List<String> addresses) {
+    ClientConfig config = ClientConfig.of(addresses).withDeadline(DEADLINE).withoutFollowing();
+    this.cluster = cluster;
+    this.addresses = addresses;
+    this.core = new ClientCore(seams, config, Optional.empty());
+    this.options = CallOptions.of(config);
+  }
+
+  /** Reads the role, unless a read is under way. */
+  void look(Runnable then) {
+    if (isAsking) {
+      return;
+    }
+    isAsking = true;
+    Consumer<Optional<ReservationResponse>> report =
+        found -> {
+          isAsking = false;
+          hasReported = true;
+          role = found;
+          then.run();
+        };
+    Operation.Builder request = Operation.newBuilder().setRole(RoleRequest.getDefaultInstance());
+    Futures.continueOn(
+        core.seams.loop(),
+        core.keys.call(options, 0, () -> request, Outcome::getRole),
+        found -> report.accept(Optional.of(found)),
+        failure -> report.accept(roleAfter(failure)));
+  }
+
+  /** A release that does not know the call counts as a primary without a past. */
+  private static Optional<ReservationResponse> roleAfter(FlotillaException failure) {
+    return failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.PERMISSION_DENIED
+        ? Optional.of(ReservationResponse.getDefaultInstance())
+        : Optional.empty();
+  }
+
+  /** The result of the last read. If it is present, so is the map. */
+  Optional<ReservationResponse> role() {
+    return map().flatMap(any -> role);
+  }
+
+  Optional<ShardMap> map() {
+    return core.watch.mapOf(cluster);
+  }
+
+  boolean hasReported() {
+    return hasReported;
+  }
+
+  boolean isSilent() {
+    return hasReported && role().isEmpty();
+  }
+
+  void close() {
+    core.close();
+  }
+}
