@@ -10,6 +10,9 @@ node:
 feed:
   history-size: 1GiB # Recent changes on disk, from which `flotilla archive` resumes.
 
+redis:
+  flush-all: false # A Redis client that clears its cache must not delete the whole store.
+
 # For three hosts, uncomment the rest and put in your host names or IP addresses.
 # Only the id, the zone and `advertise` differ between hosts.
 

@@ -9,5 +9,7 @@ listen:
   admin: 0.0.0.0:7201
   redis: 0.0.0.0:7401
   redis-cluster: 0.0.0.0:7501
+redis:
+  flush-all: false # A Redis client that clears its cache must not delete the whole store.
 feed:
   history-size: 1GiB # Recent changes on disk, from which `flotilla archive` resumes.

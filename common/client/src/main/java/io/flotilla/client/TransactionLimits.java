@@ -16,7 +16,10 @@ import java.util.stream.IntStream;
 /** The limits of a transaction. Clients and servers apply the same check. Pure. */
 public final class TransactionLimits {
   /** Distinct keys of a transaction; also the length of each of its four lists. */
-  public static final int KEYS_MAX = 128;
+  public static final int KEYS_MAX = 1_024;
+
+  /** The same limit in release 0.4.0, and so below feature level 5. */
+  public static final int KEYS_BEFORE_LEVEL_5_MAX = 128;
 
   /**
    * Bytes of the keys and written values of a transaction, in both branches. The values that it
@@ -47,28 +50,19 @@ public final class TransactionLimits {
   /** How far the seq of an operation id may be ahead of its first incomplete one. */
   private static final int SEQS_AHEAD_MAX = 4_096;
 
+  /** The row of a lock has spare room for the framing of this many compares, reads and writes. */
+  private static final int FREE_ITEMS = 4 * KEYS_BEFORE_LEVEL_5_MAX;
+
+  /** What each further one counts for, beside its key. */
+  private static final int ITEM_BYTES = 64;
+
   private TransactionLimits() {}
 
   /** Why {@code request} is invalid; empty if it is valid. */
   public static Optional<String> problemOf(TransactRequest request) {
     List<ByteString> keys = keys(request);
-    if (keys.size() > KEYS_MAX) {
-      long distinct = keys.stream().distinct().count();
-      if (distinct > KEYS_MAX) {
-        return Optional.of(
-            "a transaction has at most " + KEYS_MAX + " keys, this one has " + distinct);
-      }
-      if (IntStream.of(
-              request.getComparesCount(),
-              request.getThenCount(),
-              request.getOtherwiseCount(),
-              request.getReadsCount())
-          .anyMatch(count -> count > KEYS_MAX)) {
-        return Optional.of(
-            "a transaction has at most " + KEYS_MAX + " compares, reads, and writes in a branch");
-      }
-    }
-    Optional<String> problem = isKnown(request) ? Optional.empty() : unknown("an option");
+    Optional<String> problem = widthProblem(request, KEYS_MAX);
+    problem = problem.or(() -> isKnown(request) ? Optional.empty() : unknown("an option"));
     problem = problem.or(() -> idProblem(request));
     for (Compare compare : request.getComparesList()) {
       problem = problem.or(() -> compareProblem(compare));
@@ -92,6 +86,37 @@ public final class TransactionLimits {
     return problem.or(Size.of(request)::problem);
   }
 
+  /** Whether {@code request} has so many keys that it needs feature level 5. */
+  public static boolean isWide(TransactRequest request) {
+    return widthProblem(request, KEYS_BEFORE_LEVEL_5_MAX).isPresent();
+  }
+
+  private static Optional<String> widthProblem(TransactRequest request, int most) {
+    if (items(request) <= most) {
+      return Optional.empty();
+    }
+    long distinct = keys(request).stream().distinct().count();
+    if (distinct > most) {
+      return Optional.of("a transaction has at most " + most + " keys, this one has " + distinct);
+    }
+    return IntStream.of(
+                request.getComparesCount(),
+                request.getThenCount(),
+                request.getOtherwiseCount(),
+                request.getReadsCount())
+            .anyMatch(count -> count > most)
+        ? Optional.of(
+            "a transaction has at most " + most + " compares, reads, and writes in a branch")
+        : Optional.empty();
+  }
+
+  private static int items(TransactRequest request) {
+    return request.getComparesCount()
+        + request.getThenCount()
+        + request.getOtherwiseCount()
+        + request.getReadsCount();
+  }
+
   /** The bytes of all keys and values in {@code request}. */
   public static long bytes(TransactRequest request) {
     Size size = Size.of(request);
@@ -101,7 +126,7 @@ public final class TransactionLimits {
   /** The bytes of a transaction by their kind, and the number of keys in its ranges. */
   private record Size(long keys, long written, long compared, long rangeKeys) {
     static Size of(TransactRequest request) {
-      long keys = 0;
+      long keys = (long) ITEM_BYTES * Math.max(0, items(request) - FREE_ITEMS);
       long written = 0;
       long compared = 0;
       long rangeKeys = 0;

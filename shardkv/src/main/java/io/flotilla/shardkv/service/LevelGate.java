@@ -15,7 +15,7 @@ final class LevelGate {
     return switch (OperationTable.familyOf(operation)) {
       case GET, SCAN, RESERVATION -> FeatureLevel.FIRST;
       case WRITE -> OperationTable.writeOf(operation).level();
-      case PREPARE, LOOK, DECIDE -> TransactionIntake.levelOf(TransactionIntake.request(operation));
+      case PREPARE, LOOK, DECIDE -> TransactionIntake.levelOf(operation);
       case DELETE_RANGE -> FeatureLevel.FOURTH;
       case RESERVED_STEP -> ReservedCalls.levelOf(operation.getReservedStep());
       case UNKNOWN -> throw new AssertionError("an unknown operation was admitted");

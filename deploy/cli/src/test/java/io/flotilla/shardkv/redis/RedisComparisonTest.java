@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,6 +118,30 @@ class RedisComparisonTest {
             throw new AssertionError(difference(sent, expected.get(i), actual.get(i)));
           }
         }
+      }
+    }
+  }
+
+  @Test
+  void stringsMigrateFromRedisAndBack() throws IOException {
+    int port = HostPort.parse(cluster.orElseThrow().redis().get(0)).port();
+    String numbers = IntStream.range(0, 30_000).boxed().toList().toString();
+    Request migrate = Request.of("MIGRATE", "127.0.0.1", "" + port, "k", "3", "60000", "REPLACE");
+    try (Connection theirs = new Connection(redisPort, 2);
+        Connection ours = new Connection(port, 2)) {
+      ours.ask(List.of(Request.of("SELECT", "3")));
+      for (String value : List.of("", "-7", "-300", "70000", "text", "ab".repeat(500), numbers)) {
+        assertThat(theirs.ask(List.of(Request.of("SET", "k", value, "EX", "999"), migrate)))
+            .containsOnly(Reply.OK);
+        List<Reply> moved =
+            ours.ask(
+                Stream.of("GET", "PERSIST", "DUMP").map(name -> Request.of(name, "k")).toList());
+        assertThat(moved).startsWith(Reply.of(value), Reply.of(1));
+
+        String dump = ((Reply.Bulk) moved.get(2)).bytes().toString(StandardCharsets.ISO_8859_1);
+        Request restore = Request.of("RESTORE", "k", "0", dump);
+        assertThat(theirs.ask(List.of(restore, Request.of("GET", "k")))).endsWith(Reply.of(value));
+        assertThat(ours.ask(List.of(restore))).isEqualTo(theirs.ask(List.of(restore)));
       }
     }
   }

@@ -63,6 +63,7 @@ public final class ConfigReference {
       case ADVERTISE_PEER -> config.advertised().peer();
       case ADVERTISE_ADMIN_HOSTS -> config.advertised().adminHosts();
       case REDIS_ORDERED_PIPELINES -> config.redis().isOrdered();
+      case REDIS_FLUSH_ALL -> config.redis().mayFlushAll();
       case CONTROLLERS -> List.copyOf(config.controllers().entrySet());
       case HEARTBEAT -> Durations.exact(raft.heartbeatNanos());
       case ELECTION ->

@@ -100,6 +100,12 @@ public enum Keys {
       "true",
       "Whether all commands of a Redis connection take effect in order. With `false`, those on"
           + " different keys run concurrently."),
+  REDIS_FLUSH_ALL(
+      "redis.flush-all",
+      Kind.FLAG,
+      "true",
+      "Whether `FLUSHALL`, and `FLUSHDB` in database 0, may delete every key of the store. The"
+          + " files for new installations set `false`."),
   CONTROLLERS(
       "controllers",
       Kind.LIST,

@@ -11,12 +11,14 @@ import java.util.stream.Stream;
  * @param cluster where it looks like Redis Cluster
  * @param advertised where cluster clients are sent; present if {@code cluster} is
  * @param isOrdered whether a connection's commands on different keys keep their order too
+ * @param mayFlushAll whether a flush may delete the whole store
  */
 public record RedisConfig(
     Optional<HostPort> single,
     Optional<HostPort> cluster,
     Optional<HostPort> advertised,
-    boolean isOrdered) {
+    boolean isOrdered,
+    boolean mayFlushAll) {
 
   /**
    * @param clientHost the advertised host of the client port
@@ -43,7 +45,8 @@ public record RedisConfig(
                 advertised.orElse(
                     listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)),
         settings.find(Keys.REDIS_ORDERED_PIPELINES).isEmpty()
-            || settings.flag(Keys.REDIS_ORDERED_PIPELINES));
+            || settings.flag(Keys.REDIS_ORDERED_PIPELINES),
+        settings.find(Keys.REDIS_FLUSH_ALL).isEmpty() || settings.flag(Keys.REDIS_FLUSH_ALL));
   }
 
   /** The addresses on which the node listens. */

@@ -8,6 +8,7 @@ import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.RedisConfig;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class RedisPorts implements AutoCloseable {
                   System::currentTimeMillis,
                   logins,
                   config.advertised(),
-                  config.isOrdered(),
+                  new DataCommands.Options(config.isOrdered(), config.mayFlushAll()),
                   Resources.version()));
     }
     return role;

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,8 @@ import java.util.Optional;
  * @param name in lower case
  * @param arity the number of words with the name; if negative, the least number
  * @param firstKey the index of the first key; 0 if the command has none
- * @param lastKey the index of the last key; if negative, it counts from the end
+ * @param lastKey the index of the last key; if negative, it counts from the end. It is 0 if the
+ *     word before the first key gives their number.
  * @param keyStep the distance between two keys
  */
 public record Command(String name, int arity, Kind kind, int firstKey, int lastKey, int keyStep) {
@@ -26,7 +28,7 @@ public record Command(String name, int arity, Kind kind, int firstKey, int lastK
     READ,
     /** It may change its keys. */
     WRITE,
-    /** It changes all keys, and needs an admin. */
+    /** It deletes all keys of a database. For the whole store, it needs an admin. */
     ADMIN
   }
 
@@ -47,28 +49,51 @@ public record Command(String name, int arity, Kind kind, int firstKey, int lastK
 
   /** The keys of a request that {@link #fits}. */
   public List<ByteString> keys(Request request) {
-    if (firstKey == 0) {
-      return List.of();
-    }
-    if (firstKey == lastKey) {
+    int end = keysEnd(request);
+    if (end == firstKey + 1) {
       return List.of(request.word(firstKey));
     }
     List<ByteString> keys = new ArrayList<>();
-    int last = lastKey < 0 ? request.size() + lastKey : lastKey;
-    for (int index = firstKey; index <= last; index += keyStep) {
+    for (int index = firstKey; index < end; index += keyStep) {
       keys.add(request.word(index));
     }
     return keys;
   }
 
+  /** Whether it is one of the forms of EVAL, which alone say how many keys they have. */
+  public boolean runsScript() {
+    return firstKey > 0 && lastKey == 0;
+  }
+
+  /** The index after the last key. A script with an impossible number of keys has none. */
+  int keysEnd(Request request) {
+    if (runsScript()) {
+      long count = DecimalValue.parse(request.word(firstKey - 1)).orElse(0);
+      return count < 0 || count > request.size() - firstKey ? 0 : firstKey + (int) count;
+    } else if (lastKey < 0) {
+      return request.size() + lastKey + 1;
+    }
+    return firstKey == 0 ? 0 : Math.min(lastKey + 1, request.size());
+  }
+
+  /** The role that the caller needs on each key. */
+  public Access.Role role() {
+    return kind == Kind.WRITE ? Access.Role.WRITE : Access.Role.READ;
+  }
+
+  /** The prefix of the keys that a flush deletes. */
+  public ByteString flushedPrefix(Request request) {
+    return Databases.prefix(name.equals("flushdb") ? request.database() : 0);
+  }
+
   /** Checks the login, and the caller's role on every key of the request. */
   public Optional<RpcFailure> check(Request request, Access access) {
     if (kind == Kind.ADMIN) {
-      return access.check(Access.Role.ADMIN, ByteString.EMPTY);
+      ByteString prefix = flushedPrefix(request);
+      return access.check(prefix.isEmpty() ? Access.Role.ADMIN : Access.Role.WRITE, prefix);
     }
-    Access.Role role = kind == Kind.WRITE ? Access.Role.WRITE : Access.Role.READ;
     for (ByteString key : keys(request)) {
-      Optional<RpcFailure> refusal = access.check(role, key);
+      Optional<RpcFailure> refusal = access.check(role(), key);
       if (refusal.isPresent()) {
         return refusal;
       }

@@ -51,7 +51,8 @@ public final class TransactionIntake {
 
   /** The lowest {@link FeatureLevel} at which every node can execute {@code request}. */
   public static int levelOf(TransactRequest request) {
-    if (Iterables.any(request.getThenList(), TransactionIntake::keepsLifetime)
+    if (TransactionLimits.isWide(request)
+        || Iterables.any(request.getThenList(), TransactionIntake::keepsLifetime)
         || Iterables.any(request.getOtherwiseList(), TransactionIntake::keepsLifetime)) {
       return FeatureLevel.FIFTH;
     }
@@ -62,6 +63,13 @@ public final class TransactionIntake {
             || Iterables.any(request.getOtherwiseList(), Write::hasIncrement)
             || TransactionLimits.bytes(request) > TransactionLimits.BYTES_MAX;
     return isNew ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
+  }
+
+  /** The same for a call that this class {@link #covers}. */
+  public static int levelOf(Operation operation) {
+    return operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX
+        ? FeatureLevel.FIFTH
+        : levelOf(request(operation));
   }
 
   public static boolean covers(Operation operation) {

@@ -30,6 +30,7 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.node.TimeCheck;
+import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.OperationRights;
@@ -378,7 +379,7 @@ public final class ClusterNode {
             new Clock(),
             (origin, accepted, refused) -> accepted.accept(Access.FULL),
             Optional.of(HostPort.parse(cluster)),
-            ordersPipelines,
+            new DataCommands.Options(ordersPipelines, /* mayFlushAll= */ true),
             "simulated");
     SimNetwork network = simulation.network();
     RandomGenerator random = process.random("redis");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.seed.Scene;
@@ -12,6 +13,8 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -76,18 +79,30 @@ public final class RedisScene {
     return texts;
   }
 
-  /** Executes a command without a connection, whose caller would always have all rights. */
   public String execute(String text, Access access, CallerMemory memory) {
+    return execute(Request.of(text.split(" ")), 0, access, memory);
+  }
+
+  /**
+   * Executes a command without a connection, whose caller would always have all rights. Its port
+   * guards the whole store against flushes.
+   */
+  public String execute(Request request, int database, Access access, CallerMemory memory) {
     SimNode machine = simulation.node("commands");
     EventLoop loop = machine.loop("commands");
     RandomGenerator random = machine.random("commands");
     ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
-    Request request = Request.of(text.split(" "));
+
     Command command =
         DataCommands.table().stream()
             .filter(each -> each.name().equals(request.keyword(0)))
             .findFirst()
             .orElseThrow();
+    Request placed = Databases.place(command, request, database);
+    Optional<RpcFailure> refusal = command.check(placed, access);
+    if (refusal.isPresent()) {
+      return text(Failures.of(refusal.get()));
+    }
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     try (FlotillaClient client =
         FlotillaClient.over(seams, ClientConfig.of(List.of(ClusterNode.clientAddress(1))))) {
@@ -99,9 +114,9 @@ public final class RedisScene {
               () -> FeatureLevel.LATEST,
               scene.cluster()::trueMillis,
               random,
-              true)
+              new DataCommands.Options(true, /* mayFlushAll= */ false))
           .open(Optional.empty(), memory)
-          .execute(command, request, access, reply::complete);
+          .execute(command, placed, access, reply::complete);
       return text(scene.await(reply));
     }
   }
@@ -132,6 +147,8 @@ public final class RedisScene {
       return bulk.bytes().toStringUtf8();
     } else if (reply instanceof Reply.Int number) {
       return Long.toString(number.value());
+    } else if (reply instanceof Reply.Verbatim verbatim) {
+      return verbatim.text();
     } else if (reply instanceof Reply.Status status) {
       return status.text();
     }

@@ -6,11 +6,22 @@ import io.flotilla.shardkv.redis.resp.Reply;
 final class CommandError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  private final transient Reply reply;
+
   /**
    * @param message without the code {@code ERR}
    */
   CommandError(String message) {
+    this(message, Reply.error(message));
+  }
+
+  CommandError(Reply reply) {
+    this("", reply);
+  }
+
+  private CommandError(String message, Reply reply) {
     super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+    this.reply = reply;
   }
 
   static CommandError syntax() {
@@ -22,6 +33,6 @@ final class CommandError extends RuntimeException {
   }
 
   Reply reply() {
-    return Reply.error(String.valueOf(getMessage()));
+    return reply;
   }
 }

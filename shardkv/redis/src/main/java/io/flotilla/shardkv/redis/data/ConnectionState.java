@@ -5,7 +5,6 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -74,19 +73,19 @@ final class ConnectionState implements DataConnection {
           spoil();
           done.accept(Multi.NOT_ALLOWED);
         } else {
-          addAlone(done, reply -> keyspace.execute(request, access, reply));
+          addAlone(done, reply -> keyspace.execute(command, request, access, reply));
         }
       }
     }
   }
 
   private void submit(Rule rule, Request request, List<ByteString> keys, Consumer<Reply> done) {
-    if (keys.size() <= TransactionLimits.KEYS_MAX) {
-      order.add(job(rule, request, keys, Optional.empty(), done));
-    } else if (ManyKeys.serves(rule.command())) {
+    if (keys.size() > ManyKeys.ATOMIC_KEYS_MAX && ManyKeys.serves(rule.command())) {
       addAlone(done, reply -> new ManyKeys(store, rule, request, memory, reply).next());
+    } else if (keys.size() <= store.keysMax()) {
+      order.add(job(rule, request, keys, Optional.empty(), done));
     } else {
-      done.accept(Multi.TOO_MANY_KEYS);
+      done.accept(Multi.tooManyKeys(store.keysMax()));
     }
   }
 
@@ -104,7 +103,7 @@ final class ConnectionState implements DataConnection {
     if (isQueuing()) {
       return Reply.error("MULTI calls can not be nested");
     }
-    multi = Optional.of(new Multi(watched.keys()));
+    multi = Optional.of(new Multi(watched.keys(), store.keysMax()));
     return Reply.OK;
   }
 
@@ -113,9 +112,9 @@ final class ConnectionState implements DataConnection {
     if (isQueuing()) {
       done.accept(Reply.error("WATCH inside MULTI is not allowed"));
     } else if (Stream.concat(current.keys().stream(), keys.stream()).distinct().count()
-        > TransactionLimits.KEYS_MAX) {
+        > store.keysMax()) {
       current.spoil();
-      done.accept(Multi.TOO_MANY_KEYS);
+      done.accept(Multi.tooManyKeys(store.keysMax()));
     } else {
       List<ByteString> added = current.add(keys);
       // It runs alone, because a watched key may guard other keys that are read after it.

@@ -17,16 +17,26 @@ import java.util.random.RandomGenerator;
 
 /** The data commands of one node, which all its connections share. Owned by the loop. */
 public final class DataCommands {
+  /** INFO with only that section, which reads all keys. */
+  public static final Command INFO_KEYSPACE = Command.keyless("info", 2, Command.Kind.READ);
+
+  /**
+   * What the node has chosen for its commands.
+   *
+   * @param isOrdered whether a connection's commands on different keys keep their order too
+   * @param mayFlushAll whether a flush may delete the whole store
+   */
+  public record Options(boolean isOrdered, boolean mayFlushAll) {}
+
   private final Store store;
   private final KeyQueues queues;
-  private final boolean isOrdered;
+  private final Options options;
   private final Cursors cursors = new Cursors();
 
   /**
    * @param client runs on {@code loop}, and has the rights of the node
    * @param timeout for a command on keys, without the time in which those before it succeed
    * @param shardCount 0 while the node has no map
-   * @param isOrdered whether a connection's commands on different keys keep their order too
    */
   public DataCommands(
       EventLoop loop,
@@ -36,7 +46,7 @@ public final class DataCommands {
       IntSupplier level,
       LongSupplier epochMillis,
       RandomGenerator random,
-      boolean isOrdered) {
+      Options options) {
     this.store =
         new Store(
             loop,
@@ -47,7 +57,7 @@ public final class DataCommands {
             epochMillis,
             random);
     this.queues = new KeyQueues(store);
-    this.isOrdered = isOrdered;
+    this.options = options;
   }
 
   /** The commands that a {@link DataConnection} executes. */
@@ -76,7 +86,8 @@ public final class DataCommands {
    */
   public DataConnection open(Optional<Masters> masters, CallerMemory memory) {
     CommandOrder order =
-        isOrdered ? new PipelineOrder(store, queues) : new PerKeyOrder(store, queues);
-    return new ConnectionState(store, order, new Keyspace(store, cursors, masters, memory), memory);
+        options.isOrdered() ? new PipelineOrder(store, queues) : new PerKeyOrder(store, queues);
+    return new ConnectionState(
+        store, order, new Keyspace(store, cursors, masters, memory, options.mayFlushAll()), memory);
   }
 }

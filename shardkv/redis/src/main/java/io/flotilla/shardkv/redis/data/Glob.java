@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.shardkv.redis.Databases;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -9,8 +10,6 @@ import java.util.Optional;
 
 /** A pattern of KEYS and SCAN, with {@code *}, {@code ?}, {@code [a-z]} and backslashes. Pure. */
 final class Glob {
-  static final Glob ALL = new Glob(ByteString.copyFromUtf8("*"));
-
   /** Matching one key can take its length times this many steps. */
   private static final int REST_BYTES_MAX = 256;
 
@@ -50,6 +49,11 @@ final class Glob {
       }
       rest.add(isStar ? Optional.empty() : Optional.of(fitting));
     }
+  }
+
+  /** A pattern for the keys of a database. */
+  static Glob in(int database, ByteString pattern) {
+    return new Glob(Databases.prefix(database).concat(pattern));
   }
 
   /** Returns the position of the closing bracket. Without one, the class ends with the pattern. */

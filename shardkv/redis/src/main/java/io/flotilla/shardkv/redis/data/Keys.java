@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.Optional;
@@ -49,6 +50,18 @@ final class Keys {
     return new Reply.Status(rows.has(request.word(1)) ? "string" : "none");
   }
 
+  /** Serves MEMORY USAGE. Rows are on disk, so it counts only the bytes of the key and value. */
+  static Reply memory(Request request, Rows rows) {
+    if (!request.keyword(1).equals("usage") || request.size() < 3) {
+      throw new CommandError("unknown subcommand or missing key. This port has MEMORY USAGE.");
+    } else if (request.size() > 3
+        && (request.size() != 5 || !request.keyword(3).equals("samples"))) {
+      throw CommandError.syntax();
+    }
+    ByteString key = request.word(2);
+    return rows.value(key).map(value -> Reply.of(key.size() + value.size())).orElse(Reply.NIL);
+  }
+
   static Reply version(Request request, Rows rows) {
     return Reply.of(
         rows.version(request.word(1))
@@ -83,14 +96,22 @@ final class Keys {
         replaces = true;
       } else if (!request.keyword(i).equals("db")) {
         throw CommandError.syntax();
-      } else if (Counters.integer(SetCommand.argument(request, ++i)) != 0) {
-        throw new CommandError("DB index is out of range");
+      } else {
+        requireOwn(Counters.integer(SetCommand.argument(request, ++i)), request);
       }
     }
     if (request.word(1).equals(request.word(2))) {
       throw new CommandError("source and destination objects are the same");
     }
     return Reply.of(duplicate(request, rows, replaces) ? 1 : 0);
+  }
+
+  private static void requireOwn(long database, Request request) {
+    if (database != request.database()) {
+      throw Databases.exists(database)
+          ? new CommandError("COPY stays within one database; use DUMP and RESTORE")
+          : new CommandError(Databases.OUT_OF_RANGE);
+    }
   }
 
   private static boolean duplicate(Request request, Rows rows, boolean replaces) {

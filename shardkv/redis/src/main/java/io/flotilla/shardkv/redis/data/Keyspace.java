@@ -6,6 +6,9 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -39,15 +42,22 @@ final class Keyspace {
   private final Cursors cursors;
   private final Optional<Masters> masters;
   private final CallerMemory memory;
+  private final boolean mayFlushAll;
 
-  Keyspace(Store store, Cursors cursors, Optional<Masters> masters, CallerMemory memory) {
+  Keyspace(
+      Store store,
+      Cursors cursors,
+      Optional<Masters> masters,
+      CallerMemory memory,
+      boolean mayFlushAll) {
     this.store = store;
     this.cursors = cursors;
     this.masters = masters;
     this.memory = memory;
+    this.mayFlushAll = mayFlushAll;
   }
 
-  void execute(Request request, Access access, Consumer<Reply> done) {
+  void execute(Command command, Request request, Access access, Consumer<Reply> done) {
     if (shardCount() == 0) {
       done.accept(
           Failures.of(
@@ -55,19 +65,22 @@ final class Keyspace {
                   FlotillaException.Code.UNAVAILABLE, "this node has no map yet")));
       return;
     }
+    int database = request.database();
+    ByteString prefix = Databases.prefix(database);
     try {
-      switch (request.keyword(0)) {
+      switch (command.name()) {
         case "scan" -> {
           ScanCommand scan = new ScanCommand(store, cursors, shardCount(), request, done);
           ifAllowed(access, scan.prefix(), done, () -> scan.start(masters));
         }
         case "keys" -> {
-          Glob glob = new Glob(request.word(1));
-          ifAllowed(access, glob.prefix(), done, () -> keys(glob, done));
+          Glob glob = Glob.in(database, request.word(1));
+          ifAllowed(access, glob.prefix(), done, () -> keys(glob, database, done));
         }
-        case "dbsize" -> ifAllowed(access, ByteString.EMPTY, done, () -> dbsize(done));
-        case "randomkey" -> ifAllowed(access, ByteString.EMPTY, done, () -> randomkey(done));
-        default -> flush(request, done);
+        case "dbsize" -> ifAllowed(access, prefix, done, () -> dbsize(prefix, done));
+        case "randomkey" -> ifAllowed(access, prefix, done, () -> randomkey(database, done));
+        case "info" -> ifAllowed(access, ByteString.EMPTY, done, () -> info(done));
+        default -> flush(request, command.flushedPrefix(request), done);
       }
     } catch (CommandError error) {
       done.accept(error.reply());
@@ -80,7 +93,7 @@ final class Keyspace {
     access.check(Access.Role.READ, prefix).map(Failures::of).ifPresentOrElse(done, read);
   }
 
-  private void keys(Glob glob, Consumer<Reply> done) {
+  private void keys(Glob glob, int database, Consumer<Reply> done) {
     List<Reply> found = new ArrayList<>();
     HeldValues held = new HeldValues(memory);
     Consumer<Reply> end = held.releasing(done);
@@ -91,7 +104,7 @@ final class Keyspace {
             (shard, page) -> {
               List<ByteString> keys =
                   page.getRowsList().stream().map(KeyValue::getKey).filter(glob::matches).toList();
-              keys.forEach(key -> found.add(Reply.of(key)));
+              keys.forEach(key -> found.add(Reply.of(Databases.nameOf(key, database))));
               return held.add(keys.stream().mapToLong(key -> KEY_BYTES + key.size()).sum())
                   && held.bytes() <= KEYS_BYTES_MAX;
             },
@@ -107,9 +120,14 @@ final class Keyspace {
             });
   }
 
-  private void dbsize(Consumer<Reply> done) {
+  private void dbsize(ByteString prefix, Consumer<Reply> done) {
     long[] keys = {0};
-    walk(ScanRequest.newBuilder().setCountOnly(true).setLimit(KeyLimits.SCAN_ROWS_MAX), done)
+    walk(
+            ScanRequest.newBuilder()
+                .setPrefix(prefix)
+                .setCountOnly(true)
+                .setLimit(KeyLimits.SCAN_ROWS_MAX),
+            done)
         .start(
             ownShards(ByteString.EMPTY),
             ByteString.EMPTY,
@@ -120,13 +138,26 @@ final class Keyspace {
             () -> done.accept(Reply.of(keys[0])));
   }
 
-  private void randomkey(Consumer<Reply> done) {
+  private void info(Consumer<Reply> done) {
+    Census census = new Census(store.epochMillis().getAsLong());
+    walk(ScanRequest.newBuilder().setLimit(PAGE_KEYS), done)
+        .start(
+            ownShards(ByteString.EMPTY),
+            ByteString.EMPTY,
+            (shard, page) -> {
+              page.getRowsList().forEach(census::add);
+              return true;
+            },
+            () -> done.accept(census.reply()));
+  }
+
+  private void randomkey(int database, Consumer<Reply> done) {
     List<Integer> shards = new ArrayList<>(ownShards(ByteString.EMPTY));
     for (int i = shards.size() - 1; i > 0; i--) {
       Collections.swap(shards, i, store.random().nextInt(i + 1));
     }
     List<KeyValue> rows = new ArrayList<>();
-    walk(ScanRequest.newBuilder().setLimit(CANDIDATES), done)
+    walk(ScanRequest.newBuilder().setPrefix(Databases.prefix(database)).setLimit(CANDIDATES), done)
         .start(
             shards,
             ByteString.EMPTY,
@@ -135,16 +166,27 @@ final class Keyspace {
                 done.accept(
                     rows.isEmpty()
                         ? Reply.NIL
-                        : Reply.of(rows.get(store.random().nextInt(rows.size())).getKey())));
+                        : Reply.of(
+                            Databases.nameOf(
+                                rows.get(store.random().nextInt(rows.size())).getKey(),
+                                database))));
   }
 
-  private void flush(Request request, Consumer<Reply> done) {
+  private void flush(Request request, ByteString prefix, Consumer<Reply> done) {
     if (request.size() > 2
         || (request.size() == 2 && !List.of("sync", "async").contains(request.keyword(1)))) {
       throw CommandError.syntax();
     }
+    // SAFETY redis-flushes-are-guarded: clearing a cache would delete the keys of all applications
+    if (prefix.isEmpty() && !mayFlushAll) {
+      throw new CommandError(
+          "this would delete every key of the store, and redis.flush-all is false;"
+              + " keep a cache in one of the databases 1 to 15, and use FLUSHDB there");
+    }
     store.when(
-        store.client().deleteEverything(),
+        prefix.isEmpty()
+            ? store.client().deleteEverything()
+            : store.client().deleteRange(Range.prefix(prefix)),
         count -> done.accept(Reply.OK),
         failure -> done.accept(Failures.of(failure)));
   }

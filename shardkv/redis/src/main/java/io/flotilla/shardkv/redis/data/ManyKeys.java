@@ -18,10 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A DEL, EXISTS or MGET with more keys than one transaction has. Caches send such commands, and do
- * not need them to be atomic. Each key is a call of its own. Owned by the loop.
+ * A DEL, EXISTS or MGET with very many keys. Caches send such commands, and do not need them to be
+ * atomic. Each key is a call of its own. Owned by the loop.
  */
 final class ManyKeys {
+  /** Up to this many keys, such a command is a transaction instead. */
+  static final int ATOMIC_KEYS_MAX = 128;
+
   private static final int CALLS_AT_ONCE = 64;
   private static final long VALUE_BYTES_MAX = 32 << 20;
 

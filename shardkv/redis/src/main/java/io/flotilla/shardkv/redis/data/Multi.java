@@ -24,10 +24,6 @@ final class Multi {
   static final Reply QUEUED = new Reply.Status("QUEUED");
   static final Reply NOT_ALLOWED = Reply.error("Command not allowed inside a transaction");
 
-  static final Reply TOO_MANY_KEYS =
-      Reply.error(
-          "an atomic command or a transaction has at most " + TransactionLimits.KEYS_MAX + " keys");
-
   /** Twice what a transaction can write, because commands may overwrite each other. */
   private static final long BYTES_MAX = 2L * TransactionLimits.BYTES_MAX;
 
@@ -44,11 +40,19 @@ final class Multi {
   private final List<Step> steps = new ArrayList<>();
   private final Map<Integer, Supplier<Reply>> withoutData = new TreeMap<>();
   private final Set<ByteString> keys = new TreeSet<>(KeyOrder.UNSIGNED);
+  private final int keysMax;
   private long bytes;
   private boolean isSpoiled;
 
-  Multi(Set<ByteString> watched) {
+  Multi(Set<ByteString> watched, int keysMax) {
+    this.keysMax = keysMax;
     keys.addAll(watched);
+  }
+
+  static Reply tooManyKeys(int keysMax) {
+    String until = keysMax < TransactionLimits.KEYS_MAX ? " below feature level 5" : "";
+    return Reply.error(
+        "an atomic command or a transaction has at most " + keysMax + " keys" + until);
   }
 
   Reply add(Rule rule, Request request) {
@@ -74,9 +78,9 @@ final class Multi {
     }
     keys.addAll(used);
     request.words().forEach(word -> bytes += WORD_BYTES + word.size());
-    if (keys.size() > TransactionLimits.KEYS_MAX) {
+    if (keys.size() > keysMax) {
       spoil();
-      return TOO_MANY_KEYS;
+      return tooManyKeys(keysMax);
     }
     if (bytes > BYTES_MAX) {
       spoil();

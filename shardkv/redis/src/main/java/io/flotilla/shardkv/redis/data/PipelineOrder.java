@@ -19,6 +19,9 @@ final class PipelineOrder implements CommandOrder {
   /** A width of one key doubles in four batches, so contended keys waste few attempts. */
   private static final double GROWTH = 1.25;
 
+  /** Every feature level takes a transaction of this many keys. */
+  private static final int WIDTH_MAX = TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
+
   private sealed interface Entry {}
 
   private record Batched(Job job) implements Entry {}
@@ -32,7 +35,7 @@ final class PipelineOrder implements CommandOrder {
   private final ArrayDeque<Entry> waiting = new ArrayDeque<>(1);
 
   /** The most keys of a batch. It follows how many have lately been able to share a commit. */
-  private double width = TransactionLimits.KEYS_MAX;
+  private double width = WIDTH_MAX;
 
   /** A command's time counts from its arrival, or from the last progress of those before it. */
   private long progressDeadlineNanos;
@@ -171,6 +174,6 @@ final class PipelineOrder implements CommandOrder {
   }
 
   private void resize(double keys) {
-    width = Math.max(1, Math.min(keys, TransactionLimits.KEYS_MAX));
+    width = Math.max(1, Math.min(keys, WIDTH_MAX));
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.Masters.Share;
@@ -30,11 +31,12 @@ final class ScanCommand {
   private final Store store;
   private final Cursors cursors;
   private final int shardCount;
+  private final int database;
   private final Consumer<Reply> done;
   private final List<Reply> found = new ArrayList<>();
   private long cursor;
   private Optional<Share> share = Optional.empty();
-  private Glob glob = Glob.ALL;
+  private Glob glob;
   private boolean hasTag;
   private int count = COUNT_DEFAULT;
   private boolean wantsStrings = true;
@@ -50,6 +52,8 @@ final class ScanCommand {
     this.cursors = cursors;
     this.shardCount = shardCount;
     this.done = done;
+    this.database = request.database();
+    this.glob = Glob.in(database, ByteString.copyFromUtf8("*"));
     try {
       this.cursor = Long.parseUnsignedLong(request.text(1));
     } catch (NumberFormatException other) {
@@ -59,7 +63,7 @@ final class ScanCommand {
       ByteString argument = SetCommand.argument(request, i + 1);
       switch (request.keyword(i)) {
         case "match" -> {
-          glob = new Glob(argument);
+          glob = Glob.in(database, argument);
           hasTag = TAG.matcher(argument.toString(StandardCharsets.ISO_8859_1)).find();
         }
         case "count" -> count = (int) Math.max(0, Math.min(Counters.integer(argument), COUNT_MAX));
@@ -134,7 +138,7 @@ final class ScanCommand {
     page.getRowsList().stream()
         .map(KeyValue::getKey)
         .filter(glob::matches)
-        .forEach(key -> found.add(Reply.of(key)));
+        .forEach(key -> found.add(Reply.of(Databases.nameOf(key, database))));
     seenKeys += page.getRowsCount();
     if (page.getMore()) {
       nextCursor = cursors.issue(ShardWalk.lastKey(page), shardCount);

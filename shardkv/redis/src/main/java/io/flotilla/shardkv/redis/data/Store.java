@@ -1,9 +1,11 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -31,6 +33,13 @@ record Store(
     RandomGenerator random) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
+
+  /** The most keys of a transaction. A leader would refuse more only after some were locked. */
+  int keysMax() {
+    return level.getAsInt() >= FeatureLevel.FIFTH
+        ? TransactionLimits.KEYS_MAX
+        : TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
+  }
 
   long newDeadlineNanos() {
     return loop.nanoTime() + timeoutNanos;

@@ -2,6 +2,8 @@ package io.flotilla.shardkv.redis.port;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.DataConnection;
+import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -42,6 +44,7 @@ final class ConnectionCommands {
   private final Login login;
   private final long id;
   private int protocol = 2;
+  private int database;
   private ByteString name = ByteString.EMPTY;
 
   ConnectionCommands(Face face, Login login, long id) {
@@ -78,7 +81,28 @@ final class ConnectionCommands {
     return protocol;
   }
 
+  int database() {
+    return database;
+  }
+
+  /**
+   * Queues a command inside MULTI. The commands after EXEC get their database before it is known
+   * whether EXEC commits, so a SELECT must not change it.
+   */
+  Reply queue(Command command, Request request, DataConnection data) {
+    if (!command.name().equals("select")) {
+      return data.queue(request, () -> execute(command, request));
+    }
+    Reply reply = checkDatabase(request);
+    if (reply.equals(Reply.OK) && Integer.parseInt(request.text(1)) != database) {
+      data.spoil();
+      return Reply.error("SELECT cannot change the database inside MULTI; send it before");
+    }
+    return data.queue(request, () -> reply);
+  }
+
   void reset(Consumer<Reply> done) {
+    database = 0;
     protocol = 2;
     name = ByteString.EMPTY;
     login.reset(() -> done.accept(new Reply.Status("RESET")));
@@ -193,10 +217,22 @@ final class ConnectionCommands {
     };
   }
 
-  private static Reply select(Request request) {
-    return integer(request, 1)
-        .map(index -> index == 0 ? Reply.OK : Reply.error("DB index is out of range"))
-        .orElse(NO_INTEGER);
+  private Reply select(Request request) {
+    Reply reply = checkDatabase(request);
+    if (reply.equals(Reply.OK)) {
+      database = Integer.parseInt(request.text(1));
+    }
+    return reply;
+  }
+
+  private Reply checkDatabase(Request request) {
+    Optional<Long> index = integer(request, 1);
+    if (index.isEmpty()) {
+      return NO_INTEGER;
+    } else if (index.get() != 0 && face.topology().isPresent()) {
+      return Reply.error("SELECT is not allowed in cluster mode");
+    }
+    return Databases.exists(index.get()) ? Reply.OK : Databases.OUT_OF_RANGE;
   }
 
   private Reply client(Request request) {

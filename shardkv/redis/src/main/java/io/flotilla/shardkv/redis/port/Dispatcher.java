@@ -9,6 +9,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.RedisNode;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
+import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.data.DataCommands;
@@ -103,11 +104,21 @@ final class Dispatcher {
     Command command = known.get();
     if (!command.fits(request)) {
       refuseArity(command, place);
+    } else if (countsKeys(command, request)) {
+      admit(DataCommands.INFO_KEYSPACE, request, place, hasRoom);
     } else if (ConnectionCommands.showsRole(command) && !face.role().isKnown()) {
       await(face.role()::find, () -> admit(command, request, place, hasRoom));
     } else {
-      admit(command, request, place, hasRoom);
+      admit(command, Databases.place(command, request, connection.database()), place, hasRoom);
     }
+  }
+
+  /** Health checks send INFO all the time, so only a request for this one section costs a scan. */
+  private boolean countsKeys(Command command, Request request) {
+    return command.name().equals("info")
+        && request.size() == 2
+        && request.keyword(1).equals("keyspace")
+        && !data.isQueuing();
   }
 
   /** A WATCH without keys guards nothing, so as in Redis it leaves the coming EXEC alone. */
@@ -274,7 +285,7 @@ final class Dispatcher {
               ? reply -> place.answerRead(reply, protocol)
               : reply -> place.answer(reply, protocol));
     } else if (data.isQueuing()) {
-      place.answer(data.queue(request, () -> connection.execute(command, request)), protocol);
+      place.answer(connection.queue(command, request, data), protocol);
     } else {
       place.answerRead(connection.execute(command, request), protocol);
     }

@@ -47,7 +47,7 @@ public final class RedisRole implements NodeRole {
   private final WallClock clock;
   private final Logins logins;
   private final Optional<HostPort> clusterAddress;
-  private final boolean isOrdered;
+  private final DataCommands.Options options;
   private final String release;
   private final Set<RedisConnection> open = new LinkedHashSet<>();
   private Optional<Running> running = Optional.empty();
@@ -57,7 +57,6 @@ public final class RedisRole implements NodeRole {
   /**
    * @param logins finds the users of connections over TLS
    * @param clusterAddress where clients reach the cluster face; empty if the node has none
-   * @param isOrdered whether a connection's commands on different keys keep their order too
    * @param release the version that INFO shows
    */
   public RedisRole(
@@ -65,13 +64,13 @@ public final class RedisRole implements NodeRole {
       WallClock clock,
       Logins logins,
       Optional<HostPort> clusterAddress,
-      boolean isOrdered,
+      DataCommands.Options options,
       String release) {
     this.data = data;
     this.clock = clock;
     this.logins = logins;
     this.clusterAddress = clusterAddress;
-    this.isOrdered = isOrdered;
+    this.options = options;
     this.release = release;
   }
 
@@ -140,7 +139,7 @@ public final class RedisRole implements NodeRole {
             operations::level,
             clock::millis,
             seams.random(),
-            isOrdered),
+            options),
         new ServerCommands(loop, clock, release, topology.isPresent(), open::size, map),
         new SiteRole(loop, operations, client),
         topology);

@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -31,7 +32,6 @@ final class ServerCommands {
       List.of(
           "appendfsync=always",
           "appendonly=yes",
-          "databases=1",
           "maxmemory=0",
           "maxmemory-policy=noeviction",
           "notify-keyspace-events=",
@@ -126,7 +126,9 @@ final class ServerCommands {
     }
     List<String> patterns = keywords(request, 2);
     List<Reply> found = new ArrayList<>();
-    for (String setting : SETTINGS) {
+    List<String> settings = new ArrayList<>(SETTINGS);
+    settings.add("databases=" + (isCluster ? 1 : Databases.COUNT));
+    for (String setting : settings) {
       String[] parts = setting.split("=", 2);
       if (patterns.stream().anyMatch(pattern -> matches(pattern, parts[0]))) {
         found.add(Reply.of(parts[0]));

@@ -10,8 +10,14 @@ import java.util.Locale;
  * One command as a client has sent it.
  *
  * @param words the command's name, and then its arguments
+ * @param database the selected database, whose prefix the keys among the words have
  */
-public record Request(List<ByteString> words) {
+public record Request(List<ByteString> words, int database) {
+  /** A request for database 0, whose keys have no prefix. */
+  public Request(List<ByteString> words) {
+    this(words, 0);
+  }
+
   /** A request whose words hold one byte in each character. */
   public static Request of(String... words) {
     return new Request(

@@ -179,10 +179,11 @@ class RedisCommandsTest {
     assertThat(ask("SETRANGE k 1048576 x")).contains("maximum allowed size (1048576 bytes)");
     assertThat(ask("SETBIT k 8388608 1")).contains("maximum allowed size");
     assertThat(ask("SET k v EX 400000000")).contains("invalid expire time", "10 years");
-    assertThat(ask("MSET" + each(129, " k%d v"))).contains("at most 128 keys");
-    assertThat(ask("MULTI" + each(129, "; SET k%d v") + "; EXEC"))
-        .contains("at most 128 keys; EXECABORT");
-    assertThat(ask("WATCH" + each(129, " k%d") + "; MULTI; SET k v; EXEC")).endsWith("QUEUED; nil");
+    assertThat(ask("MSET" + each(1_025, " k%d v"))).contains("at most 1024 keys");
+    assertThat(ask("MULTI" + each(1_025, "; SET k%d v") + "; EXEC"))
+        .contains("at most 1024 keys; EXECABORT");
+    assertThat(ask("WATCH" + each(1_025, " k%d") + "; MULTI; SET k v; EXEC"))
+        .endsWith("QUEUED; nil");
     assertThat(ask("MULTI; SET k v; DBSIZE; EXEC")).contains("not allowed", "EXECABORT");
     assertThat(ask("KEYS " + "*a".repeat(200))).contains("a pattern has at most");
     assertThat(ask("HSET k f v")).startsWith("ERR unknown command 'HSET': Flotilla serves strings");

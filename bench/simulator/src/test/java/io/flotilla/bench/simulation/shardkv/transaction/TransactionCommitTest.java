@@ -132,6 +132,19 @@ final class TransactionCommitTest {
   }
 
   @Test
+  void theFramingOfVeryManyWritesCountsTowardsTheSize() {
+    ByteString value = bytes("x".repeat(TransactionLimits.BYTES_MAX / TransactionLimits.KEYS_MAX));
+
+    refused(
+        always()
+            .then(
+                IntStream.range(0, TransactionLimits.KEYS_MAX)
+                    .mapToObj(i -> put(bytes("k" + i), value))
+                    .toList()),
+        "at most 1048576 bytes");
+  }
+
+  @Test
   void invalidTransactionsAreRefusedAndChangeNothing() {
     String large = "x".repeat(600_000);
     world.run(appendTo(large, A));
@@ -147,8 +160,8 @@ final class TransactionCommitTest {
         "a compare that this release does not know");
     refused(always().then(Write.newBuilder().setKey(A).setDelete(false).build()), "must be true");
     refused(
-        always().read(IntStream.range(0, 129).mapToObj(i -> bytes("k" + i)).toList()),
-        "at most 128 keys");
+        always().read(IntStream.range(0, 1_025).mapToObj(i -> bytes("k" + i)).toList()),
+        "at most 1024 keys");
     assertThat(world.text(B) + world.text(C)).isEmpty();
     world.awaitNoRows();
   }

@@ -1,0 +1,36 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.RpcFailure;
+import java.util.Optional;
+
+/** A user who has one role on the keys with one prefix. */
+record PrefixUser(Access.Role role, String prefix) implements Access {
+  @Override
+  public String name() {
+    return "user:ada";
+  }
+
+  @Override
+  public int number() {
+    return 1;
+  }
+
+  @Override
+  public Optional<RpcFailure> checkLogin() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<RpcFailure> check(Access.Role needed, ByteString key) {
+    return needed.compareTo(role) <= 0 && key.toStringUtf8().startsWith(prefix)
+        ? Optional.empty()
+        : Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "denied"));
+  }
+
+  @Override
+  public Optional<RpcFailure> charge(int requests) {
+    return Optional.empty();
+  }
+}

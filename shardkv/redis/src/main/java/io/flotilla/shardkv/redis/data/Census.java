@@ -1,0 +1,39 @@
+package io.flotilla.shardkv.redis.data;
+
+import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.v1.KeyValue;
+
+/** Counts the keys of each database for INFO. Database 0 includes the others. Pure. */
+final class Census {
+  private final long nowMillis;
+  private final long[] keys = new long[Databases.COUNT];
+  private final long[] expiring = new long[Databases.COUNT];
+  private final double[] leftMillis = new double[Databases.COUNT];
+
+  Census(long nowMillis) {
+    this.nowMillis = nowMillis;
+  }
+
+  void add(KeyValue row) {
+    for (int database = 0; database < Databases.COUNT; database++) {
+      if (row.getKey().startsWith(Databases.prefix(database))) {
+        keys[database]++;
+        expiring[database] += row.getExpiresAtMs() == 0 ? 0 : 1;
+        leftMillis[database] += (double) Math.max(0, row.getExpiresAtMs() - nowMillis);
+      }
+    }
+  }
+
+  Reply reply() {
+    StringBuilder text = new StringBuilder("# Keyspace\r\n");
+    for (int database = 0; database < Databases.COUNT; database++) {
+      if (keys[database] > 0) {
+        long average = (long) (leftMillis[database] / Math.max(1, expiring[database]));
+        text.append("db" + database + ":keys=" + keys[database]);
+        text.append(",expires=" + expiring[database] + ",avg_ttl=" + average + "\r\n");
+      }
+    }
+    return new Reply.Verbatim(text.toString());
+  }
+}
