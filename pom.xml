@@ -26,6 +26,7 @@
     <module>shardctrler</module>
     <module>shardkv/store</module>
     <module>shardkv</module>
+    <module>shardkv/lua</module>
     <module>shardkv/redis</module>
     <module>deploy/copies</module>
     <module>deploy/server</module>
@@ -137,6 +138,11 @@
       <dependency>
         <groupId>io.flotilla</groupId>
         <artifactId>flotilla-shardkv</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.flotilla</groupId>
+        <artifactId>flotilla-lua</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

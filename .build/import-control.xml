@@ -150,6 +150,15 @@
     </subpackage>
   </subpackage>
 
+  <!-- A script can reach no thread, clock, file or socket from what its interpreter may import. -->
+  <subpackage name="lua" strategyOnMismatch="disallowed">
+    <disallow class="java.util.Timer"/>
+    <allow class="java\.util\.((function|regex|stream)\.)?[A-Z].*" regex="true"/>
+    <allow class="java.nio.charset.StandardCharsets"/>
+    <allow pkg="java.math"/>
+    <allow pkg="io.flotilla.lua"/>
+  </subpackage>
+
   <subpackage name="copies">
     <allow class="java\.nio\.file\.\w+Exception" regex="true"/>
     <disallow pkg="io\.flotilla\.(raft|shardctrler|shardkv|bench)" regex="true"/>

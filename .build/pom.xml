@@ -154,6 +154,7 @@
                 <root>${project.basedir}/../shardctrler/src/main/java</root>
                 <root>${project.basedir}/../shardkv/store/src/main/java</root>
                 <root>${project.basedir}/../shardkv/src/main/java</root>
+                <root>${project.basedir}/../shardkv/lua/src/main/java</root>
                 <root>${project.basedir}/../shardkv/redis/src/main/java</root>
                 <root>${project.basedir}/../deploy/copies/src/main/java</root>
                 <root>${project.basedir}/../deploy/server/src/main/java</root>

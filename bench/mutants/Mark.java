@@ -24,6 +24,7 @@ record Mark(String rule, String module, Path file, int line) {
           "raft",
           "shardkv/store",
           "shardkv",
+          "shardkv/lua",
           "shardkv/redis",
           "shardctrler",
           "common/client",

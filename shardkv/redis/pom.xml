@@ -18,6 +18,10 @@
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-lua</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
       <artifactId>flotilla-shardkv</artifactId>
     </dependency>
   </dependencies>

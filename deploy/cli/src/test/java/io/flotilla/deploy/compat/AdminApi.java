@@ -35,6 +35,7 @@ final class AdminApi {
           "shardctrler",
           "shardkv",
           "shardkv/store",
+          "shardkv/lua",
           "shardkv/redis",
           "deploy/server");
   private static final Pattern METRIC = Pattern.compile("\"(flotilla_\\w+)\"");

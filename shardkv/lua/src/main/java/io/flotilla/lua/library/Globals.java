@@ -1,0 +1,68 @@
+package io.flotilla.lua.library;
+
+import static io.flotilla.lua.runtime.Nil.NIL;
+
+import io.flotilla.lua.runtime.LuaError;
+import io.flotilla.lua.runtime.LuaTable;
+import io.flotilla.lua.runtime.Nil;
+import io.flotilla.lua.runtime.Run;
+import java.util.List;
+
+/** Assembles the global variables. */
+public final class Globals {
+  /** Redis offers these, so a script that uses one has made no typing error. */
+  private static final List<String> LEFT_OUT =
+      List.of("cmsgpack", "struct", "coroutine", "load", "loadstring");
+
+  private Globals() {}
+
+  public static LuaTable create() {
+    LuaTable globals = BaseLibrary.create();
+    globals.set("string", StringLibrary.create());
+    globals.set("table", TableLibrary.create());
+    globals.set("math", MathLibrary.create());
+    globals.set("bit", BitLibrary.create());
+    globals.set("cjson", json());
+    leaveOut(globals, "collectgarbage", "gcinfo");
+    LuaTable metatable = LuaTable.library();
+    metatable.define("__index", args -> ofRun(args.run(), args.string(2)));
+    globals.setMetatable(metatable);
+    return globals;
+  }
+
+  private static LuaTable json() {
+    LuaTable json = LuaTable.library();
+    json.set("null", Nil.JSON_NULL);
+    json.define("encode", JsonWriter::encode);
+    json.define("decode", JsonReader::decode);
+    // In Redis, these settings outlive the script that changes them.
+    leaveOut(json, "encode_keep_buffer", "encode_max_depth", "encode_invalid_numbers");
+    leaveOut(json, "encode_number_precision", "encode_sparse_array");
+    leaveOut(json, "decode_max_depth", "decode_invalid_numbers", "new");
+    return json;
+  }
+
+  private static Object ofRun(Run run, String name) {
+    Object value = run.definition(name);
+    if (value != NIL) {
+      return value;
+    }
+    throw LEFT_OUT.contains(name)
+        ? unsupported(run, name)
+        : run.error("Script attempted to access nonexistent global variable '" + name + "'");
+  }
+
+  static void leaveOut(LuaTable library, String... names) {
+    for (String name : names) {
+      library.define(
+          name,
+          args -> {
+            throw unsupported(args.run(), name);
+          });
+    }
+  }
+
+  private static LuaError unsupported(Run run, String name) {
+    return run.error("'" + name + "' is not supported by this server");
+  }
+}

@@ -1,0 +1,92 @@
+package io.flotilla.lua.runtime;
+
+/** Counts the steps, the memory and the stack of one run, and ends the run when one is used up. */
+public final class Meter {
+  /** The size of a reference, and of the boxed number that it may keep alive. */
+  public static final int VALUE_BYTES = 32;
+
+  /** A level stands for one or two Java frames. All levels fill less than 512 KiB of stack. */
+  private static final int LEVELS_MAX = 2_000;
+
+  /** The JVM needs up to microseconds to pass an exception through a compiled frame. */
+  private static final int STEPS_PER_UNWOUND_LEVEL = 40;
+
+  private static final int BYTES_PER_STEP = 16;
+  private static final int STRING_HEADER_BYTES = 48;
+
+  /** Below this bound, no string or table can outgrow a Java array. */
+  private static final long BYTES_MAX = 1 << 30;
+
+  private final long stepsMax;
+  private final long bytesMax;
+  private long steps;
+  private long bytes;
+  private int levels;
+
+  Meter(Limits limits) {
+    stepsMax = limits.steps();
+    bytesMax = Math.min(limits.bytes(), BYTES_MAX);
+  }
+
+  public long steps() {
+    return steps;
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  public void step(long count) {
+    steps += count;
+    // SAFETY lua-steps-are-bounded: an endless loop would hold its thread for ever
+    if (steps > stepsMax) {
+      throw new LimitExceeded("the script took more than " + stepsMax + " steps");
+    }
+  }
+
+  /** Charges the time to copy, hash or compare this many bytes. */
+  public void scan(long count) {
+    step(count / BYTES_PER_STEP);
+  }
+
+  /** Charges memory, and the time to fill it. */
+  public void allocate(long count) {
+    bytes += count;
+    // SAFETY lua-memory-is-bounded: a string that doubles would fill the heap
+    if (bytes > bytesMax) {
+      throw new LimitExceeded("the script allocated more than " + bytesMax + " bytes");
+    }
+    scan(count);
+  }
+
+  public void allocateString(long length) {
+    allocate(STRING_HEADER_BYTES + length);
+  }
+
+  public void allocateValues(long count) {
+    allocate(VALUE_BYTES * count);
+  }
+
+  /** Charges stack before a recursion. After an error, the catcher gives it back. */
+  public void descend(int count) {
+    levels += count;
+    // SAFETY lua-depth-is-bounded: a recursion would overflow the thread's stack
+    if (levels > LEVELS_MAX) {
+      throw new LimitExceeded(
+          "stack overflow: the script nests calls, tables or patterns too deeply");
+    }
+  }
+
+  public void ascend(int count) {
+    levels -= count;
+  }
+
+  int levels() {
+    return levels;
+  }
+
+  void unwindTo(int outer) {
+    step((levels - outer + 2L) * STEPS_PER_UNWOUND_LEVEL);
+    levels = outer;
+  }
+}

@@ -1,0 +1,18 @@
+package io.flotilla.lua.runtime;
+
+/** Says where a value came from, for messages such as "attempt to call local 'f'". */
+public interface Origin {
+  Origin UNKNOWN = new Named("", "?");
+
+  /** Returns "local", "upvalue", "global", "field" or "method", or nothing for a computed value. */
+  default String kind() {
+    return "";
+  }
+
+  default String name() {
+    return "?";
+  }
+
+  /** An origin that is no expression. */
+  record Named(String kind, String name) implements Origin {}
+}

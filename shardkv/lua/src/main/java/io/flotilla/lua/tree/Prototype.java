@@ -1,0 +1,37 @@
+package io.flotilla.lua.tree;
+
+import io.flotilla.lua.runtime.LuaFunction;
+import java.util.List;
+
+/**
+ * The definition of a function, which evaluates to a closure.
+ *
+ * @param captures where the enclosing function has each upvalue
+ * @param height a bound of the depth of the body's tree
+ */
+public record Prototype(
+    List<Variable> parameters,
+    boolean hasVarargs,
+    List<Place> captures,
+    int slotCount,
+    int height,
+    Statement body)
+    implements Expression {
+  /** Returns the function of a whole script, which captures nothing. */
+  public LuaFunction asScript() {
+    return new Closure(0, this, new Cell[0]);
+  }
+
+  @Override
+  public Object value(Frame frame) {
+    frame.run.meter().allocateValues(2L + 2L * captures.size());
+    Cell[] cells = new Cell[captures.size()];
+    for (int i = 0; i < cells.length; i++) {
+      cells[i] =
+          captures.get(i) instanceof Place.Local local
+              ? local.variable().cell(frame)
+              : frame.upvalues[((Place.Upvalue) captures.get(i)).index()];
+    }
+    return new Closure(frame.run.nextId(), this, cells);
+  }
+}
