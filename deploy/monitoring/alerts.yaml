@@ -224,6 +224,13 @@ groups:
         annotations:
           summary: "The standby is more than a minute behind its primary"
           description: Run flotilla ctl status on the standby, and read the output of flotilla mirror.
+      - alert: FlotillaDemoted
+        expr: max by (job, namespace) (flotilla_cluster_demoted) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster is demoted, and follows no primary"
+          description: Run flotilla ctl status, which names its successor.
       - alert: FlotillaConnectionsRejected
         expr: sum without (reason) (rate(flotilla_port_rejected_total[2m])) > 1
         for: 5m

@@ -527,6 +527,20 @@ tests:
             exp_annotations:
               summary: The standby is more than a minute behind its primary
               description: Run flotilla ctl status on the standby, and read the output of flotilla mirror.
+  - name: FlotillaDemoted, but not during a switch-over
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_demoted{job="flotilla",instance="a"}'
+        values: 0 1 0x8 1x10
+    alert_rule_test:
+      - {alertname: FlotillaDemoted, eval_time: 7m, exp_alerts: []}
+      - alertname: FlotillaDemoted
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: The cluster is demoted, and follows no primary
+              description: Run flotilla ctl status, which names its successor.
   - name: FlotillaConnectionsRejected
     interval: 1m
     input_series:

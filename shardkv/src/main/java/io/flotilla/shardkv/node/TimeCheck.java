@@ -51,21 +51,24 @@ public final class TimeCheck {
     }
     meter.gauge("flotilla_expiry_time_ahead_seconds", aheadMillis / 1e3);
     meter.gauge("flotilla_expiry_clock_step_seconds", stepMillis() / 1e3);
-    meter.gauge("flotilla_standby_timestamp_seconds", standbySeconds());
+    Reservation first = ledReservation();
+    meter.gauge(
+        "flotilla_standby_timestamp_seconds",
+        first.use() == Reservation.Use.STANDBY ? first.momentMillis() / 1e3 : Double.NaN);
+    meter.gauge("flotilla_cluster_demoted", first.use() == Reservation.Use.DEMOTED ? 1 : 0);
   }
 
-  /** The moment that a standby has reached is in the reservation of its shard 0. */
-  private double standbySeconds() {
+  /** The role of a cluster is in the reservation of its shard 0, whose leader alone reports it. */
+  private Reservation ledReservation() {
     for (OpenGroup group : operations.groups()) {
       if (group.machine().shard(0).phase().serves() && group.isLedHere()) {
         try {
-          Reservation first = group.machine().reservation(0);
-          return first.use() == Reservation.Use.STANDBY ? first.momentMillis() / 1e3 : Double.NaN;
+          return group.machine().reservation(0);
         } catch (StoreDamage damage) {
-          return Double.NaN;
+          return Reservation.NONE;
         }
       }
     }
-    return Double.NaN;
+    return Reservation.NONE;
   }
 }

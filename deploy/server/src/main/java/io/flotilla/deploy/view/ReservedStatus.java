@@ -2,6 +2,7 @@ package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
@@ -42,6 +43,19 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
 
   /** One line for an operator. */
   public String line() {
+    return successor().isEmpty()
+        ? role()
+        : role()
+            + "; its successor is cluster "
+            + Printable.of(successor())
+            + " at "
+            + Printable.of(String.join(",", first.getLineage().getSuccessorEndpointsList()));
+  }
+
+  private String role() {
+    if (first.getPurpose() == Purpose.DEMOTED) {
+      return "this cluster is DEMOTED, and takes no writes";
+    }
     if (!isStandby()) {
       return "this cluster is being restored, and refuses other writes";
     }
@@ -53,12 +67,24 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
 
   void write(JsonGenerator json) throws IOException {
     json.writeObjectFieldStart("reserved");
-    json.writeStringField("for", isStandby() ? "standby" : "restore");
+    json.writeStringField("for", first.getPurpose().name().toLowerCase(Locale.ROOT));
+    if (!successor().isEmpty()) {
+      json.writeStringField("successor", successor());
+      json.writeArrayFieldStart("successor_endpoints");
+      for (String endpoint : first.getLineage().getSuccessorEndpointsList()) {
+        json.writeString(endpoint);
+      }
+      json.writeEndArray();
+    }
     if (isStandby() && first.getMomentMs() != 0) {
       json.writeStringField("moment", moment().toString());
       json.writeNumberField("lag_seconds", lagSeconds());
     }
     json.writeEndObject();
+  }
+
+  private String successor() {
+    return first.getLineage().getSuccessor();
   }
 
   private boolean isStandby() {

@@ -82,8 +82,10 @@ function showRole({status: {reserved}}) {
   if (reserved) {
     const lag = reserved.lag_seconds;
     const age = lag === undefined ? 'in a full copy' : `${count.format(Math.round(lag))} s behind`;
-    at('role').textContent = reserved.for === 'standby' ? `standby, ${age}` : 'being restored';
-    at('role').className = `pill ${lag > LAG_SECONDS_MAX ? 'bad' : 'open'}`;
+    const role = {standby: `standby, ${age}`, restore: 'being restored', demoted: 'demoted'}[reserved.for];
+    const successor = reserved.successor ? `; successor at ${reserved.successor_endpoints.join(', ')}` : '';
+    at('role').textContent = role + successor;
+    at('role').className = `pill ${lag > LAG_SECONDS_MAX || reserved.for === 'demoted' ? 'bad' : 'open'}`;
   }
 }
 

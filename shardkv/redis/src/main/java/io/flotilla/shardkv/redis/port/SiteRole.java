@@ -3,7 +3,6 @@ package io.flotilla.shardkv.redis.port;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -14,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether the cluster is a standby, which Redis calls a replica. A mirror reserves every shard, so
- * any shard on this node shows that, even in an outage. A node without one asks. Owned by the loop.
+ * Whether the cluster is a standby or is demoted, which Redis calls a replica. Both reserve every
+ * shard, so any shard on this node shows that, even in an outage. A node without one asks. Owned by
+ * the loop.
  */
 final class SiteRole {
   /** Libraries send HELLO when they connect, and must not wait out an outage for it. */
@@ -58,7 +58,7 @@ final class SiteRole {
           client
               .reservations()
               .first()
-              .thenApply(first -> Optional.of(first.getPurpose() == Purpose.STANDBY))
+              .thenApply(first -> Optional.of(isReplica(first.getPurposeValue())))
               .exceptionally(failure -> Optional.empty())
               .thenAccept(answer -> loop.execute(() -> found(answer)));
     }
@@ -84,9 +84,13 @@ final class SiteRole {
     return Optional.empty();
   }
 
+  private static boolean isReplica(int purpose) {
+    return purpose == Purpose.STANDBY_VALUE || purpose == Purpose.DEMOTED_VALUE;
+  }
+
   private static Optional<Boolean> isReservedForStandby(OpenGroup group, int shard) {
     try {
-      return Optional.of(group.machine().reservation(shard).use() == Reservation.Use.STANDBY);
+      return Optional.of(isReplica(group.machine().reservation(shard).use().code()));
     } catch (StoreDamage damage) {
       return Optional.empty();
     }

@@ -32,6 +32,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What a comparison with Redis 7.0 cannot show: newer commands, limits, time and the native port.
@@ -386,20 +388,20 @@ class RedisCommandsTest {
     assertThat(ask("EXISTS a b c")).isEqualTo("2");
   }
 
-  @Test
-  void standbyIsAReplicaAtNodesWithAndWithoutShardsUntilItIsPromoted() {
+  @ParameterizedTest
+  @EnumSource(names = {"STANDBY", "DEMOTED"})
+  void standbyIsAReplicaAtNodesWithAndWithoutShardsUntilItIsPromoted(Purpose purpose) {
     IntStream.range(0, redis.scene.shards()).forEach(shard -> redis.scene.moveTo(shard, 1));
     List<RedisLink> links = IntStream.rangeClosed(1, 4).mapToObj(redis::connect).toList();
     Reservations reservations = redis.library.reservations();
     ReservedWriter mirror =
         redis.scene.await(
-            reservations
-                .look()
-                .thenCompose(seen -> reservations.reserve(seen, Purpose.STANDBY, 0)));
+            reservations.look().thenCompose(seen -> reservations.reserve(seen, purpose, 0)));
     redis.scene.pass(1_000 * MILLI);
     for (RedisLink each : links) {
       assertThat(redis.ask(each, "HELLO; ROLE; INFO replication"))
           .contains("role replica", "[slave ? 0 none -1]", "role:slave");
+      assertThat(redis.ask(each, "SET a 1")).contains("READONLY");
     }
 
     redis.scene.await(mirror.release(0));
