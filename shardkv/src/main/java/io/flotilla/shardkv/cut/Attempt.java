@@ -285,6 +285,11 @@ final class Attempt {
     }
     // The upper bound, so that a write that begins after this time is never in the cut.
     timeMillis = now.get().latest();
+    long momentMillis = groups.values().stream().mapToLong(GroupLook::getMomentMs).max().orElse(0);
+    // SAFETY a-standby-has-its-primarys-time: a copy of old keys would look fresh
+    if (momentMillis != 0) {
+      timeMillis = momentMillis;
+    }
     neededNanos = loop.nanoTime() - drainedFromNanos;
     begin(Round.CONFIRM);
   }

@@ -12,6 +12,7 @@ import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -217,10 +218,24 @@ final class Participation {
   }
 
   private static boolean isBetweenMoments(KvMachine machine) {
+    return firstReservation(machine).map(Reservation::isBetweenMoments).orElse(true);
+  }
+
+  /** 0 unless the group serves shard 0 of a standby. */
+  private static long momentOfStandby(KvMachine machine) {
+    return firstReservation(machine)
+        .filter(first -> first.use() == Reservation.Use.STANDBY)
+        .map(Reservation::momentMillis)
+        .orElse(0L);
+  }
+
+  /** Empty if the replica is damaged. It then stops, and the next attempt asks another. */
+  private static Optional<Reservation> firstReservation(KvMachine machine) {
     try {
-      return machine.shard(0).phase().serves() && machine.reservation(0).isBetweenMoments();
+      return Optional.of(
+          machine.shard(0).phase().serves() ? machine.reservation(0) : Reservation.NONE);
     } catch (StoreDamage damage) {
-      return true; // The replica stops, and the next attempt asks another.
+      return Optional.empty();
     }
   }
 
@@ -233,7 +248,8 @@ final class Participation {
     if (cause.isPresent()) {
       response.addObstacles(CutObstacle.newBuilder().setGid(gid).setCause(cause.get()));
     } else if (round == Round.HOLD) {
-      response.addGroups(lookAt(member.group));
+      response.addGroups(
+          lookAt(member.group).toBuilder().setMomentMs(momentOfStandby(member.group.machine())));
     } else {
       GroupLook.Builder look = response.addGroupsBuilder().setGid(gid);
       if (round == Round.ANNOUNCE) {

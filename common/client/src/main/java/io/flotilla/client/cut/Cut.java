@@ -34,7 +34,8 @@ public final class Cut {
   /**
    * The time just after the cut's instant, by the clocks of one group's voters. So no write that
    * began after this time is in the cut, even if one of three clocks is wrong. A later cut may have
-   * an earlier time if the clocks differ or are slow to answer, but never a lower position.
+   * an earlier time if the clocks differ or are slow to answer, but never a lower position. On a
+   * standby, it is the time of the primary's cut that the keys have reached.
    */
   public Instant time() {
     return time;

@@ -87,7 +87,7 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
 
   @Override
   public void backedUp(Cut cut) {
-    BackupNotice.send(endpoints(), tls(), REPORT_TIMEOUT);
+    BackupNotice.send(endpoints(), tls(), REPORT_TIMEOUT, cut.time());
   }
 
   @Override

@@ -63,7 +63,7 @@ public final class BackupCommand extends ClientCommand {
     if (into.isPresent()) {
       shell().out().println(saved);
     }
-    BackupNotice.send(endpoints(), tls(), timeout());
+    BackupNotice.send(endpoints(), tls(), timeout(), saved.cut().orElseThrow().time());
     return Exit.DONE;
   }
 

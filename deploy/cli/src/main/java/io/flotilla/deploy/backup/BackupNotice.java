@@ -14,8 +14,12 @@ import java.util.List;
 final class BackupNotice {
   private BackupNotice() {}
 
-  static void send(List<String> endpoints, Tls tls, Duration timeout) {
-    send(endpoints, tls, timeout, BackupTakenRequest.getDefaultInstance());
+  static void send(List<String> endpoints, Tls tls, Duration timeout, Instant cut) {
+    send(
+        endpoints,
+        tls,
+        timeout,
+        BackupTakenRequest.newBuilder().setBackupCutMs(cut.toEpochMilli()).build());
   }
 
   static void sendArchived(List<String> endpoints, Tls tls, Duration timeout, Instant cut) {

@@ -36,6 +36,7 @@ public final class ArchiveJob implements Archiver.Source {
   private final Listener listener;
   private Duration backupPause = Duration.ZERO;
   private long highestEpoch;
+  private boolean wasStale;
   private List<String> checkedNames = List.of();
 
   /** The latest backup so far. The archive may have a gap before it. */
@@ -136,7 +137,17 @@ public final class ArchiveJob implements Archiver.Source {
 
   @Override
   public Optional<UserList> users() {
-    return seams.awaitAtMost(job.client().admin().exportUsers(), CONTROLLER_WAIT);
+    Optional<Origin> origin = Origin.ask(job.client(), seams, CONTROLLER_WAIT);
+    origin.ifPresent(this::warnOnceIfStale);
+    return seams
+        .awaitAtMost(job.client().admin().exportUsers(), CONTROLLER_WAIT)
+        .flatMap(own -> origin.map(known -> known.users(own)));
+  }
+
+  private void warnOnceIfStale(Origin origin) {
+    Optional<String> staleness = origin.staleness(seams.now());
+    staleness.filter(any -> !wasStale).ifPresent(seams::warn);
+    wasStale = staleness.isPresent();
   }
 
   @Override

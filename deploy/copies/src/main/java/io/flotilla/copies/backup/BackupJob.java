@@ -24,6 +24,9 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
   /** Bounds the files that a restore merges, and the time for which backups share a file. */
   static final int INCREMENTS_MAX = 30;
 
+  /** A backup without a cut may have waited for shard 0 in vain already. */
+  private static final Duration OUTAGE_WAIT = Duration.ofSeconds(3);
+
   /** Gives the place at which a copy is completed. */
   private interface Home {
     Place of(boolean isGood) throws IOException;
@@ -74,7 +77,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       Tally tally = new Tally(seams, writer.isIncremental() ? "changes" : "records");
       Manifest.Coverage coverage = new Backup(client, writer, seams, tally, timeout).copy();
       // A new cluster may reach the level that exports users only while the cut waits for it.
-      UserList users = SavedUsers.read(client, seams);
+      UserList users = SavedUsers.read(client, seams, origin(coverage));
       // The map is read after the cut, so that its epochs bound those of the copied versions.
       ShardMap map = seams.await(client.admin().query(-1));
       writer.mergeRuns();
@@ -83,6 +86,17 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       tally.end("saved", writer.lines());
       return isGood;
     }
+  }
+
+  private Origin origin(Manifest.Coverage coverage) {
+    boolean hasCut = coverage.cut().isPresent();
+    Optional<Origin> origin = Origin.ask(client, seams, hasCut ? timeout : OUTAGE_WAIT);
+    if (origin.isEmpty() && hasCut) {
+      seams.warn(
+          "shard 0 does not answer; if this is a standby, its primary's users are not saved");
+    }
+    origin.flatMap(known -> known.staleness(seams.now())).ifPresent(seams::warn);
+    return origin.orElse(Origin.ITSELF);
   }
 
   /** The backup to build on. If {@code last} is of no use for that, it says why. */

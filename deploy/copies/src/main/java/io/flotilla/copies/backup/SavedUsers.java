@@ -15,10 +15,10 @@ final class SavedUsers {
   private SavedUsers() {}
 
   /** The users with their hashes. It warns if there may be users that it cannot read. */
-  static UserList read(FlotillaClient client, CopySeams seams) {
+  static UserList read(FlotillaClient client, CopySeams seams, Origin origin) {
     int level = seams.await(client.admin().status()).getFeatureLevel();
     Optional<UserList> users =
-        level < FeatureLevel.FOURTH ? Optional.empty() : export(client, seams);
+        level < FeatureLevel.FOURTH ? Optional.empty() : export(client, seams).map(origin::users);
     if (users.isEmpty() && level >= FeatureLevel.THIRD && mayHaveUsers(client, seams)) {
       seams.warn("the users are not saved, because that needs TLS and feature level 4");
     }

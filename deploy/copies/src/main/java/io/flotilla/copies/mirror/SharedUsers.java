@@ -1,10 +1,14 @@
 package io.flotilla.copies.mirror;
 
 import com.google.common.collect.Maps;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Grant;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
@@ -33,6 +37,20 @@ public final class SharedUsers {
     this.shared = shared;
     this.wanted = byName(primary);
     this.warn = warn;
+  }
+
+  /** The primary's users in the reservation of shard 0; empty unless a mirror keeps them there. */
+  public static Optional<UserList> ofPrimary(ReservationResponse first) {
+    if (first.getPurpose() != Purpose.STANDBY) {
+      return Optional.empty();
+    }
+    StandbyState state = Standby.stateOf(first.getMemo()).orElse(StandbyState.getDefaultInstance());
+    try {
+      return Optional.of(UserList.parseFrom(state.getUsers()))
+          .filter(users -> users.getUsersCount() > 0);
+    } catch (InvalidProtocolBufferException damaged) {
+      throw Standby.lost();
+    }
   }
 
   /**

@@ -49,7 +49,11 @@ final class MonitorService implements AutoCloseable {
         (request, reply) -> {
           long cutMillis = request.getArchivedCutMs();
           if (cutMillis == 0) {
-            meter.gauge("flotilla_backup_timestamp_seconds", System.currentTimeMillis() / 1e3);
+            long heldMillis =
+                request.getBackupCutMs() == 0
+                    ? System.currentTimeMillis()
+                    : request.getBackupCutMs();
+            meter.gauge("flotilla_backup_timestamp_seconds", heldMillis / 1e3);
             events.info(Kind.CLUSTER, "a backup was taken");
           } else {
             meter.gauge("flotilla_backup_archive_timestamp_seconds", cutMillis / 1e3);

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service.message;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
+import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
@@ -52,8 +53,12 @@ public final class OperationRights {
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
       case DELETE_RANGE -> access.check(Role.WRITE, prefixOf(operation.getDeleteRange()));
-      case RESERVED_STEP, RESERVATION ->
-          operation.hasRole() ? access.checkLogin() : access.check(Role.ADMIN, ByteString.EMPTY);
+      case RESERVED_STEP -> access.check(Role.ADMIN, ByteString.EMPTY);
+      // A backup of a standby takes the primary's users from the memo.
+      case RESERVATION ->
+          operation.hasRole()
+              ? access.checkLogin()
+              : BackupAccess.check(access, Role.ADMIN, ByteString.EMPTY);
       // It may be an operation of a newer release, which another node would execute.
       case UNKNOWN -> access.check(Role.ADMIN, ByteString.EMPTY);
     };

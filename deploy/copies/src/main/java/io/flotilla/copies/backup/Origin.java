@@ -1,0 +1,60 @@
+package io.flotilla.copies.backup;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.mirror.SharedUsers;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.UserList;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Whose data a cluster holds: its own, or that of a primary.
+ *
+ * @param first the reservation of shard 0
+ */
+record Origin(ReservationResponse first) {
+  static final Origin ITSELF = new Origin(ReservationResponse.getDefaultInstance());
+
+  /** The alert FlotillaStandbyBehind has the same limit. */
+  private static final Duration LAG_MAX = Duration.ofMinutes(1);
+
+  /** Empty if shard 0 does not answer in time. Release 0.4.0 tells only admins. */
+  static Optional<Origin> ask(FlotillaClient client, CopySeams seams, Duration patience) {
+    return seams.awaitAtMost(
+        client
+            .reservations()
+            .first()
+            .thenApply(Origin::new)
+            .exceptionallyCompose(
+                thrown ->
+                    Futures.causeOf(thrown) instanceof FlotillaException refused
+                            && refused.isDenial()
+                        ? CompletableFuture.completedFuture(ITSELF)
+                        : CompletableFuture.failedFuture(thrown)),
+        patience);
+  }
+
+  /** The users that belong to the keys. */
+  UserList users(UserList own) {
+    return SharedUsers.ofPrimary(first).orElse(own);
+  }
+
+  /** A warning if a copy that is taken {@code now} may lack many writes of the primary. */
+  Optional<String> staleness(Instant now) {
+    if (first.getPurpose() == Purpose.DEMOTED && !first.getLineage().getSuccessor().isEmpty()) {
+      return Optional.of("the cluster is demoted, so this copy lacks the writes of its successor");
+    }
+    Instant moment = Instant.ofEpochMilli(first.getMomentMs());
+    if (first.getPurpose() != Purpose.STANDBY || !moment.plus(LAG_MAX).isBefore(now)) {
+      return Optional.empty();
+    }
+    String state = first.getMomentMs() == 0 ? "in a full copy" : "at " + moment;
+    return Optional.of("the cluster is a standby that is still " + state + "; check its mirror");
+  }
+}
