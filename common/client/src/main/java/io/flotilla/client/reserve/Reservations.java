@@ -46,7 +46,7 @@ public final class Reservations {
     return read(0, 1, 0);
   }
 
-  /** The purpose and the lineage of shard 0. Unlike the other calls, it is open to every user. */
+  /** The purpose and the lineage of shard 0. It is open to every user. */
   public CompletableFuture<ReservationResponse> role() {
     return send(0, 1, Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()))
         .thenApply(Outcome::getRole);

@@ -7,6 +7,8 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanResponse;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -58,16 +60,13 @@ interface Destination {
 
   /** Passes the cluster's keys with {@code prefix} on, a page at a time. */
   static void scanKeys(
-      FlotillaClient client,
-      CopySeams seams,
-      ByteString prefix,
-      Consumer<List<ScanPage.Row>> pages) {
+      FlotillaClient client, CopySeams seams, ByteString prefix, Consumer<List<KeyValue>> pages) {
     Optional<ByteString> token = Optional.of(ByteString.EMPTY);
     while (token.isPresent()) {
       Range range = Range.prefix(prefix).keysOnly().after(token.get()).pageSize(PAGE_ROWS);
-      ScanPage page = ScanPage.of(seams.await(client.scan(range.request())));
-      pages.accept(page.rows());
-      token = page.next();
+      ScanResponse page = seams.await(client.scan(range.request()));
+      pages.accept(page.getRowsList());
+      token = ScanPage.of(page).next();
     }
   }
 }

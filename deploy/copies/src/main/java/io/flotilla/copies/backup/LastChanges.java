@@ -12,10 +12,10 @@ import java.io.IOException;
  * key once. It holds their keys in memory, and reads the changes twice.
  */
 final class LastChanges implements Restore.Sequel {
-  private static final long BYTES_MAX = 128 << 20;
+  static final long BYTES_MAX = 128 << 20;
 
   /** What the JVM needs for a key beside its bytes. */
-  private static final int ENTRY_BYTES = 128;
+  static final int ENTRY_BYTES = 128;
 
   private final Restore.Sequel changes;
   private final Multiset<ByteString> left = LinkedHashMultiset.create();

@@ -3,10 +3,10 @@ package io.flotilla.copies.backup;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.ScanPage;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.KeyValue;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -56,11 +56,11 @@ final class PrefixDestination implements Destination {
     return "the prefix may be restored in part, so repeat the command";
   }
 
-  private void deleteOld(List<ScanPage.Row> rows) {
+  private void deleteOld(List<KeyValue> rows) {
     List<CompletableFuture<Boolean>> deletions =
         rows.stream()
-            .filter(row -> row.value().version() <= before.position(map.shardOf(row.key())))
-            .map(row -> client.deleteIfVersion(row.key(), row.value().version()))
+            .filter(row -> row.getVersion() <= before.position(map.shardOf(row.getKey())))
+            .map(row -> client.deleteIfVersion(row.getKey(), row.getVersion()))
             .toList();
     deleted += deletions.stream().filter(seams::await).count();
   }

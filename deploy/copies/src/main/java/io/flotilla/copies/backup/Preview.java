@@ -7,11 +7,11 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
-import io.flotilla.client.ScanPage;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.KeyValue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -118,10 +118,10 @@ public final class Preview implements Destination {
     return isSame ? Effect.NONE : Effect.CHANGE;
   }
 
-  private void reportUnshared(List<ScanPage.Row> rows) {
-    for (ScanPage.Row row : rows) {
-      if (!shared.orElseThrow().mightContain(row.key().toByteArray())) {
-        report(Effect.DELETE, row.key());
+  private void reportUnshared(List<KeyValue> rows) {
+    for (KeyValue row : rows) {
+      if (!shared.orElseThrow().mightContain(row.getKey().toByteArray())) {
+        report(Effect.DELETE, row.getKey());
       }
     }
   }

@@ -30,6 +30,7 @@ public final class Restore {
   private final CopySeams seams;
   private final Options options;
   private final AtomicLong expired = new AtomicLong();
+  private final LiveDeadlines live = new LiveDeadlines();
   private Optional<BiConsumer<Preview.Effect, ByteString>> preview = Optional.empty();
 
   /** What happens to the keys of the cluster. In all modes but the first, it keeps serving. */
@@ -135,6 +136,10 @@ public final class Restore {
     flaw.ifPresent(what -> seams.warn(backup + ": " + what));
     try {
       destination.begin();
+      // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
+      if (options.mode() == Mode.REPLACE) {
+        live.read(client, seams, options.prefix());
+      }
       if (load(backup, changes, destination) == 0) {
         refuseEmpty(backup);
       }
@@ -210,12 +215,13 @@ public final class Restore {
       throws IOException {
     Batches batches = new Batches(seams, destination, records);
     source.write(
-        change -> {
+        saved -> {
+          JsonLine.Change change = hasExpired(saved) ? live.renewed(saved) : saved;
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
           if (change.key().startsWith(options.prefix())
               && (destination.isReserved() || !LockKeys.is(change.key()))
               && !isReplaced.test(change.key())) {
-            if (change.value().isPresent() && !change.isAlive(seams.now())) {
+            if (hasExpired(change)) {
               expired.incrementAndGet();
             }
             ByteString key = options.into().concat(change.key().substring(options.prefix().size()));
@@ -223,5 +229,9 @@ public final class Restore {
           }
         });
     batches.finish();
+  }
+
+  private boolean hasExpired(JsonLine.Change change) {
+    return change.value().isPresent() && !change.isAlive(seams.now());
   }
 }

@@ -3,9 +3,12 @@ package io.flotilla.bench.simulation.copies.backup;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.client.PutOptions;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.line.JsonLine;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -54,6 +57,37 @@ final class LiveRestoreTest {
         });
 
     assertThat(get("p/deleted")).contains("last");
+  }
+
+  @Test
+  void keyWhoseSavedDeadlineHasPassedKeepsItsLiveOne() {
+    for (String key : List.of("p/sliding", "p/archived", "p/ended")) {
+      scene.await(
+          scene.client.put(
+              copyFromUtf8(key), copyFromUtf8("saved"), PutOptions.ttl(Duration.ofSeconds(10))));
+    }
+    scene.backUp();
+    for (String key : List.of("p/sliding", "p/archived")) {
+      scene.await(
+          scene.client.put(
+              copyFromUtf8(key), copyFromUtf8("later"), PutOptions.ttl(Duration.ofHours(1))));
+    }
+    scene.simulation.runFor(Duration.ofSeconds(15).toNanos());
+
+    restore(
+        Restore.Mode.REPLACE,
+        sink -> {
+          sink.write(change("p/archived", "x".repeat(512 << 10)));
+          sink.write(
+              new JsonLine.Change(
+                  copyFromUtf8("p/archived"), Optional.of(copyFromUtf8("last")), 1));
+        });
+
+    assertThat(get("p/sliding")).contains("saved");
+    assertThat(get("p/archived")).contains("last");
+    assertThat(get("p/ended")).isEmpty();
+    assertThat(scene.await(scene.client.timeToLive(copyFromUtf8("p/sliding"))).orElseThrow())
+        .isBetween(Duration.ofMinutes(59), Duration.ofHours(1));
   }
 
   private void restore(Restore.Mode mode, Restore.Sequel sequel) {

@@ -1,0 +1,43 @@
+package io.flotilla.copies.backup;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.KeyValue;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The deadlines that the keys of a prefix had before its restore. A key with a sliding TTL is in
+ * use long after its saved deadline, and must not be removed for it. They are read first, because
+ * the archive's changes may overwrite a key several times. Any thread, once they are read.
+ */
+final class LiveDeadlines {
+  private final Map<ByteString, Long> deadlines = new TreeMap<>(KeyOrder.UNSIGNED);
+  private long bytes;
+
+  void read(FlotillaClient client, CopySeams seams, ByteString prefix) {
+    Destination.scanKeys(client, seams, prefix, rows -> rows.forEach(this::hold));
+    if (bytes > LastChanges.BYTES_MAX) {
+      seams.warn(
+          "only "
+              + deadlines.size()
+              + " live keys with a TTL can outlast their saved deadlines; restore longer prefixes to keep more");
+    }
+  }
+
+  /** An expired record, with the deadline of its live key if that has one. */
+  JsonLine.Change renewed(JsonLine.Change expired) {
+    return new JsonLine.Change(
+        expired.key(), expired.value(), deadlines.getOrDefault(expired.key(), expired.expiresAt()));
+  }
+
+  private void hold(KeyValue row) {
+    if (row.getExpiresAtMs() != 0 && row.getLease() == 0 && bytes <= LastChanges.BYTES_MAX) {
+      bytes += row.getKey().size() + LastChanges.ENTRY_BYTES;
+      deadlines.put(row.getKey(), row.getExpiresAtMs());
+    }
+  }
+}
