@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.recovery;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.AdminClient;
@@ -54,10 +55,19 @@ public final class Recovery {
 
   /** Gives up lost groups, or resumes that. Returns the gids that still have no majority. */
   public List<Integer> run(RecoveryOrder order) throws IOException {
+    StatusResponse status = calls.controller(AdminClient::status);
+    List<Integer> stillLost = giveUp(order, status);
+    // SAFETY a-recovery-keeps-the-demotion: some shards would take writes beside the successor
+    if (stillLost.isEmpty() && status.getFeatureLevel() >= FeatureLevel.FIFTH) {
+      calls.await(KeptDemotion.renew(seams.client().reservations())).ifPresent(listener::say);
+    }
+    return stillLost;
+  }
+
+  private List<Integer> giveUp(RecoveryOrder order, StatusResponse status) throws IOException {
     Optional<SaveDirectory> directory = order.directory();
     Optional<RecoveryPlan> earlier =
         directory.isPresent() ? SavedShards.planIn(directory.get()) : Optional.empty();
-    StatusResponse status = calls.controller(AdminClient::status);
     awaitLivingNodes(watch(order, Kind.UNAVAILABLE));
     if (earlier.isPresent()) {
       Preconditions.requireSame(order, earlier.get(), status.getCluster(), map);

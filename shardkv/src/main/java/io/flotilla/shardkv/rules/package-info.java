@@ -22,6 +22,7 @@
  * │ └ ExpiryIndex, LeaseRows           rows by deadline and by lease; the leases
  * ├ ReservationRules, ReservedStep     give a shard to one writer; that writer's steps
  * │ └ ReservationRows, Reservation     who may write, and the writer's notes
+ * │   └ StoredLineage                  the cluster's predecessors and successor
  * ├ SessionExpiryRules                 expires sessions
  * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes
  * ├ ChangedKeys                        keys written during an export

@@ -14,6 +14,7 @@
  * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
  * ├ ArchivedChanges                the part of the archive that leads to a moment
  * ├ LastChanges                    the last of those changes for each key
+ * ├ LiveDeadlines                  what the keys with a sliding TTL keep
  * ├ Destination, Batches           where the records go; how they are sent
  * ├ ClusterDestination             a whole cluster, which it reserves
  * ├ PrefixDestination              a prefix whose other keys it deletes
@@ -23,6 +24,7 @@
  * Verification                     reads backups and the archive without a cluster
  * PartialBackup                    makes a backup of the shards that a recovery has saved
  * SavedUsers                       copies the users out of a cluster and into another
+ * Origin                           whether the data and users are a primary's, and how old
  * Cleanup                          deletes files where the store allows it
  * Workers, Tally                   several shards at once; their progress
  * </pre>

@@ -11,6 +11,8 @@ import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.ReservationRequest;
+import io.flotilla.v1.RoleRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
 import java.util.List;
@@ -123,6 +125,14 @@ final class OperationRightsTest {
     request.getOpBuilder().setSession(2L << USER_SHIFT);
     assertThat(OperationRights.checkKeys(request.build(), new FirstUser()).map(RpcFailure::code))
         .contains(RpcFailure.Code.SESSION_EXPIRED);
+  }
+
+  @Test
+  void everyUserReadsTheRoleButNotTheReservation() {
+    assertThat(admits(Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()))).isTrue();
+    assertThat(
+            admits(Operation.newBuilder().setReservation(ReservationRequest.getDefaultInstance())))
+        .isFalse();
   }
 
   private static final class FirstUser implements Access {

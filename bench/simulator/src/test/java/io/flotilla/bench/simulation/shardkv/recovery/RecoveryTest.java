@@ -27,6 +27,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +82,28 @@ final class RecoveryTest {
     outage.await(outage.client.put(key, "after"));
     assertThat(read(bytes(key)).version()).isGreaterThan(before).isGreaterThan(floor);
     assertThat(outage.await(reservations.look()).isRecovered()).isFalse();
+  }
+
+  @Test
+  void demotedClusterStaysDemotedEvenInShardsThatStartEmpty() {
+    outage.cluster.awaitLatestLevel();
+    JoinGroup doomed = JoinGroup.newBuilder().setGid(9).addNodes(5).build();
+    outage.await(outage.client.admin().join(JoinRequest.newBuilder().addGroups(doomed).build()));
+    outage.settle();
+    Reservations reservations = outage.client.reservations();
+    Lineage lineage = Lineage.newBuilder().setSuccessor("other").build();
+    outage.await(
+        reservations
+            .look()
+            .thenCompose(reservations::next)
+            .thenCompose(writer -> writer.with(lineage).reserve(Purpose.DEMOTED, 0)));
+    outage.strike();
+
+    tool.run(true);
+
+    assertThat(outage.await(reservations.look()).shards())
+        .allMatch(
+            shard -> shard.getPurpose() == Purpose.DEMOTED && shard.getLineage().equals(lineage));
   }
 
   @Test

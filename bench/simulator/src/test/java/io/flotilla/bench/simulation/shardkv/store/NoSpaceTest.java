@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.shardkv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -20,6 +21,7 @@ import io.flotilla.client.GroupBackup;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.sim.SimDisk;
@@ -33,8 +35,10 @@ import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Purpose;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.Refusal;
+import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.TransactRequest;
 import java.time.Duration;
 import java.util.List;
@@ -350,6 +354,25 @@ final class NoSpaceTest {
         leaveFree((first + 1) % 3 + 1, 0);
       }
     }
+  }
+
+  @Test
+  void demotionAndPromotionGoOnAboveTheQuotaButNoMirrorDoes() {
+    exceedQuota(1, 2, 3);
+    ReservedWriter writer =
+        scene.await(client.reservations().look().thenCompose(client.reservations()::next));
+    List<ReservedRow> rows = List.of(ReservedRow.newBuilder().setKey(KEY).setValue(OTHER).build());
+    scene.await(writer.reserve(Purpose.DEMOTED, 0));
+    scene.await(writer.endLeases());
+    scene.await(writer.reserve(Purpose.STANDBY, 0));
+
+    assertThatThrownBy(() -> scene.await(writer.write(rows))).hasMessageContaining("quota");
+    assertThatThrownBy(() -> scene.await(writer.pastQuota().putNote(1, VALUE)))
+        .hasMessageContaining("quota");
+    scene.await(writer.pastQuota().write(rows));
+    scene.await(writer.remember(VALUE, 1, true));
+    scene.await(writer.release(1L << 47));
+    assertThat(scene.await(client.get(KEY))).contains(OTHER);
   }
 
   private List<String> warnings() {
