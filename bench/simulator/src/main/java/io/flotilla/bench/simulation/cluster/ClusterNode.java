@@ -10,6 +10,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
 import io.flotilla.client.Secrets;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
@@ -406,6 +407,12 @@ public final class ClusterNode {
         new AccessGuard(
             loop, new MethodRights(new RequestRates(loop, seams.meter(), limits), keys));
     users.onChange(started::recheck);
+    seams
+        .server()
+        .bind(
+            PublicApi.Users.SELF.name(),
+            (call, reply) ->
+                reply.answer(users.table().listing(call.access().name()).toByteString()));
     guard = Optional.of(started);
     return users;
   }

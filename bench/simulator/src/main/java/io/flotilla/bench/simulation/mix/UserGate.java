@@ -23,17 +23,17 @@ import java.util.function.Consumer;
  * such a caller in as it does for a certificate. The node's own {@link AccessGuard} then checks the
  * call.
  */
-final class UserGate {
+public final class UserGate {
   private final String mark;
   private final Origin origin;
 
-  UserGate(String user) {
+  public UserGate(String user) {
     this.mark = user + "@";
     this.origin = new Origin(user + ":1", "user:" + user, "");
   }
 
   /** The network of a client with the user's certificate. */
-  Rpc client(Rpc rpc) {
+  public Rpc client(Rpc rpc) {
     return new Rpc() {
       @Override
       public void ask(
@@ -49,7 +49,7 @@ final class UserGate {
   }
 
   /** The client port of {@code node}. */
-  RpcServer server(RpcServer server, ClusterNode node) {
+  public RpcServer server(RpcServer server, ClusterNode node) {
     return new RpcServer() {
       @Override
       public void bind(String method, RpcHandler handler) {

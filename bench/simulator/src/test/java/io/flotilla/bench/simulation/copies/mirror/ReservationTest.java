@@ -170,10 +170,13 @@ final class ReservationTest {
     scene.await(demote(SUCCEEDED));
     scene.moveTo(0, RIGHT);
     scene.moveTo(0, LEFT);
+    scene.pass(TransactionScene.SECOND);
     GetRequest get = GetRequest.newBuilder().setKey(A).build();
     ScanRequest scan = ScanRequest.newBuilder().setLimit(9).build();
 
     for (int node = 1; node <= 6; node++) {
+      // A node forwards only once, and learns the leader from a wrong guess.
+      ask(node, Kv.GET, get);
       assertNamesSuccessor(node, Kv.GET, get);
     }
     assertNamesSuccessor(1, Kv.PUT, PutRequest.newBuilder().setKey(A).build());
