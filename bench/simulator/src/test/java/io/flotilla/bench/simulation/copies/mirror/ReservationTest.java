@@ -18,6 +18,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.TransactionScene;
 import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Lease;
@@ -197,7 +198,9 @@ final class ReservationTest {
         .isTrue();
     GetRequest.Builder stale = get.toBuilder().setLevel(GetRequest.Level.STALE);
     assertThat(execute(Operation.newBuilder().setGet(stale)).hasGet()).isTrue();
-    assertThat(scene.await(scene.await(client.view()).count(Range.all()))).isOne();
+    ClientConfig staying = ClientConfig.of(scene.cluster().addresses()).withoutFollowing();
+    FlotillaClient tool = scene.cluster().client("tool", staying, rpc -> rpc);
+    assertThat(scene.await(scene.await(tool.view()).count(Range.all()))).isOne();
   }
 
   @Test

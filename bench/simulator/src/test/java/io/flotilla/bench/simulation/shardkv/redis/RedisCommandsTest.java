@@ -18,6 +18,7 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.sim.SimNode;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -394,14 +395,15 @@ class RedisCommandsTest {
     IntStream.range(0, redis.scene.shards()).forEach(shard -> redis.scene.moveTo(shard, 1));
     List<RedisLink> links = IntStream.rangeClosed(1, 4).mapToObj(redis::connect).toList();
     Reservations reservations = redis.library.reservations();
-    ReservedWriter mirror =
-        redis.scene.await(
-            reservations.look().thenCompose(seen -> reservations.reserve(seen, purpose, 0)));
+    ReservedWriter mirror = redis.scene.await(reservations.look().thenCompose(reservations::next));
+    redis.scene.await(
+        mirror.with(Lineage.newBuilder().setSuccessor("other").build()).reserve(purpose, 0));
     redis.scene.pass(1_000 * MILLI);
     for (RedisLink each : links) {
       assertThat(redis.ask(each, "HELLO; ROLE; INFO replication"))
           .contains("role replica", "[slave ? 0 none -1]", "role:slave");
       assertThat(redis.ask(each, "SET a 1")).contains("READONLY");
+      assertThat(redis.ask(each, "EXISTS a b")).isEqualTo("0");
     }
 
     redis.scene.await(mirror.release(0));
