@@ -42,6 +42,9 @@ class LuaLimitsTest {
       """
       local function f() f() end f()
       local function f() pcall(f) end f()
+      local function f() local t = {} t.x, t[f()] = 1, 2 end f()
+      local t = setmetatable({}, {__newindex = function(t) t.x = 1 end}) t.x = 1
+      local t = setmetatable({}, {__lt = function(t) local x = t <= t end}) return t < t
       local function f() xpcall(error, f) end f()
       local function f() for _ in f do end end f()
       local function f() string.gsub('a', 'a', f) end f()

@@ -8,7 +8,7 @@ import java.util.Locale;
 /** One call of {@code string.format}. */
 final class Format {
   private static final String FLAGS = "-+ #0";
-  private static final int DIRECTIVE_STEPS = 8;
+  private static final int DIRECTIVE_STEPS = 24;
   private static final int FLOAT_STEPS = 40;
 
   private final Arguments args;

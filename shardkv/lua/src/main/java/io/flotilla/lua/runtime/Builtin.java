@@ -7,7 +7,7 @@ public final class Builtin extends LuaFunction {
   /**
    * This covers the frames between a function such as {@code gsub} and the function that it calls.
    */
-  private static final int LEVELS = 5;
+  private static final int LEVELS = 7;
 
   private final Function<Arguments, Object> body;
 

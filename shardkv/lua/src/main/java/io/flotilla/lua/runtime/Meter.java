@@ -5,11 +5,14 @@ public final class Meter {
   /** The size of a reference, and of the boxed number that it may keep alive. */
   public static final int VALUE_BYTES = 32;
 
-  /** A level stands for one or two Java frames. All levels fill less than 512 KiB of stack. */
-  private static final int LEVELS_MAX = 2_000;
+  /**
+   * A level stands for up to about 160 bytes of Java frames. So a stack of 512 KiB has room for all
+   * levels, for the JVM's guard pages and for the host.
+   */
+  private static final int LEVELS_MAX = 1_800;
 
   /** The JVM needs up to microseconds to pass an exception through a compiled frame. */
-  private static final int STEPS_PER_UNWOUND_LEVEL = 40;
+  private static final int STEPS_PER_UNWOUND_LEVEL = 20;
 
   private static final int BYTES_PER_STEP = 16;
   private static final int STRING_HEADER_BYTES = 48;
@@ -30,10 +33,6 @@ public final class Meter {
 
   public long steps() {
     return steps;
-  }
-
-  public long bytes() {
-    return bytes;
   }
 
   public void step(long count) {

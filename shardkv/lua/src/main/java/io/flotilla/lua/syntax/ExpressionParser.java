@@ -57,14 +57,6 @@ final class ExpressionParser {
     }
   }
 
-  /** Reads what may be a call or the target of an assignment. */
-  Expression startOfStatement() {
-    nesting.enter();
-    Expression expression = suffixed();
-    nesting.leave();
-    return expression;
-  }
-
   Place field(Expression table) {
     return new Place.Field(table, new Expression.Constant(tokens.name()), tokens.lastLine());
   }
@@ -77,7 +69,7 @@ final class ExpressionParser {
       boolean groupsToTheRight = operator.equals("..") || operator.equals("^");
       Expression right = tighterThan(precedence(operator) - (groupsToTheRight ? 1 : 0));
       left = binary(operator, left, right, tokens.lastLine());
-      nesting.wrap();
+      nesting.wrap(Nesting.OPERATOR);
     }
     nesting.leave();
     return left;
@@ -113,7 +105,9 @@ final class ExpressionParser {
     return switch (tokens.kind()) {
       case "not", "-", "#" -> {
         char operator = tokens.take().kind().charAt(0);
-        yield new Expression.Unary(operator, tighterThan(UNARY_PRECEDENCE), tokens.lastLine());
+        Expression operand = tighterThan(UNARY_PRECEDENCE);
+        nesting.wrap(Nesting.UNARY);
+        yield new Expression.Unary(operator, operand, tokens.lastLine());
       }
       case Token.NUMBER, Token.STRING -> new Expression.Constant(tokens.take().value());
       case "true", "false" -> new Expression.Constant(tokens.take().kind().equals("true"));
@@ -136,7 +130,9 @@ final class ExpressionParser {
     return new Expression.Varargs();
   }
 
-  private Expression suffixed() {
+  /** Reads what may be a call or the target of an assignment. */
+  Expression suffixed() {
+    nesting.enter();
     Expression expression = primary();
     while (SUFFIXES.contains(tokens.kind())) {
       if (tokens.accept(".")) {
@@ -151,8 +147,9 @@ final class ExpressionParser {
         int line = tokens.line();
         expression = new Call(expression, method, arguments(), line);
       }
-      nesting.wrap();
+      nesting.wrap(expression instanceof Call ? Nesting.LIST : Nesting.OPERATOR);
     }
+    nesting.leave();
     return expression;
   }
 
@@ -165,6 +162,7 @@ final class ExpressionParser {
     Token opener = tokens.take();
     Expression inner = expression();
     tokens.close(")", opener);
+    nesting.wrap(Nesting.OPERATOR);
     return inner instanceof Expression.Constant
         ? inner
         : new Expression.Enclosed(inner, inner.kind(), inner.name());
@@ -185,6 +183,7 @@ final class ExpressionParser {
   }
 
   private Expression table() {
+    nesting.enter();
     Token opener = tokens.take();
     List<TableConstructor.Item> items = new ArrayList<>();
     int keyCount = 0;
@@ -199,7 +198,8 @@ final class ExpressionParser {
       isSeparated = tokens.accept(",") || tokens.accept(";");
     }
     tokens.close("}", opener);
-    nesting.wrap();
+    nesting.wrap(Nesting.LIST);
+    nesting.leave();
     return new TableConstructor(items, keyCount);
   }
 

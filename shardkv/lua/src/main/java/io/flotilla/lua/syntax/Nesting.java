@@ -6,6 +6,12 @@ package io.flotilla.lua.syntax;
  * above all that came before it.
  */
 final class Nesting {
+  // The height is in the meter's levels of stack. Each kind of node needs this many.
+  static final int OPERATOR = 1;
+  static final int UNARY = 2;
+  static final int BLOCK = 2;
+  static final int LIST = 3;
+
   private static final int DEPTH_MAX = 200;
   private static final int HEIGHT_MAX = 1_000;
 
@@ -26,12 +32,12 @@ final class Nesting {
   }
 
   /** Notes a node above all that has been read at this depth. */
-  void wrap() {
-    check(++heights[depth] <= HEIGHT_MAX);
+  void wrap(int levels) {
+    heights[depth] += levels;
+    check(heights[depth] <= HEIGHT_MAX);
   }
 
   void leave() {
-    wrap();
     int height = detach();
     heights[depth] = Math.max(heights[depth], height);
   }

@@ -99,6 +99,7 @@ public final class Parser {
       statements.add(statement());
       tokens.accept(";");
     }
+    nesting.wrap(Nesting.BLOCK);
     nesting.leave();
     return statements;
   }
@@ -218,7 +219,7 @@ public final class Parser {
     while (!isMethod && (tokens.isAt(".") || tokens.isAt(":"))) {
       isMethod = tokens.take().kind().equals(":");
       place = expressions.field(place);
-      nesting.wrap();
+      nesting.wrap(Nesting.OPERATOR);
     }
     nesting.leave();
     return assignFunction(place, opener, isMethod);
@@ -253,13 +254,13 @@ public final class Parser {
   }
 
   private Statement callOrAssignment() {
-    Expression first = expressions.startOfStatement();
+    Expression first = expressions.suffixed();
     if (first instanceof Call call) {
       return call;
     }
     List<Place> places = new ArrayList<>(List.of(asPlace(first)));
     while (tokens.accept(",")) {
-      places.add(asPlace(expressions.startOfStatement()));
+      places.add(asPlace(expressions.suffixed()));
       expressions.checkLength(places);
     }
     tokens.expect("=");

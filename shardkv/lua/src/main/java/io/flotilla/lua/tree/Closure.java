@@ -9,7 +9,7 @@ import java.util.List;
 /** A function of a script, with the variables that it has captured. */
 final class Closure extends LuaFunction {
   /** This covers the frames between an operator or a call and the body. */
-  private static final int CALL_LEVELS = 3;
+  private static final int CALL_LEVELS = 6;
 
   private final Prototype prototype;
   private final Cell[] upvalues;

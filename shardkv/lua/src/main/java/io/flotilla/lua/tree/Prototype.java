@@ -7,7 +7,7 @@ import java.util.List;
  * The definition of a function, which evaluates to a closure.
  *
  * @param captures where the enclosing function has each upvalue
- * @param height a bound of the depth of the body's tree
+ * @param height the levels of stack that the evaluation of the body needs at most
  */
 public record Prototype(
     List<Variable> parameters,
