@@ -15,11 +15,6 @@
   <name>Flotilla simulator</name>
   <description>Whole clusters in one thread and in virtual time, under faults that one seed decides.</description>
 
-  <properties>
-    <!-- A simulation uses one thread, so two JVMs share the tests. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>
