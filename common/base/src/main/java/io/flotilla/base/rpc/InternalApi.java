@@ -78,6 +78,8 @@ import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.internal.v1.SeatsResponse;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
+import io.flotilla.internal.v1.ShareScriptRequest;
+import io.flotilla.internal.v1.SharedScript;
 import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
 import io.flotilla.internal.v1.TakeCutRequest;
@@ -233,6 +235,12 @@ public final class InternalApi {
   public interface RedisCluster {
     Method<RedisNodeRequest, RedisNode> DESCRIBE =
         repeatable("RedisCluster/Describe", RedisNodeRequest.parser(), RedisNode.parser(), NODE);
+  }
+
+  /** Lets the Redis ports of all nodes know the same scripts. */
+  public interface RedisScripts {
+    Method<ShareScriptRequest, SharedScript> SHARE =
+        repeatable("RedisScripts/Share", ShareScriptRequest.parser(), SharedScript.parser(), NODE);
   }
 
   /** Takes calls around a dead link. */

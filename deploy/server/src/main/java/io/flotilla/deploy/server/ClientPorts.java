@@ -25,6 +25,7 @@ import io.flotilla.shardkv.service.message.OperationRights;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The ports on which a node serves clients, with the logins and rights that they share. The thread
@@ -42,12 +43,12 @@ final class ClientPorts {
   private final SecurityWatch security;
 
   /**
-   * @param passwords the loop that checks passwords, which is slow on purpose
+   * @param loops opens the loops for slow work, such as checking passwords
    */
   ClientPorts(
       ServerConfig config,
       NetworkLoop loop,
-      EventLoop passwords,
+      Function<String, EventLoop> loops,
       Meter meter,
       SecurityWatch security) {
     this.config = config;
@@ -58,14 +59,14 @@ final class ClientPorts {
         new Authenticator(
             loop,
             users,
-            new PasswordChecks(loop, passwords, Secrets::matches, config.users()),
+            new PasswordChecks(loop, loops.apply("passwords"), Secrets::matches, config.users()),
             new RequestRates(loop, meter, config.users()),
             System::currentTimeMillis,
             meter);
     this.logins =
         new AuditedLogins(
             unaudited, name -> users.table().find(name).isPresent(), security.audit());
-    this.redis = new RedisPorts(config.redis(), logins);
+    this.redis = new RedisPorts(config.redis(), logins, loops);
     AccessGuard guard =
         new AccessGuard(
             loop,

@@ -5,15 +5,18 @@ import io.flotilla.base.grpc.SocketPort;
 import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.RedisConfig;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +26,17 @@ final class RedisPorts implements AutoCloseable {
 
   private final RedisConfig config;
   private final Logins logins;
+  private final Function<String, EventLoop> loops;
   private final List<SocketPort> ports = new ArrayList<>();
   private Optional<RedisRole> role = Optional.empty();
 
-  RedisPorts(RedisConfig config, Logins logins) {
+  /**
+   * @param loops opens a loop that closes with the node
+   */
+  RedisPorts(RedisConfig config, Logins logins, Function<String, EventLoop> loops) {
     this.config = config;
     this.logins = logins;
+    this.loops = loops;
   }
 
   /** Creates the role that serves the sockets, unless both faces are off. */
@@ -41,7 +49,8 @@ final class RedisPorts implements AutoCloseable {
                   System::currentTimeMillis,
                   logins,
                   config.advertised(),
-                  new DataCommands.Options(config.isOrdered(), config.mayFlushAll()),
+                  new DataCommands.Options(
+                      config.isOrdered(), config.mayFlushAll(), new ScriptLanes(loops)),
                   Resources.version()));
     }
     return role;

@@ -97,7 +97,7 @@ public final class ServerNode implements AutoCloseable {
     this.events = monitoring.events();
     this.security = open(new SecurityWatch(config, tls, meter, events));
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
-    this.clients = new ClientPorts(config, loop, loop("passwords"), meter, security);
+    this.clients = new ClientPorts(config, loop, this::loop, meter, security);
     // Load balancers and gRPC clients use the health service as others use /readyz.
     monitoring.onReadiness(clients.grpc::serving);
     this.wire = new LateWire(config.listen().peer(), loop, this::fatal);

@@ -32,6 +32,7 @@ import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.node.TimeCheck;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.OperationRights;
@@ -43,7 +44,10 @@ import io.flotilla.sim.SimRpcServer;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -57,6 +61,7 @@ public final class ClusterNode {
 
   private final Simulation simulation;
   private final SimNode process;
+  private final Map<String, EventLoop> scriptLanes = new TreeMap<>();
   private final ClusterConfig config;
   private final int id;
   private final String site;
@@ -380,7 +385,8 @@ public final class ClusterNode {
             new Clock(),
             (origin, accepted, refused) -> accepted.accept(Access.FULL),
             Optional.of(HostPort.parse(cluster)),
-            new DataCommands.Options(ordersPipelines, /* mayFlushAll= */ true),
+            new DataCommands.Options(
+                ordersPipelines, /* mayFlushAll= */ true, new ScriptLanes(this::openScriptLane)),
             "simulated");
     SimNetwork network = simulation.network();
     RandomGenerator random = process.random("redis");
@@ -388,6 +394,15 @@ public final class ClusterNode {
     SimByteStream.listen(
         network.server(process, cluster), seams.loop(), random, role::acceptCluster);
     return role;
+  }
+
+  private EventLoop openScriptLane(String name) {
+    return scriptLanes.compute(name, (same, old) -> process.loop(name));
+  }
+
+  /** Keeps a lane of scripts busy, as scripts do in real time. */
+  public void occupyScriptLane(String name, long nanos) {
+    process.occupy(Objects.requireNonNull(scriptLanes.get(name)), nanos);
   }
 
   private LocalUsers startLogins(Seams seams, UsersConfig limits) {

@@ -26,9 +26,9 @@ final class RedisHistory {
     this.simulation = simulation;
   }
 
-  /** Every error but UNKNOWN promises that the command has had no effect. */
+  /** Every error but UNKNOWN and a script's own promises that the command has had no effect. */
   static OpStatus statusOf(Reply reply) {
-    if (reply instanceof Reply.Failure failure) {
+    if (reply instanceof Reply.Failure failure && !failure.line().startsWith(RedisScripts.RAISED)) {
       return failure.line().startsWith("UNKNOWN") ? OpStatus.UNKNOWN : OpStatus.FAIL;
     }
     return OpStatus.OK;
@@ -46,8 +46,8 @@ final class RedisHistory {
     List<Effect> effects = new ArrayList<>();
     int end = 0;
     for (Step step : steps) {
+      Reply last = replies.get(end + step.decisive());
       end += step.requests().size();
-      Reply last = replies.get(end - 1);
       if (statusOf(last) == OpStatus.OK) {
         step.effect().apply(last).ifPresent(effects::add);
       } else if (statusOf(last) == OpStatus.UNKNOWN) {

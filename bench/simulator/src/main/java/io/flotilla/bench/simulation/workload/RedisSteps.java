@@ -23,12 +23,12 @@ import java.util.stream.Stream;
  */
 final class RedisSteps {
   static final List<String> LISTS =
-      List.of("redis-{tag}1", "redis-{tag}2", "redis-3", "redis-4", "redis-5");
+      List.of("redis-{tag}1", "redis-{tag}2", "redis-3", "redis-4", "redis-db1/redis-4");
   static final List<String> PLACES = List.of("redis-place1", "redis-place2", "redis-place3");
   static final String COUNTER = "redis-counter";
   static final Effect NOTHING = new Effect(List.of(), List.of(), List.of());
 
-  private static final List<String> TWINS = List.of("redis-twin1", "redis-twin2");
+  static final List<String> TWINS = List.of("redis-twin1", "redis-twin2");
 
   /**
    * One atomic command, or the commands from MULTI to EXEC.
@@ -36,7 +36,13 @@ final class RedisSteps {
    * @param planned what it may have done if its outcome is unknown
    * @param effect what it has done, by a last reply that is no error; empty if nothing
    */
-  record Step(List<Request> requests, Effect planned, Function<Reply, Optional<Effect>> effect) {}
+  record Step(List<Request> requests, Effect planned, Function<Reply, Optional<Effect>> effect) {
+    /** The index of the request whose reply counts. A last SELECT only returns to database 0. */
+    int decisive() {
+      int last = requests.size() - 1;
+      return requests.get(last).text(0).equals("SELECT") ? last - 1 : last;
+    }
+  }
 
   private final RandomGenerator random;
   private final Set<Long> counts = new TreeSet<>();
@@ -80,6 +86,18 @@ final class RedisSteps {
   private Step append(String key) {
     Effect effect = appends(List.of(key));
     return new Step(List.of(append(effect.appends().get(0))), effect, reply -> Optional.of(effect));
+  }
+
+  /**
+   * Extends the last list by its name in database 1, which is that of another list in database 0.
+   */
+  Step appendInDatabase() {
+    Effect effect = appends(List.of("redis-db1/redis-4"));
+    Request append = append(new Effect.Append("redis-4", effect.appends().get(0).element()));
+    return new Step(
+        List.of(Request.of("SELECT", "1"), append, Request.of("SELECT", "0")),
+        effect,
+        reply -> Optional.of(effect));
   }
 
   private static Request append(Effect.Append append) {
@@ -154,7 +172,7 @@ final class RedisSteps {
         reply -> items(reply).get(0).equals(items(reply).get(1)));
   }
 
-  private static Step checked(Request request, String claim, Predicate<Reply> holds) {
+  static Step checked(Request request, String claim, Predicate<Reply> holds) {
     return new Step(
         List.of(request),
         NOTHING,

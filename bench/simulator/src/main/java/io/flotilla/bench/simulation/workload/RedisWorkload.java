@@ -28,9 +28,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Clients of the Redis port, at either face of any node. They send pipelines and transactions on a
- * few keys, which a client of the library writes too. They also follow keys with a TTL, and scan
- * keys that always exist.
+ * Clients of the Redis port, at either face of any node. They send pipelines, transactions and
+ * scripts on a few keys, which a client of the library writes too. They also follow keys with a
+ * TTL, and scan keys that always exist.
  */
 public final class RedisWorkload {
   private static final long MILLI = 1_000_000L;
@@ -51,6 +51,7 @@ public final class RedisWorkload {
   private final Function<String, List<Change>> changesOf;
   private final RandomGenerator random;
   private final RedisSteps steps;
+  private final RedisScripts scripts;
   private final RedisHistory history;
   private final FlotillaClient library;
   private final Map<String, Long> reached = new TreeMap<>();
@@ -68,11 +69,14 @@ public final class RedisWorkload {
     this.simulation = cluster.simulation();
     this.random = random;
     this.steps = new RedisSteps(random);
+    this.scripts = new RedisScripts(random, steps, situation -> reach(situation, true));
     this.history = new RedisHistory(simulation);
     this.library = cluster.client("redis-library", Duration.ofSeconds(4));
     Stream.of(
             "redis watch aborts",
             "redis watch of a passing key",
+            "redis script",
+            "redis script with undeclared keys",
             "redis scan",
             "redis scan of all masters",
             "redis masters share a scan",
@@ -207,9 +211,17 @@ public final class RedisWorkload {
         default -> {
           String hot = steps.lists(1).get(0);
           int count = random.nextInt(PIPELINE_STEPS_MAX) + 1;
-          send(Stream.generate(() -> steps.any(hot)).limit(count).toList(), replies -> done());
+          send(Stream.generate(() -> step(hot)).limit(count).toList(), replies -> done());
         }
       }
+    }
+
+    private Step step(String hot) {
+      int choice = random.nextInt(16);
+      if (choice < 3) {
+        return scripts.any(hot, cluster.nodes().get(node - 1).ordersPipelines());
+      }
+      return choice == 3 && !isCluster ? steps.appendInDatabase() : steps.any(hot);
     }
 
     void send(List<Step> pipeline, Consumer<List<Reply>> then) {

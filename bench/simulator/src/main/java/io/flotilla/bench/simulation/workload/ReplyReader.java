@@ -13,7 +13,7 @@ import java.util.List;
  * incomplete reply again when more bytes arrive. One thread.
  */
 public final class ReplyReader {
-  private static final int FORMAT_CHARS = "txt:".length();
+  private static final int FORMAT_CHARS = "txt".length();
 
   private ByteString unread = ByteString.EMPTY;
 
@@ -44,9 +44,12 @@ public final class ReplyReader {
       case ':' -> Reply.of(Long.parseLong(line));
       case '_' -> Reply.NIL;
       case '$' -> line.equals("-1") ? Reply.NIL : Reply.of(bulk(in, line));
-      case '=' ->
-          new Reply.Verbatim(
-              bulk(in, line).substring(FORMAT_CHARS).toString(StandardCharsets.ISO_8859_1));
+      case '#' -> new Reply.Bool(line.equals("t"));
+      case ',', '(' -> new Reply.Numeral(type == ',', line);
+      case '=' -> {
+        String text = bulk(in, line).toString(StandardCharsets.ISO_8859_1);
+        yield new Reply.Verbatim(text.substring(0, FORMAT_CHARS), text.substring(FORMAT_CHARS + 1));
+      }
       case '*' -> line.equals("-1") ? Reply.NIL_ARRAY : new Reply.Array(items(in, line, 1));
       case '~' -> new Reply.Members(items(in, line, 1));
       case '%' -> new Reply.Pairs(items(in, line, 2));

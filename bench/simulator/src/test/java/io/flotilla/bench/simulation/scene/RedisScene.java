@@ -16,6 +16,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.sim.SimNode;
@@ -74,13 +75,13 @@ public final class RedisScene {
   public CompletableFuture<List<String>> send(RedisLink link, String commands) {
     CompletableFuture<List<String>> texts = new CompletableFuture<>();
     link.send(
-        Stream.of(commands.split("; ")).map(each -> Request.of(each.split(" ", -1))).toList(),
+        Stream.of(commands.split("; ")).map(each -> request(each)).toList(),
         replies -> texts.complete(replies.stream().map(RedisScene::text).toList()));
     return texts;
   }
 
   public String execute(String text, Access access, CallerMemory memory) {
-    return execute(Request.of(text.split(" ")), 0, access, memory);
+    return execute(request(text), 0, access, memory);
   }
 
   /**
@@ -114,7 +115,8 @@ public final class RedisScene {
               () -> FeatureLevel.LATEST,
               scene.cluster()::trueMillis,
               random,
-              new DataCommands.Options(true, /* mayFlushAll= */ false))
+              new DataCommands.Options(
+                  true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)))
           .open(Optional.empty(), memory)
           .execute(command, placed, access, reply::complete);
       return text(scene.await(reply));
@@ -132,6 +134,18 @@ public final class RedisScene {
                     .max()
                     .orElseThrow())
         .sum();
+  }
+
+  /** Spaces separate the words, except in a script, which stands between backticks. */
+  public static Request request(String text) {
+    String[] parts = text.split("`", -1);
+    if (parts.length == 1) {
+      return Request.of(text.split(" ", -1));
+    }
+    return Request.of(
+        Stream.of((parts[0] + "`" + parts[2]).split(" "))
+            .map(word -> word.equals("`") ? parts[1] : word)
+            .toArray(String[]::new));
   }
 
   public static ByteString bytes(String text) {

@@ -80,6 +80,10 @@ final class CommandTable {
           new Rule(new Command("touch", -2, READ, 1, -1, 1), Needs.HEAD, Keys::exists),
           new Rule(new Command("del", -2, WRITE, 1, -1, 1), Needs.HEAD, Keys::del),
           new Rule(new Command("unlink", -2, WRITE, 1, -1, 1), Needs.HEAD, Keys::del),
+          Eval.rule("eval", WRITE),
+          Eval.rule("evalsha", WRITE),
+          Eval.rule("eval_ro", READ),
+          Eval.rule("evalsha_ro", READ),
           read("dump", 2, Dumps::dump),
           write("restore", -4, Dumps::restore),
           write("restore-asking", -4, Dumps::restore),
@@ -103,8 +107,8 @@ final class CommandTable {
     return Stream.concat(RULES.stream().map(Rule::command), WITHOUT_RULE.stream()).toList();
   }
 
-  static Optional<Rule> ruleOf(Command command) {
-    return Optional.ofNullable(BY_NAME.get(command.name()));
+  static Optional<Rule> ruleOf(String name) {
+    return Optional.ofNullable(BY_NAME.get(name));
   }
 
   /** The beginning of a client's word, for an error. */

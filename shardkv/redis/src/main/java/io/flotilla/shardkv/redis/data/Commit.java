@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Executes jobs at one instant: it reads their rows, runs their rules, and writes if no row that
@@ -42,6 +43,15 @@ final class Commit {
      * @param areRefused whether they were refused together, so that fewer must try
      */
     void ended(List<Job> rest, boolean areRefused);
+
+    /**
+     * The commit is over, and its first job goes on alone because its script is slow.
+     *
+     * @return what to run when that job has its reply
+     */
+    default Runnable setAside(Job slow, List<Job> rest) {
+      return () -> ended(rest, false);
+    }
   }
 
   /**
@@ -53,12 +63,22 @@ final class Commit {
 
   private final Store store;
   private final List<Job> jobs;
-  private final List<ByteString> keys;
   private final Listener listener;
   private final HeldValues held;
   private final Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Optional<ScriptRuns> scripts;
+
+  /** The keys of the jobs, and those that a script has used in its last run. */
+  private List<ByteString> keys;
+
   private KeyPriorities priorities;
   private long readNanos;
+  private long readMillis;
+
+  /** Whether no other connection waits for this commit, so that it may use the slow lane. */
+  private boolean isAside;
+
+  private boolean hasExceededSlowLane;
 
   /**
    * @param jobs those of one key, or those of one connection. A job with absent keys is alone.
@@ -70,9 +90,26 @@ final class Commit {
     this.listener = listener;
     this.held = new HeldValues(jobs.get(0).memory());
     this.priorities = new KeyPriorities(store.client(), 0);
+    this.scripts =
+        hasScript(jobs)
+            ? Optional.of(new ScriptRuns(store, jobs, failure -> fail(1, failure)))
+            : Optional.empty();
+  }
+
+  private static boolean hasScript(List<Job> jobs) {
+    for (Job job : jobs) {
+      if (job.rule().hasScript()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void start() {
+    if (scripts.isPresent()) {
+      read();
+      return;
+    }
     Shortcuts.start(inTime(), jobs)
         .ifPresentOrElse(
             replies -> store.when(replies, this::answer, this::shortcutFailed), this::runUnread);
@@ -98,10 +135,15 @@ final class Commit {
 
   private void read() {
     readNanos = store.loop().nanoTime();
+    readMillis = store.epochMillis().getAsLong();
+    read(keys, new TreeMap<>(KeyOrder.UNSIGNED));
+  }
+
+  private void read(List<ByteString> lacking, Map<ByteString, GetResponse> stored) {
     boolean needsValues = jobs.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
     Store inTime = inTime();
-    List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
-    for (ByteString key : keys) {
+    List<CompletableFuture<Outcome>> gets = new ArrayList<>(lacking.size());
+    for (ByteString key : lacking) {
       gets.add(
           held.counting(
               inTime.call(
@@ -111,9 +153,8 @@ final class Commit {
     store.when(
         Futures.all(gets),
         outcomes -> {
-          Map<ByteString, GetResponse> stored = new TreeMap<>(KeyOrder.UNSIGNED);
-          for (int i = 0; i < keys.size(); i++) {
-            stored.put(keys.get(i), outcomes.get(i).getGet());
+          for (int i = 0; i < lacking.size(); i++) {
+            stored.put(lacking.get(i), outcomes.get(i).getGet());
           }
           run(stored);
         },
@@ -126,7 +167,60 @@ final class Commit {
   }
 
   private void run(Map<ByteString, GetResponse> stored) {
-    Draft draft = Draft.of(jobs, () -> new Rows(stored, times, store.epochMillis().getAsLong()));
+    if (scripts.isPresent()) {
+      runScripts(stored, /* isSlow= */ false);
+    } else {
+      follow(
+          Draft.of(jobs, () -> new Rows(stored, times, store.epochMillis().getAsLong())), stored);
+    }
+  }
+
+  private void runScripts(Map<ByteString, GetResponse> stored, boolean isSlow) {
+    scripts
+        .orElseThrow()
+        .draft(
+            isSlow ? store.lanes().slow : store.lanes().quick,
+            trial -> new Rows(stored, times, readMillis, trial),
+            draft -> followScripts(draft, stored, isSlow));
+  }
+
+  private void followScripts(Draft draft, Map<ByteString, GetResponse> stored, boolean isSlow) {
+    Trial trial = draft.trial();
+    if (!trial.uses().isEmpty()) {
+      keys =
+          Stream.concat(jobs.get(0).keys().stream(), trial.uses().stream().map(Trial.Use::key))
+              .distinct()
+              .toList();
+    }
+    if (trial.mustBeAlone()) {
+      handBack();
+    } else if (draft.rows().lacksRows()) {
+      read(keys.stream().filter(key -> !stored.containsKey(key)).toList(), stored);
+    } else if (trial.isExceeded() && !isSlow) {
+      slowDown(stored);
+    } else {
+      hasExceededSlowLane |= trial.isExceeded();
+      follow(draft, stored);
+    }
+  }
+
+  private void slowDown(Map<ByteString, GetResponse> stored) {
+    if (isAside) {
+      if (hasExceededSlowLane) {
+        // Other writers must not wait for a loop that is probably endless.
+        priorities.end();
+      }
+      runScripts(stored, /* isSlow= */ true);
+      return;
+    }
+    release();
+    Runnable over = listener.setAside(jobs.get(0), jobs.subList(1, jobs.size()));
+    Commit alone = new Commit(store, List.of(jobs.get(0)), (rest, areRefused) -> over.run());
+    alone.isAside = true;
+    alone.start();
+  }
+
+  private void follow(Draft draft, Map<ByteString, GetResponse> stored) {
     if (draft.rows().lacksRows()) {
       read();
     } else if (!draft.rows().lackingTime().isEmpty()) {

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
-import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
@@ -19,8 +18,6 @@ import java.util.stream.Stream;
 
 /** The data commands of one connection. Owned by the loop. */
 final class ConnectionState implements DataConnection {
-  private static final Reply KEY_LIMIT =
-      Reply.error("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
 
   private final Store store;
   private final Keyspace keyspace;
@@ -44,19 +41,19 @@ final class ConnectionState implements DataConnection {
   public void execute(Command command, Request request, Access access, Consumer<Reply> done) {
     List<ByteString> keys = command.keys(request);
     for (ByteString key : keys) {
-      if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
+      if (!Keys.isValid(key)) {
         refused(command);
-        done.accept(KEY_LIMIT);
+        done.accept(Keys.INVALID);
         return;
       }
     }
-    Optional<Rule> rule = CommandTable.ruleOf(command);
+    Optional<Rule> rule = CommandTable.ruleOf(command.name());
     if (rule.isEmpty()) {
       executeWithoutRule(command, request, access, done);
     } else if (multi.isPresent()) {
       done.accept(multi.get().add(rule.get(), request));
     } else {
-      submit(rule.get(), request, distinct(keys), done);
+      submit(rule.get(), request, distinct(keys), access, done);
     }
   }
 
@@ -79,11 +76,12 @@ final class ConnectionState implements DataConnection {
     }
   }
 
-  private void submit(Rule rule, Request request, List<ByteString> keys, Consumer<Reply> done) {
+  private void submit(
+      Rule rule, Request request, List<ByteString> keys, Access access, Consumer<Reply> done) {
     if (keys.size() > ManyKeys.ATOMIC_KEYS_MAX && ManyKeys.serves(rule.command())) {
       addAlone(done, reply -> new ManyKeys(store, rule, request, memory, reply).next());
     } else if (keys.size() <= store.keysMax()) {
-      order.add(job(rule, request, keys, Optional.empty(), done));
+      order.add(job(rule, request, keys, Optional.empty(), access, done));
     } else {
       done.accept(Multi.tooManyKeys(store.keysMax()));
     }
@@ -145,7 +143,7 @@ final class ConnectionState implements DataConnection {
           done.accept(commands.complete(reply));
         };
     Optional<WatchedKeys> guarded = Optional.of(guards).filter(any -> !any.keys().isEmpty());
-    order.add(job(rule, request, keys, guarded, completed));
+    order.add(job(rule, request, keys, guarded, access, completed));
   }
 
   private Job job(
@@ -153,6 +151,7 @@ final class ConnectionState implements DataConnection {
       Request request,
       List<ByteString> keys,
       Optional<WatchedKeys> guards,
+      Access access,
       Consumer<Reply> done) {
     return new Job(
         rule,
@@ -162,6 +161,8 @@ final class ConnectionState implements DataConnection {
         /* mayOverlap= */ false,
         guards,
         memory,
+        order,
+        access,
         done);
   }
 

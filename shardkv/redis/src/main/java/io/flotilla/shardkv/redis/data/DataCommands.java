@@ -26,7 +26,7 @@ public final class DataCommands {
    * @param isOrdered whether a connection's commands on different keys keep their order too
    * @param mayFlushAll whether a flush may delete the whole store
    */
-  public record Options(boolean isOrdered, boolean mayFlushAll) {}
+  public record Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes) {}
 
   private final Store store;
   private final KeyQueues queues;
@@ -55,7 +55,8 @@ public final class DataCommands {
             shardCount,
             level,
             epochMillis,
-            random);
+            random,
+            options.lanes());
     this.queues = new KeyQueues(store);
     this.options = options;
   }
@@ -74,8 +75,8 @@ public final class DataCommands {
     return Reply.error(
         "unknown command '"
             + CommandTable.quote(request.word(0))
-            + "': Flotilla serves strings, deadlines, counters and transactions, but no"
-            + " collections, streams, pub/sub, scripts or server commands");
+            + "': Flotilla serves strings, deadlines, counters, transactions and scripts, but no"
+            + " collections, streams, pub/sub or server commands");
   }
 
   /**

@@ -30,9 +30,14 @@ record Draft(Rows rows, List<Reply> replies) {
       if (!replies.isEmpty() && mustWait(job, rows)) {
         break;
       }
+      rows.trial().ifPresent(Trial::beginJob);
       replies.add(job.rule().apply(job.request(), rows));
       if (rows.lacksRows() || jobs.size() == 1) {
         return new Draft(rows, replies);
+      }
+      if (rows.trial().filter(trial -> trial.isExceeded() || trial.mustBeAlone()).isPresent()) {
+        // The jobs before this script commit without it.
+        break;
       }
       if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
         break;
@@ -47,6 +52,11 @@ record Draft(Rows rows, List<Reply> replies) {
     return sharing < replies.size()
         ? of(jobs.subList(0, sharing), unchanged)
         : new Draft(rows, replies);
+  }
+
+  /** What its scripts have asked for. Only a draft from {@link ScriptRuns} has that. */
+  Trial trial() {
+    return rows.trial().orElseThrow();
   }
 
   private static boolean mustWait(Job job, Rows rows) {

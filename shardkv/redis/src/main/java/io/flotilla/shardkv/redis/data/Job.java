@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
@@ -23,6 +24,8 @@ import java.util.function.Consumer;
  *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
  * @param guards the watched keys of an EXEC, if it has any
  * @param memory the account of its connection
+ * @param connection tells the jobs of one connection from those of others
+ * @param access the rights for the keys that a script has not declared
  */
 record Job(
     Rule rule,
@@ -32,6 +35,8 @@ record Job(
     boolean mayOverlap,
     Optional<WatchedKeys> guards,
     CallerMemory memory,
+    CommandOrder connection,
+    Access access,
     Consumer<Reply> done) {
   /** The keys of the jobs, without repetitions. */
   static List<ByteString> keysOf(List<Job> jobs) {
@@ -58,6 +63,8 @@ record Job(
         isFirstOnKey && Shortcuts.isIncrement(rule),
         guards,
         memory,
+        connection,
+        access,
         onReply.andThen(done));
   }
 

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,9 +38,13 @@ final class KeyQueues {
     }
   }
 
-  private final class KeyQueue {
+  private final class KeyQueue implements Commit.Listener {
     private final ByteString key;
     private final ArrayDeque<Job> waiting = new ArrayDeque<>(1);
+
+    /** The jobs that wait behind a slow script of their own connection, while others go on. */
+    private final Map<CommandOrder, ArrayDeque<Job>> behindSlow = new LinkedHashMap<>();
+
     private int running;
     private boolean isScheduled;
 
@@ -54,7 +59,7 @@ final class KeyQueues {
     }
 
     void add(Job job) {
-      waiting.add(job);
+      behindSlow.getOrDefault(job.connection(), waiting).add(job);
       schedule();
     }
 
@@ -82,7 +87,7 @@ final class KeyQueues {
       }
       if (!waiting.isEmpty()) {
         start(loners > 0 ? 1 : Math.min(waiting.size(), COMMIT_JOBS_MAX));
-      } else if (running == 0) {
+      } else if (running == 0 && behindSlow.isEmpty()) {
         queues.remove(key, this);
       }
     }
@@ -93,7 +98,7 @@ final class KeyQueues {
         jobs.add(take());
       }
       running++;
-      new Commit(store, jobs, this::ended).start();
+      new Commit(store, jobs, this).start();
     }
 
     private Job take() {
@@ -101,7 +106,23 @@ final class KeyQueues {
       return waiting.remove();
     }
 
-    private void ended(List<Job> rest, boolean areRefused) {
+    @Override
+    public Runnable setAside(Job slow, List<Job> rest) {
+      ended(rest, false);
+      ArrayDeque<Job> own = new ArrayDeque<>();
+      behindSlow.put(slow.connection(), own);
+      // SAFETY redis-slow-scripts-keep-their-place: its connection's later commands would overtake
+      // it
+      waiting.removeIf(job -> job.connection().equals(slow.connection()) && own.add(job));
+      return () -> {
+        behindSlow.remove(slow.connection());
+        own.descendingIterator().forEachRemaining(waiting::addFirst);
+        schedule();
+      };
+    }
+
+    @Override
+    public void ended(List<Job> rest, boolean areRefused) {
       for (int i = rest.size() - 1; i >= 0; i--) {
         waiting.addFirst(rest.get(i));
       }

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -9,7 +10,13 @@ import java.util.function.Predicate;
 
 /** The commands that find, remove, move and copy whole keys. Pure. */
 final class Keys {
+  static final Reply INVALID = Reply.error("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
+
   private Keys() {}
+
+  static boolean isValid(ByteString key) {
+    return !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX;
+  }
 
   static Reply del(Request request, Rows rows) {
     int removed = 0;
@@ -68,7 +75,7 @@ final class Keys {
             .orElseThrow(
                 () ->
                     new CommandError(
-                        "a key that MULTI has written has no version before EXEC ends")));
+                        "a key that MULTI or a script has written has no version before that ends")));
   }
 
   static Reply rename(Request request, Rows rows) {

@@ -126,6 +126,7 @@ final class Multi {
             .map(step -> step.rule().needs())
             .max(Comparator.naturalOrder())
             .orElse(Rule.Needs.HEAD),
+        steps.stream().anyMatch(step -> step.rule().hasScript()),
         (request, rows) -> {
           // SAFETY redis-exec-compares-watched-keys: the client has computed from their old values
           if (!watched.areUnchangedIn(rows)) {

@@ -55,7 +55,10 @@ final class PerKeyOrder implements CommandOrder {
     boolean isFirst = isQueued && held.isEmpty() && !lastOfKey.containsKey(job.keys().get(0));
     Task task =
         over -> queues.add(job.started(store.newDeadlineNanos(), isFirst, reply -> over.run()));
-    held.add(new Entry(isQueued ? Mode.QUEUED : Mode.AFTER_ITS_KEYS, job.keys(), task));
+    Mode mode = isQueued ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
+    // A script that declares no keys may use any.
+    boolean isAlone = job.rule().hasScript() && job.keys().isEmpty();
+    held.add(new Entry(isAlone ? Mode.ALONE : mode, job.keys(), task));
     admit();
   }
 

@@ -47,6 +47,7 @@ final class Rows {
   private final Set<ByteString> lackingTime = new TreeSet<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Long> versionsRead = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Optional<Entry>> written = new TreeMap<>(KeyOrder.UNSIGNED);
+  private Optional<Trial> trial = Optional.empty();
   private boolean lacksRows;
   private long work;
 
@@ -59,6 +60,25 @@ final class Rows {
     this.stored = stored;
     this.times = times;
     this.guessedMillis = guessedMillis;
+  }
+
+  /** The rows for jobs with scripts. */
+  Rows(
+      Map<ByteString, GetResponse> stored,
+      Map<ByteString, Long> times,
+      long guessedMillis,
+      Trial trial) {
+    this(stored, times, guessedMillis);
+    this.trial = Optional.of(trial);
+  }
+
+  Optional<Trial> trial() {
+    return trial;
+  }
+
+  /** The time of this node, for a script that has no key whose shard it could ask. */
+  long nodeMillis() {
+    return guessedMillis;
   }
 
   static void checkLength(long valueBytes) {
@@ -120,6 +140,10 @@ final class Rows {
   /** Sets a key. Its shard removes it if the deadline has passed. */
   void put(ByteString key, ByteString value, Deadline deadline) {
     checkLength(value.size());
+    if (deadline.expiry().hasLease()) {
+      // The new value is compared with the old one.
+      charge(value.size() / Long.BYTES);
+    }
     if (deadline.expiry().hasLease() && leasedWrite(key, value, deadline).isEmpty()) {
       throw new CommandError("the key has a lease, which this command cannot keep");
     }
@@ -156,14 +180,19 @@ final class Rows {
     try {
       return commands.get();
     } catch (CommandError error) {
+      // SAFETY redis-ended-scripts-leave-nothing: half of a script or an EXEC would commit
       written.clear();
       written.putAll(before);
       throw error;
     }
   }
 
+  long work() {
+    return work;
+  }
+
   boolean hasWorkedEnough() {
-    return work > SHARED_WORK_MAX;
+    return work > SHARED_WORK_MAX || trial.filter(Trial::hasWorkedEnough).isPresent();
   }
 
   /** Whether a command has asked for a row that was not read. The run then means nothing. */

@@ -5,8 +5,13 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.function.BiFunction;
 
-/** What a command does with its keys. */
-record Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> function) {
+/**
+ * What a command does with its keys.
+ *
+ * @param hasScript whether it runs a script, so that it must not run on the loop
+ */
+record Rule(
+    Command command, Needs needs, boolean hasScript, BiFunction<Request, Rows, Reply> function) {
   /** How much a command must know about a key. Each includes the ones before it. */
   enum Needs {
     /** Whether it exists, and its deadline. */
@@ -14,6 +19,10 @@ record Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> funct
     VALUE,
     /** The version, so it cannot commit together with an earlier write. */
     VERSION
+  }
+
+  Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> function) {
+    this(command, needs, /* hasScript= */ false, function);
   }
 
   Reply apply(Request request, Rows rows) {

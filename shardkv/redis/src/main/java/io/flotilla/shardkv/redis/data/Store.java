@@ -30,7 +30,8 @@ record Store(
     IntSupplier shardCount,
     IntSupplier level,
     LongSupplier epochMillis,
-    RandomGenerator random) {
+    RandomGenerator random,
+    ScriptLanes lanes) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
 
@@ -53,7 +54,14 @@ record Store(
   Store until(long deadlineNanos) {
     Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - loop.nanoTime()));
     return new Store(
-        loop, client.withDeadline(left), timeoutNanos, shardCount, level, epochMillis, random);
+        loop,
+        client.withDeadline(left),
+        timeoutNanos,
+        shardCount,
+        level,
+        epochMillis,
+        random,
+        lanes);
   }
 
   /** Executes one native operation. */

@@ -3,7 +3,7 @@
  *
  * <p>A command is a pure function from {@code Rows} to a reply. {@code CommandTable} lists these
  * functions, which are in {@code Strings}, {@code SetCommand}, {@code Counters}, {@code Bits},
- * {@code CommonSubsequence}, {@code Expiries} and {@code Keys}.
+ * {@code CommonSubsequence}, {@code Expiries}, {@code Dumps} and {@code Keys}.
  *
  * <p>A {@code ConnectionState} holds a connection's MULTI and {@code WatchedKeys}. Its {@code
  * CommandOrder} is a {@code PipelineOrder}, which keeps all its commands in order, or a {@code
@@ -11,6 +11,9 @@
  * Commit} reads their rows, runs them to a {@code Draft}, and writes if the rows are unchanged,
  * unless {@code Shortcuts} has a native operation that does the same. {@code SteadyRows} confirms
  * the reads of a pipeline.
+ *
+ * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
+ * {@code ScriptLanes}, off the loop, and a {@code Trial} brings back what else it needs.
  *
  * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}. {@code HeldValues}
  * counts what a command has read and computed against its connection's budget.

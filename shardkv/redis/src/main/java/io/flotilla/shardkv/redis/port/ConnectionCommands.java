@@ -29,6 +29,7 @@ final class ConnectionCommands {
           entry("readonly", 1),
           entry("readwrite", 1),
           entry("role", 1),
+          entry("script", -2),
           entry("select", 2),
           entry("time", 1),
           entry("wait", 3));
@@ -36,7 +37,6 @@ final class ConnectionCommands {
   private static final List<String> SHOWING_ROLE = List.of("hello", "info", "role");
   private static final int NAME_BYTES_MAX = 1 << 10;
   private static final int QUOTED_CHARS_MAX = 128;
-  private static final Reply PONG = new Reply.Status("PONG");
   private static final Reply NO_INTEGER = Reply.error("value is not an integer or out of range");
   private static final Reply NO_CLUSTER = Reply.error("This instance has cluster support disabled");
 
@@ -129,8 +129,7 @@ final class ConnectionCommands {
   /** Executes a command that needs a login. */
   Reply execute(Command command, Request request) {
     return switch (command.name()) {
-      case "ping" -> ping(request);
-      case "echo" -> Reply.of(request.word(1));
+      case "ping", "echo" -> Reply.pong(request);
       case "select" -> select(request);
       case "client" -> client(request);
       case "wait" -> await(request);
@@ -142,7 +141,7 @@ final class ConnectionCommands {
       case "function" ->
           request.keyword(1).equals("flush")
               ? Reply.OK
-              : unknownSubcommand(request, "no functions or scripts");
+              : unknownSubcommand(request, "no functions, but it has EVAL");
       case "cluster" ->
           face.topology().map(known -> ClusterCommands.execute(known, request)).orElse(NO_CLUSTER);
       default -> face.topology().isPresent() ? Reply.OK : NO_CLUSTER;
@@ -207,14 +206,6 @@ final class ConnectionCommands {
         Reply.of(face.role().isStandby() ? "replica" : "master"),
         Reply.of("modules"),
         Reply.array());
-  }
-
-  private static Reply ping(Request request) {
-    return switch (request.size()) {
-      case 1 -> PONG;
-      case 2 -> Reply.of(request.word(1));
-      default -> Reply.wrongArity("ping");
-    };
   }
 
   private Reply select(Request request) {

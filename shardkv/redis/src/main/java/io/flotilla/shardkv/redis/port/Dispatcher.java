@@ -274,6 +274,44 @@ final class Dispatcher {
   }
 
   private void execute(Command command, Request request, Place place) {
+    if (command.name().equals("script")) {
+      await(over -> script(request, place, over), () -> {});
+    } else if (!command.runsScript()) {
+      pass(command, request, place);
+    } else if (face.scripts().lacks(command, request)) {
+      await(over -> face.scripts().fetch(request, over), () -> evaluate(command, request, place));
+    } else {
+      evaluate(command, request, place);
+    }
+  }
+
+  /** SCRIPT acts at once even inside MULTI, so that a queued EVALSHA finds what it has loaded. */
+  private void script(Request request, Place place, Runnable over) {
+    face.scripts()
+        .execute(
+            request,
+            login.access().orElseThrow(),
+            reply -> {
+              answerOrQueue(request, reply, place);
+              over.run();
+            });
+  }
+
+  private void evaluate(Command command, Request request, Place place) {
+    face.scripts()
+        .resolve(
+            command,
+            request,
+            withSource -> pass(command, withSource, place),
+            error -> answerOrQueue(request, error, place));
+  }
+
+  private void answerOrQueue(Request request, Reply reply, Place place) {
+    place.answer(
+        data.isQueuing() ? data.queue(request, () -> reply) : reply, connection.protocol());
+  }
+
+  private void pass(Command command, Request request, Place place) {
     int protocol = connection.protocol();
     if (!ServerCommands.isOfPort(command)) {
       Access access = login.access().orElseThrow();

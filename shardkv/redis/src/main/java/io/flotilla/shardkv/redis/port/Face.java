@@ -18,6 +18,7 @@ record Face(
     DataCommands data,
     ServerCommands server,
     SiteRole role,
+    ScriptSources scripts,
     Optional<Topology> topology) {
 
   /** The name of the face in HELLO and INFO. */

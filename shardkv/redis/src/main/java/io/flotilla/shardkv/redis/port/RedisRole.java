@@ -84,13 +84,17 @@ public final class RedisRole implements NodeRole {
         clusterAddress.map(
             address -> new Topology(seams, operations, node.identity().node(), address));
     topology.ifPresent(it -> it.bind(new LoopServer(seams.loop(), seams.server())));
+    ScriptSources scripts =
+        new ScriptSources(
+            seams, options.lanes(), () -> Topology.otherNodes(operations, node.identity().node()));
+    scripts.bind(new LoopServer(seams.loop(), seams.server()));
     running =
         Optional.of(
             new Running(
                 seams,
                 client,
-                face(seams, operations, client, Optional.empty()),
-                topology.map(any -> face(seams, operations, client, topology))));
+                face(seams, operations, client, scripts, Optional.empty()),
+                topology.map(any -> face(seams, operations, client, scripts, topology))));
   }
 
   /** Takes the connections of the face that looks like one Redis. */
@@ -124,7 +128,11 @@ public final class RedisRole implements NodeRole {
   }
 
   private Face face(
-      Seams seams, Operations operations, FlotillaClient client, Optional<Topology> topology) {
+      Seams seams,
+      Operations operations,
+      FlotillaClient client,
+      ScriptSources scripts,
+      Optional<Topology> topology) {
     EventLoop loop = seams.loop();
     Supplier<Optional<ShardMap>> map = operations::map;
     return new Face(
@@ -142,6 +150,7 @@ public final class RedisRole implements NodeRole {
             options),
         new ServerCommands(loop, clock, release, topology.isPresent(), open::size, map),
         new SiteRole(loop, operations, client),
+        scripts,
         topology);
   }
 

@@ -85,9 +85,7 @@ final class ServerCommands {
   }
 
   Reply time() {
-    long millis = clock.millis();
-    return Reply.array(
-        Reply.of(Long.toString(millis / 1_000)), Reply.of(Long.toString(millis % 1_000 * 1_000)));
+    return Reply.time(clock.millis());
   }
 
   /** How many followers have each acknowledged write at least. */
@@ -197,14 +195,17 @@ final class ServerCommands {
           case READ -> "readonly";
           case WRITE, ADMIN -> "write";
         };
+    // Clients ask COMMAND GETKEYS for keys that have no fixed places.
+    boolean isMovable = command.runsScript();
+    List<String> flags = isMovable ? List.of(flag, "movablekeys") : List.of(flag);
     Reply none = new Reply.Members(List.of());
     return Reply.array(
         Reply.of(command.name()),
         Reply.of(command.arity()),
-        new Reply.Members(List.of(new Reply.Status(flag))),
-        Reply.of(command.firstKey()),
+        new Reply.Members(flags.stream().<Reply>map(Reply.Status::new).toList()),
+        Reply.of(isMovable ? 0 : command.firstKey()),
         Reply.of(command.lastKey()),
-        Reply.of(command.keyStep()),
+        Reply.of(isMovable ? 0 : command.keyStep()),
         none,
         none,
         none,

@@ -186,14 +186,18 @@ final class Topology implements Masters {
     return told.add(masters, now);
   }
 
-  /** The client addresses of the other nodes that have replicas. */
   private Collection<String> otherNodes() {
+    return otherNodes(operations, self.getNode());
+  }
+
+  /** The client addresses of the other nodes that have replicas. */
+  static Collection<String> otherNodes(Operations operations, int own) {
     TreeMap<Integer, String> others = new TreeMap<>();
     for (GroupMembers group :
         operations.map().map(map -> map.groups().values()).orElse(List.of())) {
       group.nodes().forEach(node -> others.put(node.node(), node.client()));
     }
-    others.remove(self.getNode());
+    others.remove(own);
     return others.values();
   }
 

@@ -5,6 +5,7 @@
  * RedisRole               the port's part in a node; accepts connections
  * ├ Face                  what the connections of one face share
  * ├ SiteRole              whether the cluster is a standby
+ * ├ ScriptSources         the scripts by their SHA-1, which the nodes share
  * └ Topology              which node a cluster client should ask for a slot
  *   └ ToldMasters         what it has told clients lately, so that their scans miss no shard
  * RedisConnection         reads requests while there is room for their replies

@@ -26,8 +26,19 @@ public sealed interface Reply {
   /** A byte string. */
   record Bulk(ByteString bytes) implements Reply {}
 
-  /** Text for people. Version 2 sends it as a byte string. */
-  record Verbatim(String text) implements Reply {}
+  /** Text in a format of three letters. Version 2 sends it as a byte string. */
+  record Verbatim(String format, String text) implements Reply {
+    /** Plain text for people. */
+    public Verbatim(String text) {
+      this("txt", text);
+    }
+  }
+
+  /** A script's true or false. Version 2 sends it as 1 or 0. */
+  record Bool(boolean value) implements Reply {}
+
+  /** A script's double or big integer. Version 2 sends it as a byte string. */
+  record Numeral(boolean isDouble, String text) implements Reply {}
 
   /** No value. Version 2 has one form in place of a byte string, and one in place of an array. */
   record Nil(boolean isArray) implements Reply {}
@@ -54,6 +65,20 @@ public sealed interface Reply {
   /** The error for a command that has too few or too many arguments. */
   static Reply wrongArity(String command) {
     return error("wrong number of arguments for '" + command + "' command");
+  }
+
+  /** The reply to TIME. */
+  static Reply time(long millis) {
+    return array(of(Long.toString(millis / 1_000)), of(Long.toString(millis % 1_000 * 1_000)));
+  }
+
+  /** The reply to PING or ECHO. */
+  static Reply pong(Request request) {
+    return switch (request.size()) {
+      case 1 -> new Status("PONG");
+      case 2 -> of(request.word(1));
+      default -> wrongArity("ping");
+    };
   }
 
   static Reply of(long value) {

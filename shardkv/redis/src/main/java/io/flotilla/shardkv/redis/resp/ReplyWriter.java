@@ -10,8 +10,6 @@ public final class ReplyWriter {
   /** A type, the digits of a length or an integer, and two line ends. */
   private static final int FRAMING_BYTES_MAX = 26;
 
-  private static final String PLAIN_TEXT = "txt:";
-
   private final ByteBuffer out;
   private final boolean isResp3;
 
@@ -31,6 +29,8 @@ public final class ReplyWriter {
       bytes += failure.line().length();
     } else if (reply instanceof Reply.Verbatim verbatim) {
       bytes += verbatim.text().length();
+    } else if (reply instanceof Reply.Numeral numeral) {
+      bytes += numeral.text().length();
     } else if (reply instanceof Reply.Aggregate aggregate) {
       for (Reply item : aggregate.items()) {
         bytes += bytesMax(item);
@@ -69,9 +69,21 @@ public final class ReplyWriter {
         header(nil.isArray() ? '*' : '$', -1);
       }
     } else if (reply instanceof Reply.Verbatim verbatim) {
-      String text = isResp3 ? PLAIN_TEXT + verbatim.text() : verbatim.text();
+      String text = isResp3 ? verbatim.format() + ":" + verbatim.text() : verbatim.text();
       header(isResp3 ? '=' : '$', text.length());
       text(text);
+    } else if (reply instanceof Reply.Bool bool) {
+      if (isResp3) {
+        line('#', bool.value() ? "t" : "f");
+      } else {
+        header(':', bool.value() ? 1 : 0);
+      }
+    } else if (reply instanceof Reply.Numeral numeral) {
+      if (isResp3) {
+        line(numeral.isDouble() ? ',' : '(', numeral.text());
+      } else {
+        write(Reply.of(numeral.text()));
+      }
     } else {
       aggregate((Reply.Aggregate) reply);
     }

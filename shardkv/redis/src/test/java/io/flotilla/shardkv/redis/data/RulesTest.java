@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.Transaction;
-import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -119,8 +118,7 @@ class RulesTest {
     Reply last = Reply.NIL;
     for (String text : commands.split("; ")) {
       Request request = Request.of(text.split(" "));
-      Command command = Command.keyless(request.keyword(0), 0, Command.Kind.READ);
-      last = CommandTable.ruleOf(command).orElseThrow().apply(request, rows);
+      last = CommandTable.ruleOf(request.keyword(0)).orElseThrow().apply(request, rows);
     }
     return last;
   }

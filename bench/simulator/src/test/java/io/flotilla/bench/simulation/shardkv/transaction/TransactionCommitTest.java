@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.scene.TransactionScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
@@ -29,6 +30,7 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
@@ -142,6 +144,21 @@ final class TransactionCommitTest {
                     .mapToObj(i -> put(bytes("k" + i), value))
                     .toList()),
         "at most 1048576 bytes");
+  }
+
+  @Test
+  void wideTransactionsWaitForTheFifthLevel() {
+    Scene old = new Scene(new Simulation(1), 4);
+    old.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(FeatureLevel.FOURTH));
+    old.node(3).crash(true);
+    old.restart(3);
+    old.begin();
+    old.cluster().awaitLevel(FeatureLevel.FOURTH);
+    List<Write> writes = IntStream.range(0, 129).mapToObj(i -> delete(bytes("{t}" + i))).toList();
+
+    old.await(old.operator().transact(always().then(writes.subList(0, 128))));
+    assertThatThrownBy(() -> old.await(old.operator().transact(always().then(writes))))
+        .hasMessageContaining("UNSUPPORTED");
   }
 
   @Test

@@ -1,0 +1,209 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.shardkv.redis.script.Programs;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scripts in a cluster: their commits, rights, limits and names. */
+@Tag("slow")
+@Tag("sample")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RedisScriptsTest {
+  private static final String COUNT = "EVAL `return redis.call('incr', KEYS[1])` 1 k";
+  private static final String SLOW_COUNT =
+      "EVAL `for i = 1, 1e5 do end return redis.call('incr', KEYS[1])` 1 k";
+
+  private final RedisScene redis = new RedisScene();
+  private final RedisLink link = redis.connect(1);
+
+  @BeforeEach
+  void flush() {
+    assertThat(ask("RESET; FLUSHALL; SCRIPT FLUSH")).isEqualTo("RESET; OK; OK");
+  }
+
+  @Test
+  void scriptsOnOneKeyShareACommit() {
+    long before = redis.entries();
+
+    assertThat(ask(String.join("; ", Collections.nCopies(30, COUNT)))).endsWith("29; 30");
+    assertThat(redis.entries() - before).isLessThan(10);
+  }
+
+  @Test
+  void anErrorKeepsTheWritesAndALimitUndoesOnlyItsOwn() {
+    String raises = "EVAL `redis.call('incr', KEYS[1]) error('no')` 1 k";
+    String exceeds = "EVAL `redis.call('incr', KEYS[1]) string.rep('x', 1e9)` 1 k";
+    String all = String.join("; ", COUNT, raises, exceeds, COUNT);
+
+    assertThat(ask(all)).matches("1; ERR user_script:1: no script: .*; ERR .* no effect; 3");
+    assertThat(ask("MULTI; " + all + "; EXEC")).endsWith("no effect 6]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          return (                                                           | Error compiling
+          while true do pcall(function() while true do end end) end          | steps
+          while true do redis.pcall('setbit', 'k', 8e6, 1) redis.pcall('bitcount', 'k') end | steps
+          local s = 'x' while true do s = s .. s end                         | no effect
+          local function f() return 1 + f() end f()                          | no effect
+          string.find(('a'):rep(40), ('a*'):rep(40) .. 'b')                  | steps
+          local t = {} t[1] = t return t                                     | too deeply
+          local t = {} for i = 1, 60 do t = {t, t} end return t              | no effect
+          for i = 1, 2000 do redis.call('set', i, i) end                     | 1024 keys
+          for i = 1, 2 do redis.call('set', i, ('x'):rep(6e5)) end           | wrote more
+          """)
+  void aBadScriptIsNamedAndHasNoEffect(String script, String cause) {
+    assertThat(ask("EVAL `redis.call('set', 'k', 1) " + script + "` 1 k; DBSIZE"))
+        .startsWith("ERR")
+        .contains(cause)
+        .endsWith("; 0");
+  }
+
+  @Test
+  void bytecodeAndVeryLongSourcesAreRefused() {
+    assertThat(ask("SCRIPT LOAD \033LuaQ")).startsWith("ERR Error compiling");
+    assertThat(ask("EVAL " + "-".repeat(65_537) + " 0")).contains("at most 65536 bytes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, RedisScene.UNORDERED})
+  void aSlowScriptDelaysOnlyItsOwnConnection(int node) {
+    node(node).occupyScriptLane("slow-scripts", 2_000 * MILLI);
+    CompletableFuture<List<String>> slow =
+        redis.send(redis.connect(node), SLOW_COUNT + ("; " + COUNT).repeat(5));
+    redis.scene.pass(500 * MILLI);
+
+    assertThat(redis.ask(redis.connect(node), COUNT + "; INCR k")).isEqualTo("1; 2");
+    assertThat(redis.scene.await(slow)).containsExactly("3", "4", "5", "6", "7", "8");
+  }
+
+  @Test
+  void aScriptThatHasWaitedTooLongDoesNotRun() {
+    node(1).occupyScriptLane("slow-scripts", 9_000 * MILLI);
+
+    assertThat(ask(SLOW_COUNT)).startsWith("TRYAGAIN the script has waited too long");
+    assertThat(ask("GET k")).isEqualTo("nil");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"error('torn')", "string.rep('x', 1e9)"})
+  void noFailureComesFromAStateThatNeverExisted(String failure) {
+    ask("MSET a 1 b 1");
+    node(1).occupyScriptLane("scripts", 1_000 * MILLI);
+    CompletableFuture<List<String>> reply =
+        redis.send(
+            link,
+            "EVAL `if redis.call('get', 'a') ~= redis.call('get', 'b') then "
+                + failure
+                + " end return redis.call('get', 'a')` 1 a");
+    redis.scene.pass(200 * MILLI);
+    redis.ask(redis.connect(2), "MSET a 2 b 2");
+
+    assertThat(redis.scene.await(reply)).containsExactly("2");
+  }
+
+  @Test
+  void everyKeyNeedsTheCallersRight() {
+    Access writer = new PrefixUser(Access.Role.WRITE, "own");
+    Access reader = new PrefixUser(Access.Role.READ, "own");
+
+    assertThat(as(writer, "EVAL `return 1` 1 other")).startsWith("NOPERM");
+    assertThat(as(writer, "EVAL `redis.call('set', 'own', 1) redis.pcall('get', 'other')` 0"))
+        .startsWith("NOPERM");
+    assertThat(as(reader, "EVAL `redis.call('get', 'own') redis.call('set', 'own', 1)` 0"))
+        .startsWith("NOPERM");
+    assertThat(as(reader, "EVAL_RO `redis.call('set', 'own', 1)` 1 own")).contains("read-only");
+    assertThat(as(reader, "EVAL_RO `return redis.call('exists', 'own')` 0")).isEqualTo("0");
+    assertThat(as(writer, "EVAL `return redis.call('incr', 'own')` 0")).isEqualTo("1");
+  }
+
+  @Test
+  void aScriptWithAnUndeclaredKeyCommitsAlone() {
+    String script = "EVAL `return redis.call('incr', 'other')` 1 k";
+    long before = redis.entries();
+
+    assertThat(ask(String.join("; ", Collections.nCopies(30, script)))).endsWith("29; 30");
+    assertThat(redis.entries() - before).isGreaterThanOrEqualTo(30);
+  }
+
+  @Test
+  void aScriptSeesTheVersionOfAnEarlierWriteAndTheClockOfItsKey() {
+    assertThat(ask("SET k 1; EVAL `return redis.call('flotilla.version', 'k')` 1 k"))
+        .isEqualTo("OK; " + ask("FLOTILLA.VERSION k"));
+    assertThat(
+            ask(
+                "EVAL `local t = redis.call('time') redis.call('set', 'k', 1, 'px', 500)"
+                    + " return redis.call('pexpiretime', 'k') - t[1] * 1000 - t[2] / 1000` 1 k"))
+        .isEqualTo("500");
+  }
+
+  @Test
+  void eachScriptDrawsItsOwnNumbersAndKeepsThemWhenItRunsAgain() {
+    String script = "EVAL `return redis.call('incr', math.random(1e9))` 0";
+
+    assertThat(ask(script + "; " + script + "; DBSIZE")).isEqualTo("1; 1; 2");
+  }
+
+  @Test
+  void aScriptStaysInItsDatabase() {
+    assertThat(ask("SELECT 2; EVAL `redis.call('mset', KEYS[1], 1, 'l', 2) return KEYS` 1 k"))
+        .isEqualTo("OK; [k]");
+    assertThat(ask("SELECT 0; MGET k redis-db2/k redis-db2/l")).isEqualTo("OK; [nil 1 2]");
+  }
+
+  @Test
+  void aLoadedScriptOutlivesItsNodeUntilAFlush() {
+    String call = "EVALSHA " + redis.ask(redis.connect(2), "SCRIPT LOAD `return 7`") + " 0";
+    node(2).process().crash(false);
+    assertThat(redis.ask(redis.connectToCluster(3), call)).isEqualTo("7");
+    node(2).restart();
+    redis.scene.pass(5_000 * MILLI);
+    assertThat(redis.ask(redis.connect(2), call)).isEqualTo("7");
+
+    assertThat(ask("SCRIPT FLUSH; " + call)).startsWith("OK; NOSCRIPT");
+  }
+
+  @Test
+  void manyDifferentScriptsEvictEachOtherButNoLoadedOne() {
+    String loaded = ask("SCRIPT LOAD `return 7`");
+    String first = Programs.sha(RedisScene.bytes("return 8"));
+    assertThat(ask("EVAL `return 8` 0; EVALSHA " + first + " 0")).isEqualTo("8; 8");
+
+    IntStream.range(0, 80).forEach(i -> ask("EVAL " + "-".repeat(60_000) + i + " 0"));
+
+    assertThat(ask("SCRIPT EXISTS " + loaded + " " + first)).isEqualTo("[1 0]");
+  }
+
+  private ClusterNode node(int id) {
+    return redis.scene.cluster().nodes().get(id - 1);
+  }
+
+  private String as(Access user, String command) {
+    return redis.execute(command, user, CallerMemory.UNLIMITED);
+  }
+
+  private String ask(String commands) {
+    return redis.ask(link, commands);
+  }
+}

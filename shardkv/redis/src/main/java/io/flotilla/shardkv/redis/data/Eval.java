@@ -1,0 +1,197 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.lua.runtime.LimitExceeded;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.script.Execution;
+import io.flotilla.shardkv.redis.script.Program;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The rule of EVAL and its forms: a script that calls the other rules on the same rows. The port
+ * has already replaced the name in an EVALSHA with the source. Pure.
+ *
+ * <p>An error of the script is a reply, and leaves its writes as in Redis. A {@link CommandError}
+ * from this class cannot be caught by the script, and undoes them.
+ */
+final class Eval {
+  private static final int FIRST_KEY = 3;
+  private static final int START_STEPS = 100;
+  private static final int COMMAND_STEPS = 50;
+  private static final int SOURCE_BYTES_PER_STEP = 8;
+
+  /** With this, the steps run out before {@link Rows#charge} gives an error that pcall catches. */
+  private static final int WORK_PER_STEP = 3;
+
+  private static final List<Command> WITHOUT_DATA =
+      List.of(
+          Command.keyless("time", 1, Command.Kind.CONNECTION),
+          Command.keyless("ping", -1, Command.Kind.CONNECTION),
+          Command.keyless("echo", 2, Command.Kind.CONNECTION),
+          Command.keyless("select", 2, Command.Kind.CONNECTION));
+
+  private final Request request;
+  private final Rows rows;
+  private final Trial trial;
+  private final List<ByteString> keys;
+  private final Set<ByteString> declared = new TreeSet<>(KeyOrder.UNSIGNED);
+  private final Set<ByteString> undeclared = new TreeSet<>(KeyOrder.UNSIGNED);
+  private final Execution execution;
+  private boolean isReadOnly;
+  private int database;
+
+  private Eval(Request request, Rows rows, boolean isReadOnly) {
+    this.request = request;
+    this.rows = rows;
+    this.trial = rows.trial().orElseThrow();
+    this.keys = keysOf(request);
+    this.isReadOnly = isReadOnly;
+    this.database = request.database();
+    this.execution = new Execution(trial.left(), trial.nextSeed(), this::call);
+    declared.addAll(keys);
+  }
+
+  static Rule rule(String name, Command.Kind kind) {
+    return new Rule(
+        new Command(name, -FIRST_KEY, kind, FIRST_KEY, 0, 1),
+        Rule.Needs.VALUE,
+        /* hasScript= */ true,
+        (request, rows) ->
+            rows.together(new Eval(request, rows, kind == Command.Kind.READ)::withinLimits));
+  }
+
+  private static List<ByteString> keysOf(Request request) {
+    long count = Counters.integer(request.word(FIRST_KEY - 1));
+    if (count > request.size() - FIRST_KEY) {
+      throw new CommandError("Number of keys can't be greater than number of args");
+    } else if (count < 0) {
+      throw new CommandError("Number of keys can't be negative");
+    }
+    return request.words().subList(FIRST_KEY, FIRST_KEY + (int) count);
+  }
+
+  private Reply withinLimits() {
+    try {
+      Reply reply = run();
+      if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
+        throw exceeded("the script wrote more than " + TransactionLimits.BYTES_MAX + " bytes");
+      }
+      return reply;
+    } catch (LimitExceeded limit) {
+      throw exceeded(String.valueOf(limit.getMessage()));
+    } catch (CommandError ended) {
+      throw ended;
+    } catch (RuntimeException | StackOverflowError defect) {
+      // The run has touched no state of the node, so a defect in it need not stop the node.
+      throw new CommandError("the interpreter has failed, without effect: " + defect);
+    } finally {
+      trial.spend(execution.steps());
+    }
+  }
+
+  private CommandError exceeded(String limit) {
+    trial.exceed();
+    return new CommandError(limit + "; it has had no effect");
+  }
+
+  private Reply run() {
+    // Compiling is always charged, so that the outcome does not depend on what is cached.
+    execution.charge(START_STEPS + request.word(1).size() / SOURCE_BYTES_PER_STEP);
+    Program program = trial.program(request.word(1));
+    if (!(program instanceof Program.Compiled compiled)) {
+      return ((Program.Invalid) program).error();
+    }
+    if (isReadOnly && compiled.hasFlags() && !compiled.isReadOnly()) {
+      return Reply.error("Can not execute a script with write flag using *_ro command.");
+    }
+    isReadOnly |= compiled.isReadOnly();
+    return execution.run(
+        compiled,
+        keys.stream().map(key -> Databases.nameOf(key, database)).toList(),
+        request.words().subList(FIRST_KEY + keys.size(), request.size()));
+  }
+
+  private Reply call(Request call) {
+    execution.charge(COMMAND_STEPS);
+    String name = call.keyword(0);
+    Optional<Rule> rule = CommandTable.ruleOf(name).filter(found -> !found.hasScript());
+    Optional<Command> command = rule.map(Rule::command).or(() -> find(name, WITHOUT_DATA));
+    if (command.isEmpty()) {
+      return Reply.error(
+          find(name, CommandTable.commands()).isPresent()
+              ? "This Redis command is not allowed from script"
+              : "Unknown Redis command called from script: Flotilla's scripts have no '"
+                  + CommandTable.quote(call.word(0))
+                  + "'");
+    } else if (!command.get().fits(call)) {
+      return Reply.error("Wrong number of args calling Redis command from script");
+    }
+    // SAFETY redis-read-only-scripts-only-read: the caller may have only the right to read
+    if (isReadOnly && command.get().kind() == Command.Kind.WRITE) {
+      return Reply.error("Write commands are not allowed from read-only scripts.");
+    }
+    return rule.isPresent()
+        ? apply(rule.get(), Databases.place(command.get(), call, database))
+        : withoutData(name, call);
+  }
+
+  private static Optional<Command> find(String name, List<Command> commands) {
+    return commands.stream().filter(command -> command.name().equals(name)).findFirst();
+  }
+
+  private Reply apply(Rule rule, Request call) {
+    for (ByteString key : rule.command().keys(call)) {
+      if (!Keys.isValid(key)) {
+        return Keys.INVALID;
+      } else if (!declared.contains(key)) {
+        reach(key, rule.command().role());
+      } else if (rule.needs() == Rule.Needs.VERSION && rows.isWritten(key)) {
+        trial.requireAlone();
+      }
+    }
+    long workBefore = rows.work();
+    Reply reply = rule.apply(call, rows);
+    if (rows.lacksRows()) {
+      // A false answer could lead the script to keys that it would never use.
+      throw new CommandError("the script needs a row that was not read");
+    }
+    execution.charge((rows.work() - workBefore) / WORK_PER_STEP);
+    return reply;
+  }
+
+  private void reach(ByteString key, Access.Role role) {
+    undeclared.add(key);
+    if (declared.size() + undeclared.size() > trial.keysMax()) {
+      throw new CommandError(Multi.tooManyKeys(trial.keysMax()));
+    }
+    trial.use(new Trial.Use(key, role));
+  }
+
+  private Reply withoutData(String name, Request call) {
+    return switch (name) {
+      // The clock of a shard is the same through every node, and is the one that ends its keys.
+      case "time" ->
+          Reply.time(keys.isEmpty() ? rows.nodeMillis() : rows.time(keys.get(0)).getAsLong());
+      case "select" -> select(DecimalValue.parse(call.word(1)).orElse(-1));
+      default -> Reply.pong(call);
+    };
+  }
+
+  private Reply select(long index) {
+    if (!Databases.exists(index)) {
+      return Databases.OUT_OF_RANGE;
+    }
+    database = (int) index;
+    return Reply.OK;
+  }
+}

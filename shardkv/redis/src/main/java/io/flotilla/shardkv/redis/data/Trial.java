@@ -1,0 +1,122 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.lua.runtime.Limits;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.script.Program;
+import io.flotilla.shardkv.redis.script.Programs;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * What the scripts of one {@link Draft} may use, and what they have asked for beyond that. Rights
+ * are known only on the loop, so {@link ScriptRuns} checks them after the run. One thread at a
+ * time.
+ */
+final class Trial {
+  /** The steps after which no further job joins a commit. */
+  private static final long SHARED_STEPS_MAX = 200_000;
+
+  /** A use of a key that the script has not declared. */
+  record Use(ByteString key, Access.Role role) {}
+
+  private final Programs programs;
+  private final Limits limits;
+  private final int keysMax;
+  private final SplittableRandom seeds;
+  private final boolean isShared;
+  private final Map<Use, Reply> refusals;
+  private final Set<Use> uses = new LinkedHashSet<>();
+  private long steps;
+  private long stepsBeforeJob;
+  private boolean mustBeAlone;
+  private boolean isExceeded;
+
+  /**
+   * @param limits for each job
+   * @param seed the same for each run, or a script that picks a random key would never find it read
+   * @param isShared whether the commit has several jobs
+   * @param refusals the uses of earlier runs that the caller's rights do not allow
+   */
+  Trial(
+      Programs programs,
+      Limits limits,
+      int keysMax,
+      long seed,
+      boolean isShared,
+      Map<Use, Reply> refusals) {
+    this.programs = programs;
+    this.limits = limits;
+    this.seeds = new SplittableRandom(seed);
+    this.keysMax = keysMax;
+    this.isShared = isShared;
+    this.refusals = refusals;
+  }
+
+  Program program(ByteString source) {
+    return programs.of(source);
+  }
+
+  int keysMax() {
+    return keysMax;
+  }
+
+  int nextSeed() {
+    return seeds.nextInt();
+  }
+
+  void beginJob() {
+    stepsBeforeJob = steps;
+  }
+
+  /** The scripts of one EXEC share their steps. */
+  Limits left() {
+    return new Limits(Math.max(0, limits.steps() - (steps - stepsBeforeJob)), limits.bytes());
+  }
+
+  void spend(long more) {
+    steps += more;
+  }
+
+  boolean hasWorkedEnough() {
+    return steps > SHARED_STEPS_MAX;
+  }
+
+  /** Notes the use of an undeclared key, or ends the script. */
+  void use(Use use) {
+    // SAFETY redis-undeclared-keys-are-not-shared: they would be used with another job's rights
+    requireAlone();
+    Reply refusal = refusals.get(use);
+    if (refusal != null) {
+      throw new CommandError(refusal);
+    }
+    uses.add(use);
+  }
+
+  Set<Use> uses() {
+    return uses;
+  }
+
+  /** Ends the script if its job shares the commit. */
+  void requireAlone() {
+    if (isShared) {
+      mustBeAlone = true;
+      throw new CommandError("the script needs a commit of its own");
+    }
+  }
+
+  boolean mustBeAlone() {
+    return mustBeAlone;
+  }
+
+  void exceed() {
+    isExceeded = true;
+  }
+
+  boolean isExceeded() {
+    return isExceeded;
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Lua as a Redis script sees it. This package knows requests and replies, but no store.
+ *
+ * <p>{@code Programs} compiles a source to a {@code Program}. An {@code Execution} runs that once,
+ * with the table that {@code RedisTable} defines. {@code Conversions} turns replies into Lua's
+ * values and back.
+ */
+package io.flotilla.shardkv.redis.script;
