@@ -2,7 +2,7 @@ package io.flotilla.lua.runtime;
 
 /** Says where a value came from, for messages such as "attempt to call local 'f'". */
 public interface Origin {
-  Origin UNKNOWN = new Named("", "?");
+  Origin UNKNOWN = new Origin() {};
 
   /** Returns "local", "upvalue", "global", "field" or "method", or nothing for a computed value. */
   default String kind() {
