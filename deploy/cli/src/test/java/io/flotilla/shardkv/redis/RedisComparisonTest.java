@@ -33,16 +33,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sends the same random pipelines to {@code redis-server} 7.0 and to a cluster, and compares the
- * replies. {@code -Dflotilla.firstSeed} and {@code -Dflotilla.commands} choose another run.
+ * Sends the same random pipelines and scripts to {@code redis-server} 7.0 and to a cluster, and
+ * compares the replies. {@code -Dflotilla.firstSeed}, {@code -Dflotilla.commands} and {@code
+ * -Dflotilla.scripts} choose another run.
  */
 @Tag("process")
 class RedisComparisonTest {
   private static final long SEED = Long.getLong("flotilla.firstSeed", 1);
   private static final int COMMANDS = Integer.getInteger("flotilla.commands", 3_000);
+  private static final int SCRIPTS = Integer.getInteger("flotilla.scripts", 200);
   private static final int PIPELINE_MAX = 24;
   private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -64,13 +67,14 @@ class RedisComparisonTest {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       redisPort = free.getLocalPort();
     }
-    redis =
-        Optional.of(
-            new ProcessBuilder(
-                    "redis-server", "--bind", "127.0.0.1", "--port", "" + redisPort, "--save", "")
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .start());
+    ProcessBuilder server =
+        new ProcessBuilder(
+                "redis-server", "--bind", "127.0.0.1", "--port", "" + redisPort, "--save", "")
+            .directory(directory.toFile())
+            .redirectErrorStream(true);
+    // The locale decides how a script in Redis compares strings.
+    server.environment().put("LC_ALL", "C");
+    redis = Optional.of(server.start());
     assertThat(redis.get().inputReader().lines().anyMatch(line -> line.contains("Ready to accept")))
         .as("redis-server has started")
         .isTrue();
@@ -119,6 +123,32 @@ class RedisComparisonTest {
           }
         }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"computation, 2", "exchange, 2", "exchange, 3"})
+  void scriptsReplyAsInRedis(String rule, int protocol) throws IOException {
+    RandomScripts scripts = new RandomScripts(new SplittableRandom(2 * SEED + protocol));
+    int port = HostPort.parse(cluster.orElseThrow().redis().get(protocol - 1)).port();
+    try (Connection theirs = new Connection(redisPort, protocol);
+        Connection ours = new Connection(port, protocol)) {
+      int failures = 0;
+      for (int i = 0; i < SCRIPTS; i++) {
+        String script = scripts.next(rule);
+        List<Request> eval =
+            List.of(
+                script.contains("KEYS")
+                    ? Request.of("EVAL", script, "2", "a", "b", "12")
+                    : Request.of("EVAL", script, "0"));
+        Reply expected = theirs.ask(eval).get(0);
+        Reply actual = ours.ask(eval).get(0);
+        assertThat(actual)
+            .withFailMessage(() -> difference(eval, expected, actual))
+            .isEqualTo(expected);
+        failures += actual instanceof Reply.Failure ? 1 : 0;
+      }
+      assertThat(failures).as("most scripts run to their end").isLessThan(SCRIPTS / 2);
     }
   }
 
