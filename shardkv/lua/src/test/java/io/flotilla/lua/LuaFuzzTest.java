@@ -53,7 +53,7 @@ class LuaFuzzTest {
                 .collect(Collectors.joining(",", pick(functions) + "(", ")")));
   }
 
-  String damagedSource() {
+  private String damagedSource() {
     StringBuilder source = new StringBuilder(pick(SOURCES));
     for (int edits = random.nextInt(1, 4); edits > 0; edits--) {
       int at = random.nextInt(source.length() + 1);

@@ -164,6 +164,13 @@ class LuaLimitsTest {
   }
 
   @Test
+  void moderateNestingIsAccepted() {
+    assertThat(Examples.run("return #cjson.encode(cjson.decode(('['):rep(290) .. (']'):rep(290)))"))
+        .isEqualTo(580.0);
+    assertThat(Examples.run("return " + "(".repeat(95) + "1" + ")".repeat(95))).isEqualTo(1.0);
+  }
+
+  @Test
   void longFlatScriptIsAccepted() {
     String branches = "if n == 0 then " + "elseif n == 1 then ".repeat(2_000) + "end ";
     String source = "local n = 0 " + "n = n + 1 ".repeat(2_000) + branches;

@@ -52,7 +52,8 @@ public final class Globals {
         : run.error("Script attempted to access nonexistent global variable '" + name + "'");
   }
 
-  static void leaveOut(LuaTable library, String... names) {
+  /** Defines functions that fail with an error that says that they are not supported. */
+  public static void leaveOut(LuaTable library, String... names) {
     for (String name : names) {
       library.define(
           name,

@@ -15,6 +15,7 @@ public enum Arithmetic {
   UNM;
 
   private static final int POWER_STEPS = 10;
+  private static final int EXACT_POWER_OF_TEN_MAX = 22;
 
   private final String event = "__" + name().toLowerCase(Locale.ROOT);
 
@@ -40,11 +41,18 @@ public enum Arithmetic {
       case DIV -> x / y;
       case MOD -> x - Math.floor(x / y) * y;
       case UNM -> -x;
-      case POW -> {
-        meter.step(POWER_STEPS);
-        // In these cases C gives 1, and Java may give NaN.
-        yield x == 1 || (x == -1 && Double.isInfinite(y)) ? 1 : StrictMath.pow(x, y);
-      }
+      case POW -> power(meter, x, y);
     };
+  }
+
+  private static double power(Meter meter, double x, double y) {
+    meter.step(POWER_STEPS);
+    // In these cases C gives 1, and Java may give NaN.
+    if (x == 1 || (x == -1 && Double.isInfinite(y))) {
+      return 1;
+    }
+    // StrictMath may miss the last bit, but scripts expect that 10^-5 equals 1e-5.
+    boolean isDecimalUnit = x == 10 && y < 0 && y >= -EXACT_POWER_OF_TEN_MAX && y == Math.rint(y);
+    return isDecimalUnit ? 1 / StrictMath.pow(x, -y) : StrictMath.pow(x, y);
   }
 }

@@ -5,7 +5,7 @@ package io.flotilla.lua.runtime;
  * it.
  */
 public final class LimitExceeded extends RuntimeException {
-  public LimitExceeded(String message) {
+  LimitExceeded(String message) {
     super(message, null, false, false);
   }
 }
