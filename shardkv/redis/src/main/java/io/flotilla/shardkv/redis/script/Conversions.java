@@ -20,7 +20,6 @@ final class Conversions {
   private static final int TABLE_LEVELS = 20;
 
   private static final int DOUBLE_DIGITS = 17;
-  private static final int FRACTION_STEPS = 200;
 
   /** The objects around a string or an element of a reply. */
   private static final int ITEM_BYTES = 64;
@@ -133,7 +132,7 @@ final class Conversions {
 
   /** Lua's own 14 digits would round a timestamp in microseconds. */
   String exactText(double number) {
-    run.meter().step(number == (int) number ? 1 : FRACTION_STEPS);
+    run.meter().step(Numbers.stepsToPrint(number));
     return Numbers.text(number, DOUBLE_DIGITS);
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.script;
 
+import io.flotilla.lua.library.Globals;
 import io.flotilla.lua.runtime.Arguments;
 import io.flotilla.lua.runtime.LuaTable;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -29,6 +30,9 @@ final class RedisTable {
     redis.define("log", RedisTable::log);
     redis.define("set_repl", RedisTable::setRepl);
     redis.define("replicate_commands", arguments -> true);
+    redis.define("breakpoint", arguments -> false);
+    redis.define("debug", arguments -> NOTHING);
+    Globals.leaveOut(redis, "acl_check_cmd");
     for (List<String> names : List.of(LOG_LEVELS, REPLICATIONS)) {
       names.forEach(name -> redis.set(name, (double) names.indexOf(name)));
     }
