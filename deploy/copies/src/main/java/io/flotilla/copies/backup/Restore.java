@@ -136,8 +136,8 @@ public final class Restore {
     flaw.ifPresent(what -> seams.warn(backup + ": " + what));
     try {
       destination.begin();
-      // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
       if (options.mode() == Mode.REPLACE) {
+        // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
         live.read(client, seams, options.prefix());
       }
       if (load(backup, changes, destination) == 0) {

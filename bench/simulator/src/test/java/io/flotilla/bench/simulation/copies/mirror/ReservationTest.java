@@ -189,8 +189,6 @@ final class ReservationTest {
     failing.addComparesBuilder().setKey(A).setPresent(false);
     failing.addThenBuilder().setKey(A).setDelete(true);
     assertNamesSuccessor(1, Kv.TRANSACT, failing.build());
-    // With reads, every shard votes and home has no part.
-    assertNamesSuccessor(1, Kv.TRANSACT, failing.addReads(A).addReads(B).build());
 
     assertThat(execute(Operation.newBuilder().setGet(get)).getRefusal().getLineage())
         .isEqualTo(SUCCEEDED);
@@ -201,6 +199,19 @@ final class ReservationTest {
     ClientConfig staying = ClientConfig.of(scene.cluster().addresses()).withoutFollowing();
     FlotillaClient tool = scene.cluster().client("tool", staying, rpc -> rpc);
     assertThat(scene.await(scene.await(tool.view()).count(Range.all()))).isOne();
+  }
+
+  /** With reads in two groups, every shard votes and home has no part. */
+  @Test
+  void falseCompareGetsNoVoteFromAShardWithASuccessor() {
+    TransactRequest.Builder failing = TransactRequest.newBuilder().addReads(A).addReads(B);
+    failing.addComparesBuilder().setKey(A).setPresent(true);
+    failing.addThenBuilder().setKey(A).setDelete(true);
+    assertThat(ask(1, Kv.TRANSACT, failing.build()).response()).isPresent();
+    scene.await(demote(SUCCEEDED));
+
+    assertNamesSuccessor(1, Kv.TRANSACT, failing.build());
+    world.awaitNoRows();
   }
 
   @Test
