@@ -8,6 +8,7 @@
  *   <li>{@code Preconditions} refuses what would lose data.
  *   <li>{@code Saver} copies the surviving replicas into the {@code SavedShards}.
  *   <li>{@code Evacuator} has the controller move the shards; a {@code ShardCopy} sends one.
+ *   <li>{@code KeptDemotion} demotes the shards that have lost the demotion of their cluster.
  *   <li>{@code RecoveryCalls} asks and waits; {@code StallWatch} ends a wait without progress.
  * </ul>
  */
