@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import org.springframework.boot.actuate.data.redis.RedisHealthIndicator;
+import org.springframework.boot.actuate.health.Status;
 import org.springframework.cache.Cache;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
 import org.springframework.data.redis.cache.RedisCacheManager;
@@ -25,13 +27,12 @@ import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.params.SetParams;
 
-/**
- * Jedis, Lettuce and Spring's cache. The script {@code run} explains the arguments and the rules.
- */
+/** The Java libraries. The script {@code run} explains the arguments and the rules. */
 public final class JavaClients {
-  private static final String HOST = "127.0.0.1";
+  static final String HOST = "127.0.0.1";
+  static final int TIMEOUT_MILLIS = 30_000;
+
   private static final int KEYS = 16;
-  private static final int TIMEOUT_MILLIS = 30_000;
 
   /** Without a refresh of its topology, Lettuce waits for a dead node to come back. */
   private static final ClusterClientOptions REFRESHING =
@@ -42,7 +43,7 @@ public final class JavaClients {
                   .build())
           .build();
 
-  private static final List<Thread> COUNTERS = new ArrayList<>();
+  private static final List<Thread> THREADS = new ArrayList<>();
   private static Path signals;
 
   private JavaClients() {}
@@ -54,16 +55,20 @@ public final class JavaClients {
           System.exit(1);
         });
     int single = Integer.parseInt(arguments[0]);
-    int cluster = Integer.parseInt(arguments[1]);
-    signals = Path.of(arguments[2]);
+    int second = Integer.parseInt(arguments[1]);
+    int cluster = Integer.parseInt(arguments[2]);
+    signals = Path.of(arguments[3]);
     jedis(single, cluster);
     lettuce(single, cluster);
     spring("spring", new RedisStandaloneConfiguration(HOST, single));
     spring("spring-cluster", new RedisClusterConfiguration(List.of(HOST + ":" + cluster)));
-    COUNTERS.forEach(Thread::start);
+    System.out.println("works: Spring's cache");
+    System.out.println("works: Spring Boot's health check");
+    THREADS.addAll(LocksAndLimiters.contests(single, second, signals.resolve("stop")));
+    THREADS.forEach(Thread::start);
     Files.createFile(signals.resolve("java.ready"));
-    for (Thread counter : COUNTERS) {
-      counter.join();
+    for (Thread thread : THREADS) {
+      thread.join();
     }
     System.exit(0);
   }
@@ -102,6 +107,7 @@ public final class JavaClients {
         new LettuceConnectionFactory(
             server, LettuceClientConfiguration.builder().clientOptions(REFRESHING).build());
     connections.start();
+    expect(Status.UP, new RedisHealthIndicator(connections).health().getStatus());
     Cache cache =
         RedisCacheManager.builder(connections)
             .cacheDefaults(
@@ -122,7 +128,7 @@ public final class JavaClients {
   }
 
   private static void count(String name, ToLongFunction<String> increment) {
-    COUNTERS.add(new Thread(() -> countUntilStopped(name, increment)));
+    THREADS.add(new Thread(() -> countUntilStopped(name, increment)));
   }
 
   private static void countUntilStopped(String name, ToLongFunction<String> increment) {
@@ -154,7 +160,7 @@ public final class JavaClients {
     System.out.println(name + ": " + last[0] + " rounds, " + errors + " errors");
   }
 
-  private static void expect(Object wanted, Object found) {
+  static void expect(Object wanted, Object found) {
     if (!Objects.equals(wanted, found)) {
       throw new AssertionError("expected " + wanted + ", but found " + found);
     }

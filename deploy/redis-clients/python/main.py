@@ -1,19 +1,24 @@
-"""redis-py. The script `run` explains the arguments and the rules."""
-import os
+"""The Python libraries. The script `run` explains the arguments and the rules."""
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import redis
 
-single, cluster, signals = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
+import contests
+import libraries
+
+single, second, cluster = map(int, sys.argv[1:4])
+signals = Path(sys.argv[4])
+stop = signals / "stop"
 
 
-def count(name, client):
+def count(name: str, client: redis.Redis | redis.RedisCluster) -> str:
     is_cluster = name.endswith("-cluster")
     last, errors, is_done = [0] * 16, 0, False
     while not is_done:
-        is_done = os.path.exists(f"{signals}/stop")
+        is_done = stop.exists()
         for i, before in enumerate(last):
             time.sleep(0.02)
             try:
@@ -24,19 +29,28 @@ def count(name, client):
                 errors, is_done = errors + 1, False
                 continue
             assert last[i] > before if is_cluster else last[i] == before + 1, (name, before, last[i])
-    print(f"{name}: {last[0]} rounds, {errors} errors")
+    return f"{name}: {last[0]} rounds, {errors} errors"
 
 
+urls = [f"redis://127.0.0.1:{port}" for port in (single, second)]
+libraries.try_all(urls[0])
 one = redis.Redis("127.0.0.1", single)
-assert one.pipeline().set("python/a", b"\0\xff").incr("python/b").execute() == [True, 1]
-assert sorted(one.scan_iter("python/*")) == [b"python/a", b"python/b"]
 # Otherwise redis-py 4.3 cannot refresh its topology once the first node that it lists has died.
 many = redis.RedisCluster("127.0.0.1", cluster, dynamic_startup_nodes=False)
 assert many.mget_nonatomic("python/a", "python/b") == [b"\0\xff", b"1"]
 assert set(many.scan_iter("python/*")) == {b"python/a", b"python/b"}
+libraries.use_lock(many)
+locks = [libraries.locks(url) for url in urls]
+limiters = [libraries.limiter(url) for url in urls]
 
 with ThreadPoolExecutor() as threads:
     counters = [threads.submit(count, "python", one), threads.submit(count, "python-cluster", many)]
-    open(f"{signals}/python.ready", "w").close()
+    locking = threads.submit(contests.for_locks, locks, stop)
+    limiting = threads.submit(contests.for_limiters, limiters, stop)
+    (signals / "python.ready").touch()
     for counter in counters:
-        counter.result()
+        print(counter.result())
+    locking.result()
+    print("works: redis-py's Lock")
+    limiting.result()
+    print("works: Flask-Limiter")
