@@ -30,6 +30,9 @@ final class RedisLoad implements AutoCloseable {
    */
   record Server(HostPort address, List<byte[]> requests, int replies) {}
 
+  /** The calls a second, and the duration of the longest call. */
+  record Result(double rate, double longestMillis) {}
+
   /** A leader has changed, so the load no longer went straight to the leaders. */
   static final class Moved extends IOException {
     private static final long serialVersionUID = 1;
@@ -48,6 +51,10 @@ final class RedisLoad implements AutoCloseable {
 
   /** The calls a second of {@code count} connections, which are dealt to the servers in turn. */
   static double rate(List<Server> servers, int count, Duration time) throws IOException {
+    return measure(servers, count, time).rate;
+  }
+
+  static Result measure(List<Server> servers, int count, Duration time) throws IOException {
     try (RedisLoad load = new RedisLoad()) {
       for (int i = 0; i < count; i++) {
         load.connections.add(load.new Connection(servers.get(i % servers.size())));
@@ -66,9 +73,10 @@ final class RedisLoad implements AutoCloseable {
     selector.close();
   }
 
-  private double run(Duration time) throws IOException {
+  private Result run(Duration time) throws IOException {
     long start = System.nanoTime();
     long calls = 0;
+    long longestNanos = 0;
     for (Connection connection : connections) {
       connection.send();
     }
@@ -76,11 +84,13 @@ final class RedisLoad implements AutoCloseable {
       if (selector.select(SILENCE_MILLIS_MAX) == 0) {
         throw new IOException("a Redis port does not answer");
       }
-      boolean goesOn = System.nanoTime() - start < time.toNanos();
+      long now = System.nanoTime();
+      boolean goesOn = now - start < time.toNanos();
       for (SelectionKey ready : selector.selectedKeys()) {
         Connection connection = (Connection) ready.attachment();
         if (connection.receive()) {
           calls++;
+          longestNanos = Math.max(longestNanos, now - connection.sentNanos);
           if (goesOn) {
             connection.send();
           } else {
@@ -90,7 +100,7 @@ final class RedisLoad implements AutoCloseable {
       }
       selector.selectedKeys().clear();
     }
-    return calls * 1e9 / (System.nanoTime() - start);
+    return new Result(calls * 1e9 / (System.nanoTime() - start), longestNanos / 1e6);
   }
 
   private final class Connection {
@@ -98,6 +108,7 @@ final class RedisLoad implements AutoCloseable {
     private final SocketChannel channel;
     private final ReplyReader reader = new ReplyReader();
     private int awaited;
+    private long sentNanos;
 
     Connection(Server server) throws IOException {
       this.server = server;
@@ -107,10 +118,15 @@ final class RedisLoad implements AutoCloseable {
       channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, this);
     }
 
-    /** A request is small, so the empty buffer of a socket takes all of it. */
+    /** The empty buffer of a socket takes all but the largest requests in one write. */
     void send() throws IOException {
       awaited = server.replies;
-      channel.write(ByteBuffer.wrap(server.requests.get(random.nextInt(server.requests.size()))));
+      sentNanos = System.nanoTime();
+      ByteBuffer request =
+          ByteBuffer.wrap(server.requests.get(random.nextInt(server.requests.size())));
+      while (request.hasRemaining()) {
+        channel.write(request);
+      }
     }
 
     /** Returns whether the call is complete. */

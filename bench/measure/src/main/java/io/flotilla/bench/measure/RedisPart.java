@@ -2,6 +2,7 @@ package io.flotilla.bench.measure;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.bench.measure.RedisLoad.Result;
 import io.flotilla.bench.measure.RedisLoad.Server;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -10,48 +11,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The Redis port beside a Redis that syncs each write and waits for one of its two replicas. */
 final class RedisPart {
   static final String BENCHMARK = "redis-benchmark";
 
   private static final List<Integer> CONNECTIONS = List.of(50, 1_000);
-  private static final int KEYS = 10_000;
-  private static final int VALUE_BYTES = 100;
   private static final int TURN_MILLIS = 1_000;
   private static final int TRIES_MAX = 3;
   private static final int WARM_UP_MILLIS = 2_000;
   private static final int WARM_UP_ROUNDS_MAX = 7;
   private static final double WARM_COMPILER_SECONDS = 0.6;
   private static final int BENCHMARK_REQUESTS = 50_000;
-
-  private enum Call {
-    SET("SET"),
-    GET("GET"),
-    INCR("INCR"),
-    HOT("INCR, one key");
-
-    private final String title;
-
-    Call(String title) {
-      this.title = title;
-    }
-
-    List<String> keys() {
-      String prefix = this == SET || this == GET ? "redis/value" : "redis/counter";
-      return IntStream.range(0, this == HOT ? 1 : KEYS).mapToObj(i -> prefix + i).toList();
-    }
-
-    ByteString request(String key) {
-      return ReplyWriter.encode(
-          this == SET
-              ? Request.of("SET", key, "v".repeat(VALUE_BYTES))
-              : Request.of(this == GET ? "GET" : "INCR", key));
-    }
-  }
+  private static final int MSET_WARM_UP_MILLIS = 8_000;
+  private static final int MSET_TURN_MILLIS = 2_000;
 
   private final Lab lab;
   private final Cluster cluster;
@@ -65,35 +41,61 @@ final class RedisPart {
 
   static void measure(Lab lab, Section section) throws Exception {
     RedisPart part = new RedisPart(lab);
-    part.warmUp();
-    section.add(part.compare());
+    part.warmUp(List.of(RedisCall.SET, RedisCall.GET, RedisCall.INCR));
+    section.add(
+        part.compare(
+            List.of(RedisCall.SET, RedisCall.GET, RedisCall.INCR, RedisCall.HOT), CONNECTIONS));
     section.add(
         """
         `redis-benchmark` cannot send `WAIT`, so in the next table Redis answers before any replica has
         the write.
         """);
     section.add(part.benchmark());
+
+    List<RedisCall> limiters = List.of(RedisCall.LIMITER, RedisCall.HOT_LIMITER);
+    part.loadLimiter();
+    part.warmUp(limiters);
+    section.add(
+        """
+        A limiter's script counts a call, gives a new counter its deadline, and reads the time that is
+        left. It is sent as `EVALSHA`, and to Redis again with `WAIT 1`.
+        """);
+    section.add(part.compare(limiters, CONNECTIONS.subList(0, 1)));
+    section.add(
+        """
+        In the last table, one connection sends `SET`, first alone and then beside a second one. That one
+        sends `MSET`s of 1,000 other keys to the same node, without a pause.
+        """);
+    section.add(part.besideMsets());
   }
 
-  private void warmUp() throws Exception {
+  private void loadLimiter() throws IOException {
+    List<byte[]> load =
+        List.of(ReplyWriter.encode(Request.of("SCRIPT", "LOAD", RedisCall.SCRIPT)).toByteArray());
+    List<Server> servers = new ArrayList<>(List.of(new Server(redis, load, 1)));
+    Cluster.NODES.forEach(node -> servers.add(new Server(cluster.redis(node, false), load, 1)));
+    RedisLoad.rate(servers, servers.size(), Duration.ZERO);
+  }
+
+  private void warmUp(List<RedisCall> calls) throws Exception {
     Duration time = Duration.ofMillis(lab.sized(WARM_UP_MILLIS));
-    RedisLoad.rate(ofRedis(Call.SET), CONNECTIONS.get(0), time);
+    RedisLoad.rate(ofRedis(calls.get(0)), CONNECTIONS.get(0), time);
     cluster.spreadLeaders();
     // The single face goes first, because it has no deadline that a cold server could miss.
-    RedisLoad.rate(ofSingleFace(Call.SET), CONNECTIONS.get(0), time);
+    RedisLoad.rate(ofSingleFace(calls.get(0)), CONNECTIONS.get(0), time);
     double compiling = Double.MAX_VALUE;
     for (int i = 0;
         i < Math.max(1, lab.sized(WARM_UP_ROUNDS_MAX)) && compiling > WARM_COMPILER_SECONDS;
         i++) {
       double before = Linux.compilerSeconds(cluster.servers);
-      for (Call call : List.of(Call.SET, Call.GET, Call.INCR)) {
+      for (RedisCall call : calls) {
         rateAtLeaders(ofClusterFace(call), lab.sized(CONNECTIONS.get(1)) / 4, time);
       }
       compiling = Linux.compilerSeconds(cluster.servers) - before;
     }
   }
 
-  private Table compare() throws Exception {
+  private Table compare(List<RedisCall> calls, List<Integer> connectionCounts) throws Exception {
     Table table =
         new Table(
             "command",
@@ -103,8 +105,8 @@ final class RedisPart {
             "times Redis",
             "single face, ops/s");
     Duration time = Duration.ofMillis(lab.sized(TURN_MILLIS));
-    for (int connections : CONNECTIONS) {
-      for (Call call : Call.values()) {
+    for (int connections : connectionCounts) {
+      for (RedisCall call : calls) {
         List<Server> theirs = ofRedis(call);
         List<Server> ours = ofClusterFace(call);
         List<double[]> turns = new ArrayList<>();
@@ -124,6 +126,41 @@ final class RedisPart {
       }
     }
     return table;
+  }
+
+  private Table besideMsets() throws Exception {
+    Table table =
+        new Table(
+            "store",
+            "SET alone, ops/s",
+            "longest, ms",
+            "SET beside MSET, ops/s",
+            "longest, ms",
+            "MSET, ops/s");
+    besideMsets(table, "Redis", ofRedis(RedisCall.SET), ofRedis(RedisCall.MSET));
+    besideMsets(table, "single face", ofSingleFace(RedisCall.SET), ofSingleFace(RedisCall.MSET));
+    return table;
+  }
+
+  private void besideMsets(Table table, String store, List<Server> sets, List<Server> msets)
+      throws Exception {
+    record Turn(Result alone, Result beside, double msetRate) {}
+    Duration time = Duration.ofMillis(lab.sized(MSET_TURN_MILLIS));
+    RedisLoad.rate(msets, 1, Duration.ofMillis(lab.sized(MSET_WARM_UP_MILLIS)));
+    List<Turn> turns = new ArrayList<>();
+    for (int round = 0; round < lab.rounds; round++) {
+      Result alone = RedisLoad.measure(sets, 1, time);
+      FutureTask<Double> large = new FutureTask<>(() -> RedisLoad.rate(msets, 1, time));
+      new Thread(large, "mset").start();
+      turns.add(new Turn(alone, RedisLoad.measure(sets, 1, time), large.get()));
+    }
+    table.row(
+        store,
+        Turns.median(turns, turn -> turn.alone.rate()),
+        turns.stream().mapToDouble(turn -> turn.alone.longestMillis()).max().orElseThrow(),
+        Turns.median(turns, turn -> turn.beside.rate()),
+        turns.stream().mapToDouble(turn -> turn.beside.longestMillis()).max().orElseThrow(),
+        Turns.median(turns, Turn::msetRate));
   }
 
   /** Automatic placement may move a leader during a turn, which is then repeated. */
@@ -168,8 +205,8 @@ final class RedisPart {
             server.port(),
             connections,
             lab.sized(BENCHMARK_REQUESTS),
-            KEYS,
-            VALUE_BYTES,
+            RedisCall.KEYS,
+            RedisCall.VALUE_BYTES,
             String.join(" ", options));
     return lab.site()
         .output(line.strip().split(" ", -1))
@@ -179,21 +216,21 @@ final class RedisPart {
         .collect(Collectors.toMap(cells -> cells[0], cells -> Double.parseDouble(cells[1])));
   }
 
-  private List<Server> ofRedis(Call call) {
-    if (call == Call.GET) {
+  private List<Server> ofRedis(RedisCall call) {
+    if (call == RedisCall.GET) {
       return List.of(server(redis, call.keys(), call::request, 1));
     }
     ByteString await = ReplyWriter.encode(Request.of("WAIT", "1", "0"));
     return List.of(server(redis, call.keys(), key -> call.request(key).concat(await), 2));
   }
 
-  private List<Server> ofSingleFace(Call call) {
+  private List<Server> ofSingleFace(RedisCall call) {
     return Cluster.NODES.stream()
         .map(node -> server(cluster.redis(node, false), call.keys(), call::request, 1))
         .toList();
   }
 
-  private List<Server> ofClusterFace(Call call) {
+  private List<Server> ofClusterFace(RedisCall call) {
     return call.keys().stream()
         .collect(Collectors.groupingBy(cluster.leaders()))
         .entrySet()

@@ -1,0 +1,70 @@
+package io.flotilla.bench.measure;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The commands that {@link RedisPart} measures, with their keys. */
+enum RedisCall {
+  SET("SET", "value", RedisCall.KEYS),
+  GET("GET", "value", RedisCall.KEYS),
+  INCR("INCR", "counter", RedisCall.KEYS),
+  HOT("INCR, one key", "counter", 1),
+  LIMITER("limiter", "limiter", RedisCall.KEYS),
+  HOT_LIMITER("limiter, one key", "limiter", 1),
+
+  /** Each of its keys is the prefix of the keys of one command. */
+  MSET("MSET", "batch", RedisCall.KEYS / RedisCall.MSET_KEYS);
+
+  static final int KEYS = 10_000;
+  static final int VALUE_BYTES = 100;
+
+  static final String SCRIPT =
+      """
+      local calls = redis.call('INCR', KEYS[1])
+      if calls == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end
+      return {calls, redis.call('PTTL', KEYS[1])}
+      """;
+
+  private static final String SCRIPT_SHA1 = "707c6cf1e4c3829f0a94dbd1a5706bea96c4a5a3";
+  private static final String WINDOW_MILLIS = "3600000";
+  private static final int MSET_KEYS = 1_000;
+  private static final String VALUE = "v".repeat(VALUE_BYTES);
+
+  final String title;
+
+  private final String keyName;
+  private final int keyCount;
+
+  RedisCall(String title, String keyName, int keyCount) {
+    this.title = title;
+    this.keyName = keyName;
+    this.keyCount = keyCount;
+  }
+
+  List<String> keys() {
+    return IntStream.range(0, keyCount).mapToObj(i -> "redis/" + keyName + i).toList();
+  }
+
+  ByteString request(String key) {
+    return ReplyWriter.encode(
+        switch (this) {
+          case SET -> Request.of("SET", key, VALUE);
+          case GET -> Request.of("GET", key);
+          case INCR, HOT -> Request.of("INCR", key);
+          case LIMITER, HOT_LIMITER -> Request.of("EVALSHA", SCRIPT_SHA1, "1", key, WINDOW_MILLIS);
+          case MSET -> mset(key);
+        });
+  }
+
+  private static Request mset(String prefix) {
+    List<String> words = new ArrayList<>(List.of("MSET"));
+    for (int i = 0; i < MSET_KEYS; i++) {
+      words.addAll(List.of(prefix + "/" + i, VALUE));
+    }
+    return Request.of(words.toArray(String[]::new));
+  }
+}
