@@ -83,6 +83,11 @@ public interface RaftGroup<R> {
     return status().isLeader();
   }
 
+  /** What {@link #status} says of the term, for callers that ask for every operation. */
+  default long term() {
+    return status().term();
+  }
+
   /** The number of this replica in the group, see {@link ReplicaNumber}. */
   int replica();
 

@@ -76,6 +76,11 @@ final class GroupHandle<R> implements RaftGroup<R> {
     return !isClosed && core.isLeader();
   }
 
+  @Override
+  public long term() {
+    return core.term();
+  }
+
   /** A closed replica reports itself as a follower without a leader. */
   @Override
   public GroupStatus status() {

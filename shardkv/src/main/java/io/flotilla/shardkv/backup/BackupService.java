@@ -241,6 +241,7 @@ public final class BackupService {
         .setExpireBefore(state.tally().expireBefore())
         .setTimeMs(state.tally().time().now())
         .setLastLease(state.tally().time().lastLease())
+        .setEras(state.tally().eras().encode())
         .setUncommitted(pinned.uncommitted(shard))
         .build();
   }

@@ -151,6 +151,10 @@ final class Attempt {
     return Looks.positions(groups.values(), map.shardCount());
   }
 
+  List<Integer> eras() {
+    return Looks.eras(groups.values(), map.shardCount());
+  }
+
   long timeMillis() {
     return timeMillis;
   }

@@ -190,6 +190,7 @@ final class Coordinator {
             .setOutcome(Outcome.TAKEN)
             .setTimeMillis(attempt.timeMillis())
             .addAllPositions(Arrays.stream(attempt.positions()).boxed().toList())
+            .addAllEras(attempt.eras())
             .build();
     List<PinOrder> unwanted = new ArrayList<>();
     for (Request request : served) {

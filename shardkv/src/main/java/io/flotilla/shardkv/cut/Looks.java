@@ -5,8 +5,10 @@ import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.TransactionRows;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
@@ -44,7 +46,9 @@ public final class Looks {
       ShardState state = shards.apply(shard);
       // SAFETY cut-serves-every-shard: the next owner of a frozen shard may have changed it
       if (state.phase().serves()) {
-        look.addShards(shard).addCounters(state.tally().counter());
+        look.addShards(shard)
+            .addCounters(state.tally().counter())
+            .addEras(state.tally().eras().current());
       }
     }
     return look.build();
@@ -92,5 +96,16 @@ public final class Looks {
       }
     }
     return positions;
+  }
+
+  /** The era of each of these counters. A leader of release 0.4.0 reports none. */
+  static List<Integer> eras(Collection<GroupLook> looks, int shardCount) {
+    int[] eras = new int[shardCount];
+    for (GroupLook look : looks) {
+      for (int i = 0; i < look.getErasCount(); i++) {
+        eras[look.getShards(i)] = look.getEras(i);
+      }
+    }
+    return Arrays.stream(eras).boxed().toList();
   }
 }

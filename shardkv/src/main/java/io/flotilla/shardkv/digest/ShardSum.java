@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.digest;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.store.row.Row;
@@ -37,6 +38,9 @@ public final class ShardSum {
       counters.mix(tally.time().now());
       counters.mix(tally.time().nextDue());
       counters.mix(tally.time().lastLease());
+    }
+    if (!tally.eras().equals(Eras.NONE)) {
+      counters.mix(tally.eras().encode());
     }
     if (tally.time().provisionalUntil() != 0) {
       counters.mix(tally.time().provisionalUntil());

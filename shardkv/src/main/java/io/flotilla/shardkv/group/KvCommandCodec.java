@@ -2,6 +2,7 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Int32Value;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.internal.v1.DigestStep;
 import io.flotilla.internal.v1.GroupCommandRequest;
@@ -11,6 +12,7 @@ import io.flotilla.internal.v1.Trim;
 import io.flotilla.shardkv.digest.DigestCursor;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvCommand.BeginEra;
 import io.flotilla.shardkv.rules.KvCommand.Dated;
 import io.flotilla.shardkv.rules.KvCommand.Decide;
 import io.flotilla.shardkv.rules.KvCommand.DeleteRange;
@@ -94,6 +96,12 @@ public final class KvCommandCodec {
             body -> MoveMessages.trim(Trim.parseFrom(body)))
         .urgent(),
     form(20, Digest.class, KvCommandCodec::encodeDigest, KvCommandCodec::digest).urgent(),
+    form(
+            21,
+            BeginEra.class,
+            begin -> Int32Value.of(begin.era()).toByteString(),
+            body -> Optional.of(new BeginEra(Int32Value.parseFrom(body).getValue())))
+        .urgent(),
     form(
             16,
             KvCommand.class,

@@ -18,6 +18,7 @@ import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.Release;
 import io.flotilla.internal.v1.Trim;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.Outage;
@@ -133,7 +134,8 @@ public final class MoveMessages {
                   counts.getCounter(),
                   counts.getExpireBefore(),
                   counts.getTimeMs(),
-                  counts.getLastLease()));
+                  counts.getLastLease(),
+                  Eras.decode(counts.getEras())));
     }
     // A release that does not know the outages applies the piece, so invalid ones must not stop it.
     List<Outage> outages = ExpiryCodec.outages(request.getOutagesList()).orElse(List.of());
@@ -165,6 +167,8 @@ public final class MoveMessages {
                         .setExpireBefore(last.expireBefore())
                         .setTimeMs(last.time())
                         .setLastLease(last.lastLease())));
+    // SAFETY eras-move-with-their-shard: a move would make every token one of another history
+    piece.last().ifPresent(last -> request.getLastBuilder().setEras(last.eras().encode()));
     return request.setCrc32C(crc(request.getRowsList())).build();
   }
 

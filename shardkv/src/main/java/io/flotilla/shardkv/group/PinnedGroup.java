@@ -176,8 +176,8 @@ public final class PinnedGroup implements AutoCloseable {
         found.add(new PageRow(row.key(), dated, row.omittedBytes()));
       }
     }
-    List<Long> counters = shards.stream().map(shard -> shard(shard).tally().counter()).toList();
-    return new ScanPage(found, page.hasMore(), shards, counters);
+    List<ShardState.Tally> tallies = shards.stream().map(shard -> shard(shard).tally()).toList();
+    return new ScanPage(found, page.hasMore(), shards, tallies);
   }
 
   /** The row of a key of a served shard. A leased row has the deadline of its lease. */

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.group;
 
+import io.flotilla.shardkv.rules.ShardState.Tally;
 import io.flotilla.shardkv.store.PageRow;
 import java.util.List;
 
@@ -9,14 +10,14 @@ import java.util.List;
  * @param rows in the order of the scan
  * @param more whether there may be rows after the last of these
  * @param covered the requested shards that are served here; all rows come from these
- * @param counters the modification counter of each covered shard when the rows were chosen
+ * @param tallies the tally of each covered shard when the rows were chosen
  */
 public record ScanPage(
-    List<PageRow> rows, boolean more, List<Integer> covered, List<Long> counters) {
+    List<PageRow> rows, boolean more, List<Integer> covered, List<Tally> tallies) {
   public ScanPage {
     rows = List.copyOf(rows);
     covered = List.copyOf(covered);
-    counters = List.copyOf(counters);
+    tallies = List.copyOf(tallies);
   }
 
   /** A page that no watch starts from. */

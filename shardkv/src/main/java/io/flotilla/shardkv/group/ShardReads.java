@@ -11,6 +11,7 @@ import io.flotilla.shardkv.rules.PieceBuilder;
 import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.ShardState.Tally;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.PageQuery;
@@ -146,14 +147,11 @@ public final class ShardReads {
         served,
         query,
         new KvStore.PageReader() {
-          private List<Long> counters = List.of();
+          private List<Tally> tallies = List.of();
 
           @Override
           public void chosen() {
-            counters =
-                served.stream()
-                    .map(each -> states.get().get(each.shard()).tally().counter())
-                    .toList();
+            tallies = served.stream().map(each -> states.get().get(each.shard()).tally()).toList();
           }
 
           @Override
@@ -161,7 +159,7 @@ public final class ShardReads {
             // SAFETY page-of-owned-shards: a shard that has left may have changed elsewhere
             if (served(shards).equals(served)) {
               List<Integer> covered = served.stream().map(Namespace::shard).toList();
-              listener.found(new ScanPage(rows, hasMore, covered, counters));
+              listener.found(new ScanPage(rows, hasMore, covered, tallies));
             } else if (!page(shards, query, listener)) {
               lost();
             }

@@ -14,6 +14,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.service.EraOpener;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.WaitingRoom;
 import io.flotilla.shardkv.store.KvStore;
@@ -296,7 +297,8 @@ final class LocalGroups {
     machine.onDamage(damage -> scope.execute(() -> damaged(group, id, machine, damage)));
     RaftGroup<KvResult> raft =
         node.host().open(specOf(group), machine, status -> listener.roleChanged(group.gid()));
-    OpenGroup opened = new OpenGroup(raft, machine, room);
+    EraOpener eras = new EraOpener(node.level()::value, node.seams().random());
+    OpenGroup opened = new OpenGroup(raft, machine, eras, room);
     open.put(id, opened);
     listener.opened(opened);
   }

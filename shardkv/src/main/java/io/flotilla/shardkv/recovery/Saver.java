@@ -103,6 +103,7 @@ final class Saver {
             FinalCounts.newBuilder()
                 .setExpireBefore(shard.getExpireBefore())
                 .setTimeMs(shard.getTimeMs())
+                .setEras(shard.getEras())
                 .setLastLease(shard.getLastLease()));
   }
 

@@ -20,13 +20,15 @@ import java.io.UncheckedIOException;
  *
  * <p>Format: version byte, gid, incarnation, chain, expireBefore, number of shards, then each
  * shard's number and state in the order of the record's fields. The times of the shards that have
- * used expiry follow, each after a tag. The manifest's checksum covers these bytes, so a parse
- * error is a bug and not corruption.
+ * used expiry and the eras follow, each after a tag. The manifest's checksum covers these bytes, so
+ * a parse error is a bug and not corruption.
  */
 public final class CheckpointMeta {
   private static final byte VERSION = 2;
   private static final byte TIME_TAG = 1;
   private static final byte PROVISIONAL_TIME_TAG = 2;
+  private static final byte GROUP_ERA_TAG = 3;
+  private static final byte SHARD_ERAS_TAG = 4;
 
   private CheckpointMeta() {}
 
@@ -52,6 +54,8 @@ public final class CheckpointMeta {
       }
       // SAFETY time-is-checkpointed: a restarted replica must reap the same rows as the others
       writeTimes(out, states);
+      // SAFETY eras-are-checkpointed: a restart would make every token one of another history
+      writeEras(out, states);
       out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException("a buffer in memory failed", e);
@@ -77,20 +81,47 @@ public final class CheckpointMeta {
         states.set(shard, read(in));
       }
       while (!in.isAtEnd()) {
-        byte tag = in.readRawByte();
-        Check.that(
-            tag == TIME_TAG || tag == PROVISIONAL_TIME_TAG, "checkpoint of group state has a tail");
-        states.setTime(
-            in.readUInt32(),
-            new ShardTime(
-                in.readUInt64(),
-                in.readUInt64(),
-                in.readUInt64(),
-                tag == TIME_TAG ? 0 : in.readUInt64()));
+        readTagged(in, states);
       }
       return chain;
     } catch (IOException e) {
       throw new AssertionError("checkpoint of group state can't be read", e);
+    }
+  }
+
+  private static void readTagged(CodedInputStream in, ShardStates states) throws IOException {
+    byte tag = in.readRawByte();
+    switch (tag) {
+      case TIME_TAG, PROVISIONAL_TIME_TAG ->
+          states.setTime(
+              in.readUInt32(),
+              new ShardTime(
+                  in.readUInt64(),
+                  in.readUInt64(),
+                  in.readUInt64(),
+                  tag == TIME_TAG ? 0 : in.readUInt64()));
+      case GROUP_ERA_TAG -> states.beginEra(in.readSFixed32());
+      case SHARD_ERAS_TAG -> {
+        int shard = in.readUInt32();
+        Eras eras = Eras.decode(in.readBytes());
+        states.set(shard, states.get(shard).with(states.get(shard).tally().with(eras)));
+      }
+      default -> throw new AssertionError("checkpoint of group state has a tail");
+    }
+  }
+
+  private static void writeEras(CodedOutputStream out, ShardStates states) throws IOException {
+    if (states.era() != 0) {
+      out.writeRawByte(GROUP_ERA_TAG);
+      out.writeSFixed32NoTag(states.era());
+    }
+    for (int shard = 0; shard < states.bound(); shard++) {
+      Eras eras = states.get(shard).tally().eras();
+      if (!eras.equals(Eras.NONE)) {
+        out.writeRawByte(SHARD_ERAS_TAG);
+        out.writeUInt32NoTag(shard);
+        out.writeBytesNoTag(eras.encode());
+      }
     }
   }
 

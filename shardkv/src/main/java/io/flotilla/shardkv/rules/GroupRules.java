@@ -12,6 +12,7 @@ import java.util.Optional;
  * loop.
  */
 public final class GroupRules {
+  private final ShardStates states;
   private final ClientRules client;
   private final SessionExpiryRules expiry;
   private final MoveRules moves;
@@ -30,6 +31,7 @@ public final class GroupRules {
    * listener}.
    */
   public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes, KeyListener listener) {
+    this.states = states;
     ChangedKeys changes = new ChangedKeys(rows, sizes.changeBytes());
     KeyRules keys = new KeyRules(states, rows, changes, listener);
     this.transactions = new TransactionRows(states, rows);
@@ -125,6 +127,9 @@ public final class GroupRules {
       statuses.add(moves.end(end.stamp()));
     } else if (command instanceof KvCommand.Drop drop) {
       statuses.add(moves.drop(drop.stamp()));
+    } else if (command instanceof KvCommand.BeginEra begin) {
+      // SAFETY a-leader-has-its-own-era: after all disks went back, it issues old versions again
+      states.beginEra(begin.era());
     } else {
       Check.that(command instanceof KvCommand.Digest, "no rule for %s", command.getClass());
     }

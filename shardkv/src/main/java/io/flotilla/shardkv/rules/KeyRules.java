@@ -67,8 +67,8 @@ final class KeyRules {
     ShardState state = states.get(shard);
     ShardState.Tally tally =
         before.isPresent()
-            ? state.tally().changed(0, value.size() - before.get().valueBytes())
-            : state.tally().changed(1, key.size() + value.size());
+            ? state.tally().changed(states.era(), 0, value.size() - before.get().valueBytes())
+            : state.tally().changed(states.era(), 1, key.size() + value.size());
     Row row = Row.of(value, tally.counter(), lifetime);
     Namespace namespace = state.namespace(shard);
     rows.put(namespace, RowKind.DATA, key, row);
@@ -105,7 +105,8 @@ final class KeyRules {
   private void drop(int shard, ByteString key, RowHead before, boolean isExpired)
       throws StoreDamage {
     ShardState state = states.get(shard);
-    ShardState.Tally tally = state.tally().changed(-1, -((long) key.size() + before.valueBytes()));
+    ShardState.Tally tally =
+        state.tally().changed(states.era(), -1, -((long) key.size() + before.valueBytes()));
     rows.remove(state.namespace(shard), RowKind.DATA, key);
     unlink(state.namespace(shard), before);
     commit(shard, key, state.with(tally));

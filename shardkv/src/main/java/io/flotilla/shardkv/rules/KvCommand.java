@@ -18,8 +18,8 @@ import java.util.Optional;
 /**
  * A command in the log of a data group. Immutable. {@link Mutate}, {@link DeleteRange}, {@link
  * Prepare} and {@link Decide} come from clients; {@link Freeze}, {@link Trim} and {@link Piece}
- * from the leader of a move's source; {@link Digest} from an operator; {@link Settle}, {@link Reap}
- * and {@link ReapKey} from leaders; all others from the controller.
+ * from the leader of a move's source; {@link Digest} from an operator; {@link BeginEra}, {@link
+ * Settle}, {@link Reap} and {@link ReapKey} from leaders; all others from the controller.
  */
 public sealed interface KvCommand {
   /** The command without the time that it may be {@link Dated} with. */
@@ -259,6 +259,9 @@ public sealed interface KvCommand {
   /** A step of a shard's only writer, once. From feature level 4. */
   record Reserved(int shard, OpId id, long writer, ReservedStep step) implements KvCommand {}
 
+  /** Gives all later changes a new {@linkplain Eras era}. From feature level 5. */
+  record BeginEra(int era) implements KvCommand {}
+
   /** A row in a piece. */
   record MovedRow(Kind kind, ByteString key, ByteString value, long counter, Lifetime lifetime) {
     /** A row that does not expire. */
@@ -294,5 +297,6 @@ public sealed interface KvCommand {
       long counter,
       long expireBefore,
       long time,
-      long lastLease) {}
+      long lastLease,
+      Eras eras) {}
 }

@@ -130,7 +130,8 @@ final class PieceRules {
                 last.time(),
                 come.time().nextDue(),
                 last.lastLease(),
-                come.time().provisionalUntil()));
+                come.time().provisionalUntil()),
+            last.eras());
     // SAFETY counts-must-agree: the received totals must equal the source's
     boolean whole =
         come.rows() == last.rows()

@@ -132,9 +132,16 @@ public record ShardState(
    * @param bytes bytes of their keys and values
    * @param sessions session rows
    * @param time the replicated time
+   * @param eras the history to which the counter belongs
    */
   public record Tally(
-      long counter, long expireBefore, long rows, long bytes, long sessions, ShardTime time) {
+      long counter,
+      long expireBefore,
+      long rows,
+      long bytes,
+      long sessions,
+      ShardTime time,
+      Eras eras) {
     static final Tally EMPTY = new Tally(0, 0, 0, 0, 0);
 
     /** An upper bound on the changes in one epoch: three years at 10,000 per second. */
@@ -142,7 +149,7 @@ public record ShardState(
 
     /** The counters of a shard that has never used expiry. */
     public Tally(long counter, long expireBefore, long rows, long bytes, long sessions) {
-      this(counter, expireBefore, rows, bytes, sessions, ShardTime.UNUSED);
+      this(counter, expireBefore, rows, bytes, sessions, ShardTime.UNUSED, Eras.NONE);
     }
 
     /**
@@ -153,36 +160,47 @@ public record ShardState(
       return new Tally((epoch - 1) * CHANGES_OF_EPOCH, 0, 0, 0, 0);
     }
 
-    Tally changed(long rowsMore, long bytesMore) {
+    Tally changed(int era, long rowsMore, long bytesMore) {
       return new Tally(
-          counter + 1, expireBefore, rows + rowsMore, bytes + bytesMore, sessions, time);
+          counter + 1,
+          expireBefore,
+          rows + rowsMore,
+          bytes + bytesMore,
+          sessions,
+          time,
+          eras.enter(era, counter));
     }
 
     /** Counts imported rows without advancing the modification counter. */
     Tally counting(long rowsMore, long bytesMore) {
-      return new Tally(counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions, time);
+      return new Tally(
+          counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions, time, eras);
     }
 
-    Tally raisedTo(long floor) {
-      return new Tally(floor, expireBefore, rows, bytes, sessions, time);
+    Tally raisedTo(int era, long floor) {
+      return new Tally(floor, expireBefore, rows, bytes, sessions, time, eras.enter(era, counter));
     }
 
     Tally withSessions(long count) {
-      return new Tally(counter, expireBefore, rows, bytes, count, time);
+      return new Tally(counter, expireBefore, rows, bytes, count, time, eras);
     }
 
     Tally expiredBefore(long block) {
-      return new Tally(counter, Math.max(expireBefore, block), rows, bytes, sessions, time);
+      return new Tally(counter, Math.max(expireBefore, block), rows, bytes, sessions, time, eras);
     }
 
     /** The part that moves with the shard. The destination derives the next deadline. */
     public KvCommand.FinalCounts moved() {
       return new KvCommand.FinalCounts(
-          rows, bytes, sessions, counter, expireBefore, time.now(), time.lastLease());
+          rows, bytes, sessions, counter, expireBefore, time.now(), time.lastLease(), eras);
     }
 
     Tally with(ShardTime newTime) {
-      return new Tally(counter, expireBefore, rows, bytes, sessions, newTime);
+      return new Tally(counter, expireBefore, rows, bytes, sessions, newTime, eras);
+    }
+
+    Tally with(Eras newEras) {
+      return new Tally(counter, expireBefore, rows, bytes, sessions, time, newEras);
     }
   }
 

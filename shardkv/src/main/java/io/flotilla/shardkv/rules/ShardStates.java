@@ -16,6 +16,7 @@ public final class ShardStates {
   private long expireBefore;
   private long sessionRows;
   private int withDeadlines;
+  private int era;
 
   /** Starts empty. {@code listener} is called within {@link #set}. */
   public ShardStates(GroupId group, ShardListener listener) {
@@ -31,6 +32,7 @@ public final class ShardStates {
     copy.expireBefore = expireBefore;
     copy.sessionRows = sessionRows;
     copy.withDeadlines = withDeadlines;
+    copy.era = era;
     return copy;
   }
 
@@ -87,7 +89,7 @@ public final class ShardStates {
   void raiseCounter(int shard, long floor) {
     ShardState before = get(shard);
     if (before.tally().counter() < floor) {
-      set(shard, before.with(before.tally().raisedTo(floor)));
+      set(shard, before.with(before.tally().raisedTo(era, floor)));
       // SAFETY a-floor-is-a-gap: the history of watches counts on consecutive versions
       listener.changed(shard, before, get(shard));
     }
@@ -126,5 +128,14 @@ public final class ShardStates {
   void setTime(int shard, ShardTime time) {
     ShardState state = get(shard);
     set(shard, state.with(state.tally().with(time)));
+  }
+
+  /** The era of the group's next changes. A shard enters it only when it changes. */
+  int era() {
+    return era;
+  }
+
+  void beginEra(int next) {
+    era = next;
   }
 }

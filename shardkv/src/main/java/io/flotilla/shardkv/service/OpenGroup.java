@@ -12,8 +12,9 @@ import io.flotilla.shardkv.rules.KvResult;
  */
 public record OpenGroup(PausableGroup raft, KvMachine machine) {
   /** Wraps a replica, so that a cut can pause its proposals. */
-  public OpenGroup(RaftGroup<KvResult> raft, KvMachine machine, WaitingRoom room) {
-    this(new PausableGroup(raft, room), machine);
+  public OpenGroup(
+      RaftGroup<KvResult> raft, KvMachine machine, EraOpener opener, WaitingRoom room) {
+    this(new PausableGroup(raft, opener, room), machine);
   }
 
   /** Whether the local replica considers itself the leader. */

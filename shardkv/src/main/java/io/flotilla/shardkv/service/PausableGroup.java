@@ -31,13 +31,15 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   }
 
   private final RaftGroup<KvResult> raft;
+  private final EraOpener opener;
   private final WaitQueue proposals;
   private final WaitQueue decides;
   private Runnable onWait = () -> {};
   private long heldBytes;
   private Pause pause = Pause.NOTHING;
 
-  PausableGroup(RaftGroup<KvResult> raft, WaitingRoom room) {
+  PausableGroup(RaftGroup<KvResult> raft, EraOpener opener, WaitingRoom room) {
+    this.opener = opener;
     this.raft = raft;
     this.proposals = room.queue(Reason.CUT_HOLD);
     this.decides = room.queue(Reason.CUT_DRAIN);
@@ -82,7 +84,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     if (pause == Pause.ALL) {
       holdProposal(command, now -> false, callback);
     } else {
-      raft.propose(command, callback);
+      opener.propose(raft, command, callback);
     }
   }
 
@@ -91,7 +93,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     if (pause == Pause.ALL) {
       holdProposal(command, operation::isOver, callback);
     } else {
-      raft.propose(command, callback);
+      opener.propose(raft, command, callback);
     }
   }
 
@@ -109,7 +111,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   private void proposeIn(long term, ByteString command, ProposeCallback<KvResult> callback) {
     GroupStatus status = raft.status();
     if (status.term() == term) {
-      raft.propose(command, callback);
+      opener.propose(raft, command, callback);
     } else {
       callback.onResult(new ProposeResult.NotLeader<>(status.leader()));
     }

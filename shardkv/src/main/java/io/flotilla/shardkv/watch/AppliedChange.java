@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param value the new value; empty if the key was removed
  * @param deadline when the key or its lease is due; 0 for never
  * @param isJoined whether the shard's previous change is of the same log entry
+ * @param eraBefore the era of the shard's previous version
  */
 record AppliedChange(
     ByteString key,
@@ -17,4 +18,11 @@ record AppliedChange(
     Optional<ByteString> value,
     long deadline,
     boolean isExpired,
-    boolean isJoined) {}
+    boolean isJoined,
+    int eraBefore,
+    int era) {
+  /** Below feature level 5, a change is stored as release 0.4.0 reads it. */
+  boolean hasEras() {
+    return era != 0 || eraBefore != 0;
+  }
+}

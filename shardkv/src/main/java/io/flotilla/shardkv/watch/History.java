@@ -3,6 +3,7 @@ package io.flotilla.shardkv.watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
@@ -70,6 +71,20 @@ final class History {
       }
     }
     return false;
+  }
+
+  /** The era of a position, if the change at it or after it is here. */
+  OptionalInt eraAt(int shard, long position) {
+    for (Segment segment : of(shard)) {
+      if (segment.continues(position)) {
+        long after = segment.addressOf(position + 1);
+        return OptionalInt.of(page(after).eraBefore((int) after));
+      } else if (segment.continues(position - 1)) {
+        long at = segment.addressOf(position);
+        return OptionalInt.of(page(at).era((int) at));
+      }
+    }
+    return OptionalInt.empty();
   }
 
   HistoryPage page(long address) {

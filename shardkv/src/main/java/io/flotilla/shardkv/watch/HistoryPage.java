@@ -21,6 +21,8 @@ final class HistoryPage {
   private static final int EXPIRED = 2;
   private static final int HAS_DEADLINE = 4;
   private static final int JOINED = 8;
+  private static final int HAS_ERAS = 16;
+  private static final int ERAS_BYTES = 2 * Integer.BYTES;
 
   /** The segments that have changes here. */
   final List<Segment> segments = new ArrayList<>();
@@ -42,7 +44,8 @@ final class HistoryPage {
     return KEY_AT
         + change.key().size()
         + change.value().orElse(ByteString.EMPTY).size()
-        + (change.deadline() == 0 ? 0 : Long.BYTES);
+        + (change.deadline() == 0 ? 0 : Long.BYTES)
+        + (change.hasEras() ? ERAS_BYTES : 0);
   }
 
   int capacity() {
@@ -66,7 +69,8 @@ final class HistoryPage {
         (change.value().isEmpty() ? DELETED : 0)
             | (change.isExpired() ? EXPIRED : 0)
             | (change.deadline() == 0 ? 0 : HAS_DEADLINE)
-            | (change.isJoined() ? JOINED : 0);
+            | (change.isJoined() ? JOINED : 0)
+            | (change.hasEras() ? HAS_ERAS : 0);
     buffer
         .putLong(change.previous())
         .putShort((short) flags)
@@ -77,12 +81,25 @@ final class HistoryPage {
     if (change.deadline() != 0) {
       buffer.putLong(change.deadline());
     }
+    if (change.hasEras()) {
+      buffer.putInt(change.eraBefore()).putInt(change.era());
+    }
     return offset;
   }
 
   /** The offset behind a change. */
   int endOf(int offset) {
-    return valueEnd(offset) + (has(offset, HAS_DEADLINE) ? Long.BYTES : 0);
+    return valueEnd(offset)
+        + (has(offset, HAS_DEADLINE) ? Long.BYTES : 0)
+        + (has(offset, HAS_ERAS) ? ERAS_BYTES : 0);
+  }
+
+  int eraBefore(int offset) {
+    return has(offset, HAS_ERAS) ? buffer.getInt(endOf(offset) - ERAS_BYTES) : 0;
+  }
+
+  int era(int offset) {
+    return has(offset, HAS_ERAS) ? buffer.getInt(endOf(offset) - Integer.BYTES) : 0;
   }
 
   /** The packed bytes of a change, until the page is cleared. */

@@ -49,6 +49,7 @@ final class HistoryRead {
         poll.raise(0, version - 1);
         return;
       } else if (version <= head.to()) {
+        noteEra(0, head.addressOf(version), version);
         add(head.addressOf(version), version);
       }
       poll.raise(0, Math.min(version, head.to()));
@@ -77,8 +78,13 @@ final class HistoryRead {
       HistoryPage page = new HistoryPage(run.array());
       int offset = 0;
       for (long version = run.from() + 1; version <= run.to(); version++) {
-        if (version > poll.positions[index] && matches(page, offset)) {
-          add(page.event(offset, version));
+        if (version > poll.positions[index]) {
+          // SAFETY stored-changes-name-their-era: the shard may have left, or forgotten that era
+          poll.eras.check(index, page.eraBefore(offset));
+          poll.eras.reach(index, version, page.era(offset));
+          if (matches(page, offset)) {
+            add(page.event(offset, version));
+          }
         }
         offset = page.endOf(offset);
       }
@@ -99,6 +105,8 @@ final class HistoryRead {
 
   private void take(Next next) {
     long version = ++poll.positions[next.index()];
+    // SAFETY each-change-has-its-era: a token or a cut may lie in the middle of a response
+    noteEra(next.index(), next.address(), version);
     if (matches(next.address())) {
       add(next.address(), version);
     }
@@ -123,6 +131,10 @@ final class HistoryRead {
     if (poll.hasSeen(history.page(address).previous((int) address), version)) {
       poll.raise(0, version - 1);
     }
+  }
+
+  private void noteEra(int index, long address, long version) {
+    poll.eras.reach(index, version, history.page(address).era((int) address));
   }
 
   private Optional<Next> next(int index) {

@@ -19,6 +19,7 @@ final class Poll {
 
   final PollRequest request;
   final long[] positions;
+  final PollEras eras;
   int waitedTicks;
   private final Consumer<Poll> onDue;
   private Optional<PollResponse> response = Optional.empty();
@@ -29,6 +30,7 @@ final class Poll {
   Poll(PollRequest request, Consumer<Poll> onDue) {
     this.request = request;
     this.onDue = onDue;
+    this.eras = new PollEras(request);
     this.positions = new long[request.getPositionsCount()];
     Arrays.setAll(positions, request::getPositions);
   }
@@ -51,6 +53,8 @@ final class Poll {
       return Optional.of("the mode of the poll is unknown");
     } else if (positions.length == 0 || positions.length != request.getShardsCount()) {
       return Optional.of("a poll needs shards, and one position for each");
+    } else if (request.getErasCount() > 0 && request.getErasCount() != positions.length) {
+      return Optional.of("a poll needs one era for each position, or none");
     } else if (request.getKey().size() > KeyLimits.KEY_BYTES_MAX) {
       return Optional.of("a key has at most " + KeyLimits.KEY_BYTES_MAX + " bytes");
     }

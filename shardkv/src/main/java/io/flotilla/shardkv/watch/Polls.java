@@ -17,6 +17,8 @@ import io.flotilla.v1.PollResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /** Decides how each poll is answered: from the history, by a read index, or by another node. */
 final class Polls {
@@ -61,6 +63,10 @@ final class Polls {
       replica.ifPresentOrElse(
           here -> readHeads(poll, here.group),
           () -> poll.answer(PollResponse.getDefaultInstance()));
+    } else if (replica.isPresent()
+        && replica.get().group.isLedHere()
+        && firstAhead(poll, replica.get().group).isPresent()) {
+      confirmAhead(poll, replica.get().group);
     } else if (replica.isPresent() && isKeyAtGap(poll)) {
       passGapByRow(poll, replica.get().group.machine());
     } else {
@@ -70,6 +76,10 @@ final class Polls {
 
   /** The response to a due poll; empty if the poll now waits for a change or for the disk. */
   Optional<PollResponse> respond(Poll poll) {
+    checkEras(poll);
+    if (poll.eras.refusal().isPresent()) {
+      return poll.eras.refusal();
+    }
     if (disk.isPresent() && disk.get().read(poll, runs -> poll.answer(responseOf(poll, runs)))) {
       return Optional.empty();
     }
@@ -78,7 +88,10 @@ final class Polls {
     Optional<Topic> topic =
         replica.filter(here -> response.getIsLeader()).flatMap(here -> here.topic(poll));
     HistoryRead read = new HistoryRead(history, poll, operations.level(), stats, response);
-    if (!poll.request.getIsPrefix() && topic.isPresent() && topic.get().lists(poll.positions[0])) {
+    if (!poll.request.getIsPrefix()
+        && topic.isPresent()
+        && topic.get().lists(poll.positions[0])
+        && maySkip(poll)) {
       read.readListed(topic.get(), replica.orElseThrow().head(poll.shard(0)).orElseThrow());
     } else {
       if (isKeyAtGap(poll)) {
@@ -96,7 +109,7 @@ final class Polls {
       poll.waitIn(topic.get());
       return Optional.empty();
     }
-    return Optional.of(response.build());
+    return Optional.of(finish(poll, response));
   }
 
   private PollResponse responseOf(Poll poll, List<StoredRun> runs) {
@@ -106,7 +119,7 @@ final class Polls {
     for (int i = 0; i < poll.positions.length; i++) {
       describe(poll.shard(i), poll.positions[i], replica, response);
     }
-    return response.build();
+    return finish(poll, response);
   }
 
   private static PollResponse.Builder responseFrom(Optional<WatchedReplica> replica) {
@@ -149,6 +162,65 @@ final class Polls {
                 state -> state.phase() != Phase.ABSENT && state.tally().counter() <= position);
   }
 
+  private OptionalInt eraAt(Poll poll, int index, long position) {
+    OptionalInt era =
+        replicaOf(poll)
+            .map(here -> here.eraAt(poll.shard(index), position))
+            .orElse(OptionalInt.empty());
+    return era.isPresent() ? era : history.eraAt(poll.shard(index), position);
+  }
+
+  private void checkEras(Poll poll) {
+    IntStream.range(0, poll.positions.length)
+        .filter(poll.eras::isUnchecked)
+        .forEach(
+            i ->
+                eraAt(poll, i, poll.request.getPositions(i))
+                    .ifPresent(era -> poll.eras.check(i, era)));
+  }
+
+  /** A key's versions say nothing about a position that may be of another history. */
+  private boolean maySkip(Poll poll) {
+    checkEras(poll);
+    return !poll.eras.isUnchecked(0);
+  }
+
+  private PollResponse finish(Poll poll, PollResponse.Builder response) {
+    for (int i = 0; i < response.getPositionsCount(); i++) {
+      OptionalInt era = eraAt(poll, i, response.getPositions(i));
+      if (era.isPresent()) {
+        poll.eras.reach(i, response.getPositions(i), era.getAsInt());
+      }
+    }
+    return poll.eras.finish(response);
+  }
+
+  /** The first position beyond a served shard. A client of 0.4.0 would not understand a refusal. */
+  private static OptionalInt firstAhead(Poll poll, OpenGroup group) {
+    for (int i = 0; i < poll.request.getErasCount(); i++) {
+      ShardState state = group.machine().shard(poll.shard(i));
+      if (state.phase().serves() && poll.positions[i] > state.tally().counter()) {
+        return OptionalInt.of(i);
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  /** Either this leader is new or deposed, or the cluster has lost what the caller has seen. */
+  private static void confirmAhead(Poll poll, OpenGroup group) {
+    group
+        .raft()
+        .readIndex(
+            result -> {
+              if (result instanceof ReadResult.Ready) {
+                // SAFETY undone-positions-end-at-once: a cache of an idle shard would keep undone
+                // rows
+                firstAhead(poll, group).ifPresent(poll.eras::refuse);
+              }
+              poll.wake();
+            });
+  }
+
   private void readHeads(Poll poll, OpenGroup group) {
     // Without the read index, a deposed leader would call a real version a future one.
     group
@@ -157,6 +229,7 @@ final class Polls {
   }
 
   private PollResponse heads(Poll poll, OpenGroup group, boolean isConfirmed) {
+    checkEras(poll);
     PollResponse.Builder response =
         PollResponse.newBuilder()
             .setIsDurable(disk.isPresent())
@@ -169,11 +242,12 @@ final class Polls {
         response.addAbsent(absent(group.machine(), shard));
       }
     }
-    return response.build();
+    return finish(poll, response);
   }
 
   private boolean isKeyAtGap(Poll poll) {
     return !poll.request.getIsPrefix()
+        && maySkip(poll)
         && history.continuing(poll.shard(0), poll.positions[0]).isEmpty()
         && history.of(poll.shard(0)).stream()
             .anyMatch(segment -> segment.from() > poll.positions[0]);

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.watch;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.history.DiskHistory;
+import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -13,6 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -89,6 +91,14 @@ final class WatchedReplica {
     return shard < open.length ? Optional.ofNullable(open[shard]) : Optional.empty();
   }
 
+  /** The era of a position that an owned shard has reached here, unless it is forgotten. */
+  OptionalInt eraAt(int shard, long position) {
+    ShardState.Tally tally = group.machine().shard(shard).tally();
+    return head(shard).isPresent() && position <= tally.counter()
+        ? tally.eras().at(position)
+        : OptionalInt.empty();
+  }
+
   /** The topic of a poll; empty if its first shard is not owned here. */
   Optional<Topic> topic(Poll poll) {
     onWatched.accept(this);
@@ -149,11 +159,20 @@ final class WatchedReplica {
             ? lifetime.expiresAt()
             : group.machine().reads().deadlineOf(shard, lifetime);
     boolean isJoined = joins(shard);
+    Eras eras = group.machine().shard(shard).tally().eras();
     long address =
         history.append(
             open[shard],
             version,
-            new AppliedChange(key, previous, after.map(Row::value), deadline, isExpired, isJoined));
+            new AppliedChange(
+                key,
+                previous,
+                after.map(Row::value),
+                deadline,
+                isExpired,
+                isJoined,
+                eras.at(version - 1).orElse(0),
+                eras.current()));
     if (disk.isPresent()) {
       disk.get().append(shard, version, history.page(address).packed((int) address), isJoined);
     }

@@ -103,6 +103,7 @@ final class EveryCommandTest {
                   new KvCommand.End(STAMP),
                   new KvCommand.Drop(STAMP),
                   new KvCommand.ExpireBefore(1),
+                  new KvCommand.BeginEra(7),
                   new KvCommand.Digest(1, BYTES),
                   new KvCommand.Prepare(SHARD, 1, ID, 1, PART),
                   new KvCommand.Decide(SHARD, ID, PART, List.of(), Branch.THEN, List.of(), true),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.PieceCursor;
@@ -40,7 +41,7 @@ class KvCommandCodecTest {
               new PieceCursor(PieceCursor.Stage.END, ByteString.EMPTY, 5).encode(),
               List.of(
                   new KvCommand.MovedRow(KvCommand.MovedRow.Kind.DATA, bytes("k"), bytes("v"), 3)),
-              Optional.of(new KvCommand.FinalCounts(1, 2, 3, 4, 5, 0, 0))),
+              Optional.of(new KvCommand.FinalCounts(1, 2, 3, 4, 5, 0, 0, Eras.NONE))),
           pieceFrom(PieceCursor.Stage.ROWS),
           pieceFrom(PieceCursor.Stage.CHANGES),
           pieceFrom(PieceCursor.Stage.SESSIONS),

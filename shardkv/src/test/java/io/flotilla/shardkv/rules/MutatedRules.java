@@ -149,7 +149,7 @@ final class MutatedRules {
       rows += row.kind() == Kind.DATA ? 1 : 0;
       bytes += row.kind() == Kind.SESSION ? 0 : row.key().size() + row.value().size();
     }
-    FinalCounts counts = new FinalCounts(rows, bytes, sessions, 0, 0, 0, 0);
+    FinalCounts counts = new FinalCounts(rows, bytes, sessions, 0, 0, 0, 0, Eras.NONE);
     Optional<FinalCounts> last =
         piece
             .last()
@@ -162,7 +162,8 @@ final class MutatedRules {
                         l.counter(),
                         l.expireBefore(),
                         0,
-                        0));
+                        0,
+                        Eras.NONE));
     return real(
         image,
         new KvCommand.Piece(
@@ -279,7 +280,8 @@ final class MutatedRules {
                         mutant == Mutant.COUNTER_STAYS ? 0 : l.counter(),
                         mutant == Mutant.WATERMARK_STAYS ? 0 : l.expireBefore(),
                         0,
-                        0));
+                        0,
+                        Eras.NONE));
     return new KvCommand.Piece(piece.stamp(), piece.from(), piece.to(), rows, last);
   }
 

@@ -103,7 +103,8 @@ class PieceRulesTest {
               sent.counter(),
               sent.expireBefore(),
               0,
-              0);
+              0,
+              Eras.NONE);
       TestGroup group = new TestGroup(2);
       group.beginImport(2, 2, 1);
       group.receive(

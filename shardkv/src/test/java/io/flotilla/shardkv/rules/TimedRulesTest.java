@@ -134,7 +134,7 @@ final class TimedRulesTest {
             ByteString.EMPTY,
             ByteString.EMPTY,
             List.of(row),
-            Optional.of(new KvCommand.FinalCounts(1, 2, 0, 1, 0, 0, 0))));
+            Optional.of(new KvCommand.FinalCounts(1, 2, 0, 1, 0, 0, 0, Eras.NONE))));
     target.activate(2, 2);
     assertThat(target.value("k")).isPresent();
     reap(target, 100);

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ApplyBatch;
 import io.flotilla.raft.ChangeResult;
@@ -24,6 +25,7 @@ import io.flotilla.shardkv.store.MemoryStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * A single-replica group whose consensus the test controls: proposals wait until it commits them.
@@ -65,7 +67,8 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   }
 
   public OpenGroup open(WaitingRoom room) {
-    return new OpenGroup(this, machine, room);
+    EraOpener noEras = new EraOpener(() -> FeatureLevel.FOURTH, new SplittableRandom(1));
+    return new OpenGroup(this, machine, noEras, room);
   }
 
   public KvMachine machine() {

@@ -109,7 +109,8 @@ final class CatchUps {
 
     private void scan() {
       if (!result.isDone()) {
-        tasks.then(store.scan(firstKey.request()), this::aim, this::scanFailed);
+        Optional<WatchToken> before = watch.map(Watch::token);
+        tasks.then(store.scan(firstKey.request()), page -> aim(page, before), this::scanFailed);
       }
     }
 
@@ -121,11 +122,17 @@ final class CatchUps {
       }
     }
 
-    private void aim(ScanResponse page) {
+    private void aim(ScanResponse page, Optional<WatchToken> before) {
       if (page.getWatchToken().isEmpty()) {
         fail(CacheLoader.noWatches());
       } else if (!result.isDone()) {
-        goal = Optional.of(WatchToken.parse(page.getWatchToken()));
+        WatchToken scanned = WatchToken.parse(page.getWatchToken());
+        // SAFETY an-undone-cache-is-not-ahead: its watch is about to end, and it will load again
+        if (before.flatMap(token -> token.undoneBy(scanned)).isPresent()) {
+          tasks.loop.schedule(Tasks.RETRY_NANOS, this::scan);
+          return;
+        }
+        goal = Optional.of(scanned);
         hurry(goal.get());
       }
     }

@@ -1,8 +1,11 @@
 package io.flotilla.client.cut;
 
+import io.flotilla.client.Internal;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.v1.EraMark;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -14,21 +17,49 @@ public final class Cut {
   private final String cluster;
   private final Instant time;
   private final long[] positions;
+  private final int[] eras;
+  private final List<EraMark> entered;
 
-  private Cut(String cluster, Instant time, long[] positions) {
+  private Cut(String cluster, Instant time, long[] positions, int[] eras, List<EraMark> entered) {
     this.cluster = cluster;
     this.time = time;
     this.positions = positions;
+    this.eras = eras;
+    this.entered = entered;
   }
 
   /** A cut with one position for each shard. Public for stored cuts and for test fakes. */
   public static Cut of(String cluster, Instant time, long... positions) {
-    return new Cut(cluster, time, positions.clone());
+    return new Cut(cluster, time, positions.clone(), new int[positions.length], List.of());
+  }
+
+  /** This cut with the era of each position. Those that are missing are unknown. */
+  @Internal
+  public Cut withEras(int... ofPositions) {
+    return new Cut(cluster, time, positions, Arrays.copyOf(ofPositions, positions.length), entered);
+  }
+
+  /** This cut as a feed has reached it; see {@link #entered}. */
+  @Internal
+  public Cut withEntered(List<EraMark> marks) {
+    return new Cut(cluster, time, positions, eras, List.copyOf(marks));
+  }
+
+  /** The era of each position, which names its history; 0 if it is unknown. */
+  @Internal
+  public int[] eras() {
+    return eras.clone();
+  }
+
+  /** The eras that a feed of all keys has entered since its previous cut. */
+  @Internal
+  public List<EraMark> entered() {
+    return entered;
   }
 
   /** Starts a watch with the first change after the cut. */
   public WatchToken token() {
-    return WatchToken.of(cluster, 0, positions);
+    return WatchToken.of(cluster, 0, positions, eras);
   }
 
   /**
@@ -66,7 +97,8 @@ public final class Cut {
     return other instanceof Cut cut
         && cluster.equals(cut.cluster)
         && time.equals(cut.time)
-        && Arrays.equals(positions, cut.positions);
+        && Arrays.equals(positions, cut.positions)
+        && Arrays.equals(eras, cut.eras);
   }
 
   @Override

@@ -96,9 +96,10 @@ public final class Cuts {
   private static PinnedCut decode(TakeCutResponse response) {
     Cut cut =
         Cut.of(
-            response.getCluster(),
-            Instant.ofEpochMilli(response.getTimeMillis()),
-            response.getPositionsList().stream().mapToLong(Long::longValue).toArray());
+                response.getCluster(),
+                Instant.ofEpochMilli(response.getTimeMillis()),
+                response.getPositionsList().stream().mapToLong(Long::longValue).toArray())
+            .withEras(response.getErasList().stream().mapToInt(Integer::intValue).toArray());
     return new PinnedCut(
         cut, response.getPin(), response.getGroupsList().stream().map(Cuts::decode).toList());
   }

@@ -12,7 +12,9 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.client.watch.Watcher;
 import io.flotilla.client.watch.Watchers;
+import io.flotilla.v1.EraMark;
 import io.flotilla.v1.KeyEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +43,7 @@ public final class FeedRun {
   private final FeedSpec spec;
   private final long deadlineNanos;
   private final FeedSink sink;
+  private final List<EraMark> entered = new ArrayList<>();
   private Optional<Watcher> watcher = Optional.empty();
   private Optional<Timeout> timer = Optional.empty();
   private Consumer<Watcher> setUp = plain -> {};
@@ -173,12 +176,25 @@ public final class FeedRun {
 
   private void resolveIfReached() {
     if (target.isPresent() && watcher.orElseThrow().hasStopped()) {
-      Cut reached = target.get();
+      Cut reached = target.get().withEntered(entered);
+      entered.clear();
+      // SAFETY a-cut-is-of-the-feeds-history: a shard that is at its limit is not polled
+      failIfUndone(watcher.get().token(), reached);
+      if (isOver) {
+        return;
+      }
       target = Optional.empty();
       cutIn(askedNanos + spec.interval().toNanos() - loop.nanoTime());
       sink.accept(new FeedEvent.Resolved(reached));
       watcher.get().goOn();
     }
+  }
+
+  private void failIfUndone(WatchToken earlier, Cut cut) {
+    earlier
+        .undoneBy(cut.token())
+        .filter(any -> !isOver)
+        .ifPresent(why -> fail(new FlotillaException(FlotillaException.Code.TOO_OLD, why)));
   }
 
   private void delay(String reason) {
@@ -208,6 +224,11 @@ public final class FeedRun {
     }
 
     @Override
+    public void entered(List<EraMark> eras) {
+      entered.addAll(eras);
+    }
+
+    @Override
     public void read(List<KeyEvent> events) {
       if (!events.isEmpty()) {
         sink.accept(new FeedEvent.Changes(events.stream().map(FeedChange::of).toList()));
@@ -221,8 +242,11 @@ public final class FeedRun {
 
     @Override
     public void stalled(String cause) {
-      if (target.isPresent() && loop.nanoTime() - delayedNanos >= deadlineNanos) {
+      if (target.isPresent() && sink.hasRoom() && loop.nanoTime() - delayedNanos >= deadlineNanos) {
         delay(cause);
+        WatchToken awaited = target.get().token();
+        // SAFETY an-undone-cut-is-not-awaited: the cluster may never reach its positions again
+        takeCut(cut -> loop.execute(() -> failIfUndone(awaited, cut)), stillDown -> {});
       }
     }
 

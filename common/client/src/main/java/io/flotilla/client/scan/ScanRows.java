@@ -144,15 +144,17 @@ public final class ScanRows {
   /** Empty if a server of a release without watches has answered. */
   private Optional<WatchToken> token(String cluster, int shardCount) {
     long[] byShard = new long[shardCount];
+    int[] eras = new int[shardCount];
     for (ScanResponse part : positions) {
       if (part.getPositionsCount() != part.getCoveredCount()) {
         return Optional.empty();
       }
       for (int i = 0; i < part.getCoveredCount(); i++) {
         byShard[part.getCovered(i)] = part.getPositions(i);
+        eras[part.getCovered(i)] = i < part.getErasCount() ? part.getEras(i) : 0;
       }
     }
-    return Optional.of(WatchToken.of(cluster, 0, byShard));
+    return Optional.of(WatchToken.of(cluster, 0, byShard, eras));
   }
 
   /** Ends the page at {@code key} or earlier. */

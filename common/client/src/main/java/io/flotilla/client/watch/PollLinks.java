@@ -47,7 +47,7 @@ public final class PollLinks {
       link(address);
     }
     int used = forwarder;
-    return link(endpoints.get(used))
+    return link(endpoints.get(used % endpoints.size()))
         .send(
             poll.setForwardTo(address),
             response -> {

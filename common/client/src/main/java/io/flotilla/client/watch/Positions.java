@@ -16,6 +16,7 @@ final class Positions {
   private final int shardCount;
   private final int firstShard;
   private final long[] positions;
+  private final int[] eras;
   private WatchToken token;
 
   /** The last version to deliver, for each shard. */
@@ -24,15 +25,20 @@ final class Positions {
   /** The versions that somebody waits for, in the order of {@link #positions}; often empty. */
   private long[] goals = {};
 
-  Positions(String cluster, int shardCount, int firstShard, long[] positions) {
+  Positions(String cluster, int shardCount, int firstShard, long[] positions, int[] eras) {
     this.shardCount = shardCount;
     this.firstShard = firstShard;
     this.positions = positions;
-    this.token = WatchToken.of(cluster, firstShard, positions);
+    this.eras = eras;
+    this.token = WatchToken.of(cluster, firstShard, positions, eras);
   }
 
   long of(int shard) {
     return positions[shard - firstShard];
+  }
+
+  int eraOf(int shard) {
+    return eras[shard - firstShard];
   }
 
   WatchToken token() {
@@ -76,7 +82,10 @@ final class Positions {
       return response;
     }
     IntToLongFunction limit = limits.get();
-    PollResponse.Builder clipped = response.toBuilder().clearChanges();
+    PollResponse.Builder clipped = response.toBuilder().clearChanges().clearEras();
+    response.getErasList().stream()
+        .filter(mark -> mark.getVersion() <= limit.applyAsLong(mark.getShard()))
+        .forEach(clipped::addEras);
     for (KeyEvent event : response.getChangesList()) {
       // SAFETY feed-stops-at-its-cut: a later change may be half of a transaction
       if (event.getVersion() <= limit.applyAsLong(KeySlot.shard(event.getKey(), shardCount))) {
@@ -97,25 +106,29 @@ final class Positions {
 
   /** Moves past a response, and returns its changes. */
   List<KeyChange> advance(List<Integer> shards, PollResponse response) {
+    EraMarks marks = new EraMarks(response.getErasList());
     List<KeyChange> changes = new ArrayList<>(response.getChangesCount());
     for (KeyEvent event : response.getChangesList()) {
       // SAFETY token-of-each-change: a watch may resume from the middle of a response
-      raise(KeySlot.shard(event.getKey(), shardCount), event.getVersion());
+      raise(KeySlot.shard(event.getKey(), shardCount), event.getVersion(), marks);
       Optional<ByteString> value =
           event.getDeleted() ? Optional.empty() : Optional.of(event.getValue());
       changes.add(
           new KeyChange(event.getKey(), value, event.getVersion(), event.getExpired(), token));
     }
     for (int i = 0; i < response.getPositionsCount(); i++) {
-      raise(shards.get(i), response.getPositions(i));
+      raise(shards.get(i), response.getPositions(i), marks);
     }
     return changes;
   }
 
-  private void raise(int shard, long position) {
-    if (position > of(shard)) {
+  private void raise(int shard, long position, EraMarks marks) {
+    int era = marks.at(shard, position, eraOf(shard));
+    // A bare version, or a token of release 0.4.0, learns its era without moving.
+    if (position > of(shard) || (position == of(shard) && era != eraOf(shard))) {
+      eras[shard - firstShard] = era;
       positions[shard - firstShard] = position;
-      token = token.with(shard, position);
+      token = token.with(shard, position, era);
     }
   }
 }

@@ -7,8 +7,12 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** The fields of a token and their text, as docs/formats/watch-token.md describes it. */
 final class TokenText {
@@ -20,16 +24,20 @@ final class TokenText {
   private static final int HAS_RUN = 1;
   private static final int HAS_HIGH = 2;
   private static final int FLAG_BITS = 2;
-  private static final int ENTRY_BYTES_MAX = 16;
+  private static final int ENTRY_BYTES_MAX = 24;
 
   final int cluster;
   final int firstShard;
   final long[] positions;
 
-  TokenText(int cluster, int firstShard, long[] positions) {
+  /** The era of each position, or 0. */
+  final int[] eras;
+
+  TokenText(int cluster, int firstShard, long[] positions, int[] eras) {
     this.cluster = cluster;
     this.firstShard = firstShard;
     this.positions = positions;
+    this.eras = eras;
   }
 
   String encode() {
@@ -40,6 +48,9 @@ final class TokenText {
       out.writeUInt32NoTag(firstShard);
       out.writeUInt32NoTag(positions.length);
       writePositions(out);
+      if (Arrays.stream(eras).anyMatch(era -> era != 0)) {
+        writeEras(out);
+      }
       out.writeFixed32NoTag(Crc.of(bytes, out.getTotalBytesWritten()));
     } catch (IOException overflow) {
       throw new UncheckedIOException(overflow);
@@ -71,6 +82,17 @@ final class TokenText {
     }
   }
 
+  /** The shards of a group mostly share their era, so each era is spelled only once. */
+  private void writeEras(CodedOutputStream out) throws IOException {
+    Map<Integer, Integer> numbers = new LinkedHashMap<>();
+    for (int era : eras) {
+      out.writeUInt32NoTag(numbers.getOrDefault(era, numbers.size()));
+      if (numbers.putIfAbsent(era, numbers.size()) == null) {
+        out.writeSFixed32NoTag(era);
+      }
+    }
+  }
+
   static TokenText decode(String text) {
     require(text.startsWith(MAGIC));
     try {
@@ -81,8 +103,10 @@ final class TokenText {
       int count = in.readUInt32();
       require(first >= 0 && count > 0 && count <= KeySlot.SLOTS - first);
       long[] positions = readPositions(in, count);
+      boolean hasEras = bytes.length - in.getTotalBytesRead() > Integer.BYTES;
+      int[] eras = hasEras ? readEras(in, count) : new int[count];
       require(Crc.of(bytes, in.getTotalBytesRead()) == in.readFixed32() && in.isAtEnd());
-      return new TokenText(cluster, first, positions);
+      return new TokenText(cluster, first, positions, eras);
     } catch (IOException | IllegalArgumentException malformed) {
       throw damaged();
     }
@@ -101,6 +125,20 @@ final class TokenText {
       at += run;
     }
     return positions;
+  }
+
+  private static int[] readEras(CodedInputStream in, int count) throws IOException {
+    List<Integer> spelled = new ArrayList<>();
+    int[] eras = new int[count];
+    for (int at = 0; at < count; at++) {
+      int number = in.readUInt32();
+      require(number >= 0 && number <= spelled.size());
+      if (number == spelled.size()) {
+        spelled.add(in.readSFixed32());
+      }
+      eras[at] = spelled.get(number);
+    }
+    return eras;
   }
 
   private static void require(boolean condition) {

@@ -1,6 +1,8 @@
 package io.flotilla.client.watch;
 
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
+import io.flotilla.v1.EraMark;
 import io.flotilla.v1.KeyEvent;
 import java.util.List;
 
@@ -23,4 +25,8 @@ public interface WatchSink {
 
   /** The watch is over. */
   void failed(FlotillaException failure);
+
+  /** The eras that begin among the changes that come next. */
+  @Internal
+  default void entered(List<EraMark> eras) {}
 }

@@ -5,7 +5,6 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,6 +25,8 @@ final class WatchStart {
   private final WatchSpec spec;
   private final Timeout deadline;
   private final TreeMap<Integer, Long> heads = new TreeMap<>();
+  private final TreeMap<Integer, Integer> headEras = new TreeMap<>();
+  private int[] startEras = {};
   private List<Integer> shards = List.of();
   private boolean isDurable = true;
   private Optional<long[]> given = Optional.empty();
@@ -74,6 +75,11 @@ final class WatchStart {
       watcher.fail(foreign);
       return;
     }
+    startEras =
+        spec.token()
+            .filter(any -> spec.version().isEmpty())
+            .map(token -> token.eras(shards.get(0), shards.size()))
+            .orElse(new int[shards.size()]);
     ask(shards, 0);
   }
 
@@ -84,14 +90,23 @@ final class WatchStart {
         .forEach(
             (gid, owned) ->
                 watcher.askLeader(
-                    spec.poll(PollRequest.Mode.HEAD, gid, owned)
-                        .addAllPositions(Collections.nCopies(owned.size(), 0L)),
-                    response -> answered(owned, response, attempts)));
+                    poll(gid, owned), response -> answered(owned, response, attempts)));
+  }
+
+  /** It names the given positions, so that the leader can refuse those of another history. */
+  private PollRequest.Builder poll(int gid, List<Integer> owned) {
+    PollRequest.Builder poll = spec.poll(PollRequest.Mode.HEAD, gid, owned);
+    for (int shard : owned) {
+      int at = shard - shards.get(0);
+      poll.addPositions(given.map(start -> start[at]).orElse(0L)).addEras(startEras[at]);
+    }
+    return poll;
   }
 
   private void answered(List<Integer> asked, PollResponse response, int attempts) {
     if (response.getIsLeader()) {
       isDurable &= response.getIsDurable();
+      response.getErasList().forEach(mark -> headEras.put(mark.getShard(), mark.getEra()));
       for (int i = 0; i < asked.size(); i++) {
         heads.put(asked.get(i), response.getPositions(i));
       }
@@ -112,7 +127,14 @@ final class WatchStart {
     long[] now = heads.values().stream().mapToLong(Long::longValue).toArray();
     long[] start = given.orElse(now);
     for (int i = 0; i < now.length; i++) {
-      if (start[i] > now[i]) {
+      if (start[i] == now[i] && startEras[i] == 0) {
+        startEras[i] = headEras.getOrDefault(shards.get(i), 0);
+      } else if (start[i] > now[i] && startEras[i] != 0) {
+        // Only a version that has existed has an era.
+        watcher.fail(
+            FlotillaException.Code.TOO_OLD, WatchToken.otherHistory(shards.get(i), start[i]));
+        return;
+      } else if (start[i] > now[i]) {
         watcher.fail(
             FlotillaException.Code.FUTURE_VERSION,
             String.format(
@@ -127,7 +149,8 @@ final class WatchStart {
     int shardCount = client.routes().map().orElseThrow().shardCount();
     watcher.begin(
         shards,
-        new Positions(client.routes().maps().cluster(), shardCount, shards.get(0), start),
+        new Positions(
+            client.routes().maps().cluster(), shardCount, shards.get(0), start, startEras),
         isDurable);
   }
 

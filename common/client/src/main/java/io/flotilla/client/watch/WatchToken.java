@@ -5,20 +5,25 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Where a watch resumes: a position for each watched shard of one cluster. {@link #toString} and
- * {@link #parse} convert it to and from URL-safe text. Immutable.
+ * Where a watch resumes: a position for each watched shard of one cluster, with the history to
+ * which it belongs. {@link #toString} and {@link #parse} convert it to and from URL-safe text.
+ * Immutable.
  */
 public final class WatchToken {
+  private static final String OTHER_HISTORY =
+      " is of another history; the cluster has gone back to an older copy of its data";
+
   private final TokenText base;
 
   /** Every change has a token, so tokens share their base and list only what has moved since. */
   private final Optional<Step> last;
 
-  private record Step(int shard, long position, int depth, Optional<Step> previous) {}
+  private record Step(int shard, long position, int era, int depth, Optional<Step> previous) {}
 
   private WatchToken(TokenText base, Optional<Step> last) {
     this.base = base;
@@ -27,8 +32,15 @@ public final class WatchToken {
 
   /** The token for consecutive shards of a cluster. Public for test fakes. */
   public static WatchToken of(String cluster, int firstShard, long... positions) {
+    return of(cluster, firstShard, positions, new int[positions.length]);
+  }
+
+  /** The same with the era of each position, or 0 if that is unknown. */
+  @Internal
+  public static WatchToken of(String cluster, int firstShard, long[] positions, int[] eras) {
     return new WatchToken(
-        new TokenText(cluster.hashCode(), firstShard, positions.clone()), Optional.empty());
+        new TokenText(cluster.hashCode(), firstShard, positions.clone(), eras.clone()),
+        Optional.empty());
   }
 
   /**
@@ -58,6 +70,42 @@ public final class WatchToken {
     return Arrays.copyOfRange(flat().positions, from, from + count);
   }
 
+  /** The eras of the {@link #positions}. */
+  @Internal
+  public int[] eras(int firstShard, int count) {
+    int from = firstShard - base.firstShard;
+    return Arrays.copyOfRange(flat().eras, from, from + count);
+  }
+
+  /**
+   * Says why a scan or cut that began after this token existed must be of another history, if their
+   * positions show that.
+   */
+  @Internal
+  public Optional<String> undoneBy(WatchToken later) {
+    TokenText own = flat();
+    for (int at = 0; at < own.positions.length && isOfClusterOf(later); at++) {
+      int shard = own.firstShard + at;
+      int order = Long.compare(own.positions[at], later.positionOf(shard));
+      if (order > 0 || (order == 0 && EraMarks.differ(own.eras[at], later.base.eras[shard]))) {
+        return Optional.of(otherHistory(shard, own.positions[at]));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The message of the gap at a position that the cluster has lost. */
+  @Internal
+  public static String otherHistory(int shard, long position) {
+    return "too old: version " + position + " of shard " + shard + OTHER_HISTORY;
+  }
+
+  /** Whether a watch or feed has ended with that gap, and not just because changes are gone. */
+  @Internal
+  public static boolean isOtherHistory(FlotillaException gap) {
+    return String.valueOf(gap.getMessage()).contains(OTHER_HISTORY);
+  }
+
   /** Whether a change came before this token of a scan. */
   @Internal
   public boolean includes(ByteString key, long version) {
@@ -84,24 +132,32 @@ public final class WatchToken {
   }
 
   /** This token with a higher position for one shard, in amortized constant time. */
-  WatchToken with(int shard, long position) {
+  WatchToken with(int shard, long position, int era) {
     int depth = last.map(Step::depth).orElse(0) + 1;
-    WatchToken next = new WatchToken(base, Optional.of(new Step(shard, position, depth, last)));
+    WatchToken next =
+        new WatchToken(base, Optional.of(new Step(shard, position, era, depth, last)));
     return depth < base.positions.length ? next : new WatchToken(next.flat(), Optional.empty());
   }
 
   /** The memory of a parsed token. */
   long sizeBytes() {
-    return (long) Long.BYTES * base.positions.length;
+    return (long) (Long.BYTES + Integer.BYTES) * base.positions.length;
   }
 
   private TokenText flat() {
     long[] positions = base.positions.clone();
+    int[] eras = base.eras.clone();
+    BitSet moved = new BitSet();
     for (Optional<Step> step = last; step.isPresent(); step = step.get().previous()) {
       int at = step.get().shard() - base.firstShard;
-      positions[at] = Math.max(positions[at], step.get().position());
+      // The newest step of a shard comes first.
+      if (!moved.get(at)) {
+        moved.set(at);
+        positions[at] = step.get().position();
+        eras[at] = step.get().era();
+      }
     }
-    return new TokenText(base.cluster, base.firstShard, positions);
+    return new TokenText(base.cluster, base.firstShard, positions, eras);
   }
 
   @Override

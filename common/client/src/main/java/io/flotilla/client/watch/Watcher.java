@@ -139,6 +139,12 @@ public final class Watcher {
     return positions().areAllAtLimits();
   }
 
+  /** How far the watch has delivered. It must have started. */
+  @Internal
+  public WatchToken token() {
+    return positions().token();
+  }
+
   /** Lifts the limits. */
   public void goOn() {
     positions().limit(Optional.empty());
@@ -276,6 +282,7 @@ public final class Watcher {
     }
     PollResponse taken = positions().clip(shards, response);
     List<KeyChange> changes = positions().advance(shards, taken);
+    sink.entered(taken.getErasList());
     sink.read(taken.getChangesList());
     sink.advanced(changes, positions().token());
     return true;
@@ -293,7 +300,8 @@ public final class Watcher {
 
   PollRequest.Builder poll(PollRequest.Mode mode, int gid, List<Integer> shards) {
     PollRequest.Builder poll = spec.poll(mode, gid, shards).setWithLockKeys(withLockKeys);
-    shards.forEach(shard -> poll.addPositions(positions().of(shard)));
+    shards.forEach(
+        shard -> poll.addPositions(positions().of(shard)).addEras(positions().eraOf(shard)));
     return poll;
   }
 
@@ -326,7 +334,7 @@ public final class Watcher {
             poll.setCluster(client.routes().maps().cluster()).setUser(user),
             response -> {
               switch (response.getFailure()) {
-                case "INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED" ->
+                case "INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED", "TOO_OLD" ->
                     fail(
                         FlotillaException.Code.valueOf(response.getFailure()),
                         response.getMessage());

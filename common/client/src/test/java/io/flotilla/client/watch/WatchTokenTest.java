@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -39,5 +40,17 @@ final class WatchTokenTest {
       assertThatThrownBy(() -> WatchToken.parse(cut)).isInstanceOf(FlotillaException.class);
       assertThatThrownBy(() -> WatchToken.parse(changed)).isInstanceOf(FlotillaException.class);
     }
+  }
+
+  @Test
+  void erasSurviveTheTextAndCostAboutAByteForEachShard() {
+    long[] positions = new long[KeySlot.SLOTS];
+    int[] eras = new int[KeySlot.SLOTS];
+    Arrays.setAll(positions, shard -> 60_000_000 + shard);
+    Arrays.setAll(eras, shard -> shard % 100 * 1_234_567);
+    String text = WatchToken.of("c", 0, positions, eras).toString();
+
+    assertThat(WatchToken.parse(text).eras(0, eras.length)).isEqualTo(eras);
+    assertThat(text.length()).isLessThan(ARGUMENT_BYTES_MAX);
   }
 }

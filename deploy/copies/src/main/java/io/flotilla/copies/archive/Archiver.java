@@ -89,7 +89,7 @@ public final class Archiver {
           pruneIfDue(from.time());
         }
       } catch (FlotillaException failure) {
-        if (failure.code() != FlotillaException.Code.TOO_OLD) {
+        if (!isGap(failure)) {
           throw failure;
         }
         seams.warn(
@@ -100,8 +100,16 @@ public final class Archiver {
                 + "); taking a new backup");
         // SAFETY a-gap-needs-a-backup: no later piece can be restored without one
         from = source.backUp();
+        // The next piece is written even if it is empty, so that a restart finds no gap.
+        storedAt = Instant.EPOCH;
       }
     }
+  }
+
+  /** Whether the cluster cannot continue a stored cut. An undone cut of 0.4.0 is in its future. */
+  public static boolean isGap(FlotillaException failure) {
+    return failure.code() == FlotillaException.Code.TOO_OLD
+        || failure.code() == FlotillaException.Code.FUTURE_VERSION;
   }
 
   private Cut resumption() throws IOException {

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Compares the cuts of one cluster. Each was true at some instant, so they have one order. */
+/** Compares the cuts of one cluster. Those of one history have one order. */
 public final class CutOrder {
   private CutOrder() {}
 
@@ -26,16 +26,22 @@ public final class CutOrder {
     return isAtOrBefore(one, other) && CutTimes.stepBack(one, other).isEmpty();
   }
 
-  /** Whether {@code later} holds every change that {@code earlier} holds. */
+  /** Whether {@code later} holds every change of {@code earlier}, as far as the two can tell. */
   static boolean isWithin(Cut earlier, Cut later) {
     return earlier.shardCount() == later.shardCount()
         && IntStream.range(0, earlier.shardCount())
-            .allMatch(shard -> earlier.position(shard) <= later.position(shard));
+            .allMatch(shard -> earlier.position(shard) <= later.position(shard))
+        && earlier.token().undoneBy(later.token()).isEmpty();
+  }
+
+  /** Whether no shard has changed under another leader, so that both are of one history. */
+  public static boolean haveSameEras(Cut one, Cut other) {
+    return Arrays.equals(one.eras(), other.eras());
   }
 
   /** Whether nothing has changed between the two. */
   static boolean isSame(Cut one, Cut other) {
-    return Arrays.equals(one.positions(), other.positions());
+    return Arrays.equals(one.positions(), other.positions()) && isWithin(one, other);
   }
 
   /** Clocks can be wrong, so they order only those cuts that hold the same changes. */

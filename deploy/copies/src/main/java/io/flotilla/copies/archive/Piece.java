@@ -1,9 +1,11 @@
 package io.flotilla.copies.archive;
 
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.watch.EraMarks;
 import io.flotilla.v1.UserList;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** What a piece says about its changes, in the line before them and in the line after them. */
 record Piece(Head head, Tail tail) {
@@ -32,5 +34,21 @@ record Piece(Head head, Tail tail) {
 
   Cut to() {
     return tail.to();
+  }
+
+  /** Whether its changes lead through {@code cut}, and not just through the same positions. */
+  boolean passes(Cut cut) {
+    if (!CutOrder.isWithin(from(), cut) || !CutOrder.isWithin(cut, to())) {
+      return false;
+    }
+    EraMarks entered = new EraMarks(to().entered());
+    int[] before = from().eras();
+    int[] eras = cut.eras();
+    // SAFETY pieces-stay-in-their-history: a restore would mix undone changes with later ones
+    return IntStream.range(0, eras.length)
+        .noneMatch(
+            shard ->
+                EraMarks.differ(
+                    eras[shard], entered.at(shard, cut.position(shard), before[shard])));
   }
 }

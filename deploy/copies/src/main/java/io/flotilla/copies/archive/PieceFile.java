@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
@@ -13,6 +14,7 @@ import io.flotilla.copies.line.BadRecord;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Upload;
+import io.flotilla.v1.EraMark;
 import io.flotilla.v1.UserList;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -24,6 +26,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -59,6 +62,10 @@ final class PieceFile {
     void finish(Piece.Tail tail) throws IOException {
       ObjectNode line = JSON.createObjectNode().put("epoch", tail.highestEpoch());
       tail.users().ifPresent(users -> line.put("users", users.toByteArray()));
+      ArrayNode entered = line.putArray("entered");
+      for (EraMark mark : tail.to().entered()) {
+        entered.addArray().add(mark.getShard()).add(mark.getVersion()).add(mark.getEra());
+      }
       out.write(bytes(line.set("to", json(tail.to())).toString()));
       file.write(bytes(checksumLine(out.hash().toString())));
       file.finish();
@@ -109,7 +116,9 @@ final class PieceFile {
           tail.has("users")
               ? Optional.of(UserList.parseFrom(tail.get("users").binaryValue()))
               : Optional.empty();
-      return new Piece.Tail(cut(tail.path("to")), tail.path("epoch").asLong(), users);
+      List<EraMark> entered = Streams.stream(tail.path("entered")).map(PieceFile::mark).toList();
+      return new Piece.Tail(
+          cut(tail.path("to")).withEntered(entered), tail.path("epoch").asLong(), users);
     }
 
     @Override
@@ -146,11 +155,12 @@ final class PieceFile {
       JsonNode positions = json.path("positions");
       try {
         return Cut.of(
-            json.path("cluster").asText(),
-            Instant.parse(json.path("time").asText()),
-            IntStream.range(0, positions.size())
-                .mapToLong(shard -> positions.path(shard).asLong())
-                .toArray());
+                json.path("cluster").asText(),
+                Instant.parse(json.path("time").asText()),
+                IntStream.range(0, positions.size())
+                    .mapToLong(shard -> positions.path(shard).asLong())
+                    .toArray())
+            .withEras(Streams.stream(json.path("eras")).mapToInt(JsonNode::asInt).toArray());
       } catch (DateTimeException malformed) {
         throw new Damaged(path, "a cut has no time");
       }
@@ -162,7 +172,16 @@ final class PieceFile {
         JSON.createObjectNode().put("cluster", cut.cluster()).put("time", cut.time().toString());
     ArrayNode positions = json.putArray("positions");
     Arrays.stream(cut.positions()).forEach(positions::add);
+    Arrays.stream(cut.eras()).forEach(json.putArray("eras")::add);
     return json;
+  }
+
+  private static EraMark mark(JsonNode json) {
+    return EraMark.newBuilder()
+        .setShard(json.path(0).asInt())
+        .setVersion(json.path(1).asLong())
+        .setEra(json.path(2).asInt())
+        .build();
   }
 
   private static String checksumLine(String hash) {

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -62,15 +63,26 @@ final class Pieces {
 
   /**
    * The piece to read first after a backup: the last one that begins at or before {@code cut}, or
-   * else the oldest. It passes over unreadable pieces, so the answer may be too early.
+   * else the oldest. It passes over unreadable pieces, and a clock may have been wrong, so the
+   * answer may be too early.
    */
   long startFor(Cut cut, long last) throws IOException {
+    // The positions go back with the disks, so the times lead the search.
+    Predicate<Cut> isEarlier = from -> !from.time().isAfter(cut.time());
+    long byTime = lastThatBegins(isEarlier, last);
+    Predicate<Cut> isBefore = from -> CutOrder.isAtOrBefore(from, cut);
+    return firstHead(byTime, byTime).map(Piece.Head::from).filter(isBefore).isPresent()
+        ? byTime
+        : lastThatBegins(isBefore, byTime);
+  }
+
+  private long lastThatBegins(Predicate<Cut> isEarlyEnough, long last) throws IOException {
     long low = first();
     long high = last;
     while (low < high) {
       long middle = low + (high - low + 1) / 2;
       Optional<Piece.Head> probe = firstHead(middle, high);
-      if (probe.isPresent() && CutOrder.isAtOrBefore(probe.get().from(), cut)) {
+      if (probe.isPresent() && isEarlyEnough.test(probe.get().from())) {
         low = probe.get().number();
       } else {
         high = middle - 1;

@@ -164,7 +164,10 @@ public final class Replay {
       return true;
     }
     // SAFETY replays-cross-no-gap: if the piece begins later, the changes before it are in no piece
-    boolean isUnbroken = CutOrder.isWithin(piece.from(), reached);
+    boolean isUnbroken = piece.passes(reached);
+    if (!isUnbroken && wasUndoneBeforeBase(piece)) {
+      return true;
+    }
     if (isUnbroken && CutOrder.isAtOrBefore(reached, piece.from())) {
       if (isTooLate(piece.from(), piece)) {
         return false;
@@ -181,6 +184,13 @@ public final class Replay {
     reached = piece.to();
     users = piece.tail().users().or(() -> users);
     return true;
+  }
+
+  /** A backup after the disks went back follows pieces that have higher positions. */
+  private boolean wasUndoneBeforeBase(Piece piece) {
+    return numbers.isEmpty()
+        && piece.to().time().isBefore(base.time())
+        && !CutOrder.haveSameEras(piece.to(), base);
   }
 
   /** Times that leap over the wanted one and soon return came from a clock that was ahead. */
@@ -202,7 +212,17 @@ public final class Replay {
         Stream.concat(times.stepsBack().stream(), CutTimes.stepsBack(backups).stream())
             .filter(any -> !isToLatest())
             .findFirst()
+            .or(this::undoneOrMistimed)
             .map(step -> step + "; check that the restored data is of the moment that you meant");
+  }
+
+  /**
+   * A backup of disks that went back, before any write, is also the start of the undone changes.
+   */
+  private Optional<String> undoneOrMistimed() {
+    return CutTimes.stepBack(base, reached)
+        .filter(any -> !CutOrder.haveSameEras(base, reached))
+        .map(step -> step + " or all disks went back");
   }
 
   private boolean isToLatest() {

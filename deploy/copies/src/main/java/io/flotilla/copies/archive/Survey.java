@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads all pieces that follow the oldest backup, and finds the times that can be restored. */
@@ -20,6 +22,10 @@ public final class Survey {
   private final List<String> problems = new ArrayList<>();
   private final Deque<Cut> backups;
   private final CutTimes times;
+
+  /** The piece at which a restore from each backup begins. */
+  private final Map<Cut, Long> starts = new LinkedHashMap<>();
+
   private Optional<Cut> reached = Optional.empty();
   private long count;
 
@@ -36,7 +42,10 @@ public final class Survey {
     Pieces pieces = new Pieces(series);
     Survey survey = new Survey(backups, pieces);
     long last = pieces.last();
-    long first = backups.isEmpty() ? last + 1 : pieces.startFor(backups.get(0), last);
+    for (Cut backup : backups) {
+      survey.starts.put(backup, pieces.startFor(backup, last));
+    }
+    long first = survey.starts.values().stream().findFirst().orElse(last + 1);
     for (long number = first; number <= last; number++) {
       try {
         survey.take(pieces.read(number, Optional.empty()));
@@ -73,8 +82,11 @@ public final class Survey {
     count++;
     times.note(piece);
     for (Cut cut : List.of(piece.from(), piece.to())) {
-      while (!backups.isEmpty() && CutOrder.isAtOrBefore(backups.element(), cut)) {
-        advance(backups.remove(), isJoined(piece) ? piece.head().reach() : Duration.ZERO);
+      // No cut follows a backup of an undone history, so a later backup takes it along.
+      while (backups.stream().anyMatch(backup -> precedes(backup, cut, piece))) {
+        Cut backup = backups.remove();
+        advance(
+            backup, isJoined(piece) && piece.passes(backup) ? piece.head().reach() : Duration.ZERO);
       }
       if (isJoined(piece) && CutOrder.isAtOrBefore(reached.orElseThrow(), cut)) {
         advance(cut, piece.head().reach());
@@ -82,8 +94,14 @@ public final class Survey {
     }
   }
 
+  private boolean precedes(Cut backup, Cut cut, Piece piece) {
+    return starts.getOrDefault(backup, 0L) <= piece.head().number()
+        && CutOrder.isAtOrBefore(backup, cut)
+        && (piece.passes(backup) || !backup.time().isAfter(cut.time()));
+  }
+
   private boolean isJoined(Piece piece) {
-    return reached.filter(cut -> CutOrder.isWithin(piece.from(), cut)).isPresent();
+    return reached.filter(piece::passes).isPresent();
   }
 
   /** A restore can go to {@code cut}. The cut before it stands for the time {@code reach}. */

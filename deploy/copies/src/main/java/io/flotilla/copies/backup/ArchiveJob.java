@@ -42,6 +42,9 @@ public final class ArchiveJob implements Archiver.Source {
   /** The latest backup so far. The archive may have a gap before it. */
   private Optional<Cut> latest = Optional.empty();
 
+  /** The last backup that was found to lie behind the archive's end, in its history. */
+  private Optional<Cut> passed = Optional.empty();
+
   /** Hears what the job has stored. */
   public interface Listener {
     /** It has added a good backup of this cut. */
@@ -168,6 +171,8 @@ public final class ArchiveJob implements Archiver.Source {
     backupPause = Duration.ZERO;
     // SAFETY reported-cuts-have-a-backup: without one, the archive cannot be restored
     replaceLostBackup();
+    // SAFETY the-latest-backup-is-of-this-history: no later piece leads on from an undone one
+    replaceUndoneBackup(cut);
     listener.archived(cut);
   }
 
@@ -186,5 +191,18 @@ public final class ArchiveJob implements Archiver.Source {
       backUp();
     }
     checkedNames = names;
+  }
+
+  /** An archive that has missed the whole undone history has no gap, but a backup may hold that. */
+  private void replaceUndoneBackup(Cut end) throws IOException {
+    Cut backup = latest.orElseThrow();
+    boolean isBehind = CutOrder.isAtOrBefore(backup, end);
+    boolean isSure = latest.equals(passed) || (isBehind && CutOrder.haveSameEras(backup, end));
+    if (!isSure && seams.await(job.isUndone(backup))) {
+      seams.warn("the latest backup in " + series + " is of another history; taking a new one");
+      backUp();
+    } else if (isBehind) {
+      passed = latest;
+    }
   }
 }

@@ -3,8 +3,13 @@ package io.flotilla.copies.backup;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.archive.Archiver;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Directory;
 import io.flotilla.copies.storage.Place;
@@ -14,6 +19,8 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Takes backups of one cluster. A result may be {@linkplain SavedBackup#flaw marked}.
@@ -26,6 +33,9 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
 
   /** A backup without a cut may have waited for shard 0 in vain already. */
   private static final Duration OUTAGE_WAIT = Duration.ofSeconds(3);
+
+  /** A group that is down must not delay a backup. Without the answer, it is right all the same. */
+  private static final Duration HISTORY_WAIT = Duration.ofSeconds(2);
 
   /** Gives the place at which a copy is completed. */
   private interface Home {
@@ -113,9 +123,36 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       return Optional.empty();
     }
     base.ifPresent(found -> requireCluster(found, cluster));
-    Optional<String> reason = base.flatMap(found -> whyExhausted(found, target));
+    Optional<String> reason =
+        base.flatMap(found -> whyExhausted(found, target).or(() -> whyUndone(found)));
     reason.ifPresent(text -> seams.say("%s: %s; taking a full backup", last.get(), text));
     return base.filter(found -> reason.isEmpty());
+  }
+
+  private Optional<String> whyUndone(SavedBackup base) {
+    return base.cut()
+        .flatMap(cut -> seams.awaitAtMost(isUndone(cut), HISTORY_WAIT))
+        .filter(isUndone -> isUndone)
+        .map(any -> "is of another history, because the cluster has gone back to an older copy");
+  }
+
+  /** Whether the cluster knows that it has lost changes of {@code cut}. */
+  CompletableFuture<Boolean> isUndone(Cut cut) {
+    // The start of a watch checks the history, and needs none of its changes.
+    return client
+        .watch(WatchSpec.prefix("").from(cut.token()))
+        .handle(
+            (watch, failure) -> {
+              if (failure == null) {
+                watch.close();
+                return false;
+              }
+              if (Futures.causeOf(failure) instanceof FlotillaException known
+                  && Archiver.isGap(known)) {
+                return true;
+              }
+              throw new CompletionException(Futures.causeOf(failure));
+            });
   }
 
   private static void requireCluster(SavedBackup backup, String cluster) {

@@ -59,7 +59,11 @@ final class Manifest {
             .put("encoding", encoding);
     coverage
         .cut()
-        .ifPresent(cut -> json.put("time", cut.time().toString()).putPOJO("cut", cut.positions()));
+        .ifPresent(
+            cut ->
+                json.put("time", cut.time().toString())
+                    .putPOJO("cut", cut.positions())
+                    .putPOJO("eras", cut.eras()));
     coverage.noCut().ifPresent(why -> json.put("no_cut", why));
     json.putPOJO("without", coverage.without()).putPOJO("unresolved", coverage.unresolved());
     describe(map, json.putObject("map"));
@@ -86,7 +90,12 @@ final class Manifest {
         StreamSupport.stream(json.path("cut").spliterator(), false)
             .mapToLong(JsonNode::asLong)
             .toArray();
-    return Optional.of(Cut.of(cluster(), Instant.parse(json.path("time").asText()), positions));
+    int[] eras =
+        StreamSupport.stream(json.path("eras").spliterator(), false)
+            .mapToInt(JsonNode::asInt)
+            .toArray();
+    return Optional.of(
+        Cut.of(cluster(), Instant.parse(json.path("time").asText()), positions).withEras(eras));
   }
 
   long highestEpoch() {

@@ -97,11 +97,15 @@ final class Following {
     return standby.record(standby.state()).thenCompose(held -> withView(repair));
   }
 
-  /** Counters fall if the disks go back, and jump to a later epoch at a forced recovery. */
+  /**
+   * Eras differ or counters fall if the disks go back. Counters jump to a later epoch at a forced
+   * recovery.
+   */
   private boolean hasForked(FlotillaException gap, Cut now) {
     WatchToken token = WatchToken.parse(standby.state().getToken());
     long[] known = token.positions(now.cluster(), 0, now.shardCount());
     return gap.code() == Code.FUTURE_VERSION
+        || WatchToken.isOtherHistory(gap)
         || IntStream.range(0, known.length)
             .mapToLong(shard -> now.position(shard) - known[shard])
             .anyMatch(since -> since < 0 || since > Epochs.CHANGES / 2);

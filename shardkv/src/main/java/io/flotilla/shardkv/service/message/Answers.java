@@ -83,7 +83,8 @@ public final class Answers {
         ScanResponse.newBuilder()
             .setMore(page.more())
             .addAllCovered(page.covered())
-            .addAllPositions(page.counters());
+            .addAllPositions(page.tallies().stream().map(tally -> tally.counter()).toList())
+            .addAllEras(page.tallies().stream().map(tally -> tally.eras().current()).toList());
     // The ExpiryGate must see rows that expire, and skips them afterwards.
     boolean isCounted =
         scan.getCountOnly()

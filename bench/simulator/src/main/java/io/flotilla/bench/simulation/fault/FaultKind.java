@@ -76,6 +76,8 @@ public enum FaultKind {
   STARVED_MAJORITY(false),
   /** The run ends with a {@link LastingFault}. */
   LASTING_FAULT(false),
+  /** The run ends with a cluster whose disks are all put back from a copy. */
+  DISKS_GO_BACK(false),
   /** Shards and replicas move, and groups join and leave. */
   MOVES(false);
 

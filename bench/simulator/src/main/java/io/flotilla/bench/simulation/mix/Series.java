@@ -165,8 +165,9 @@ final class Series {
 
   private static Cut cut(JsonNode json) {
     return Cut.of(
-        json.path("cluster").asText(),
-        Instant.parse(json.path("time").asText()),
-        JSON.convertValue(json.path("positions"), long[].class));
+            json.path("cluster").asText(),
+            Instant.parse(json.path("time").asText()),
+            JSON.convertValue(json.path("positions"), long[].class))
+        .withEras(JSON.convertValue(json.path("eras"), int[].class));
   }
 }

@@ -16,6 +16,7 @@ import io.flotilla.bench.simulation.fault.Timeline;
 import io.flotilla.bench.simulation.judge.Judges;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.bench.simulation.mix.Activity;
+import io.flotilla.bench.simulation.mix.DisksGoBack;
 import io.flotilla.bench.simulation.mix.Exclusions;
 import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.LeaseGraces;
@@ -53,7 +54,8 @@ public final class SeedRun {
   static final int CLIENTS = MACHINES * CLIENTS_EACH;
 
   /**
-   * Of so many seeds, one ends with a {@link StarvedMajority} and one with a {@link LastingFault}.
+   * Of so many seeds, one ends with a {@link StarvedMajority}, one with a {@link LastingFault} and
+   * one with {@link DisksGoBack}.
    */
   private static final int ENDINGS = 4;
 
@@ -202,6 +204,9 @@ public final class SeedRun {
       settleForGood();
       boolean areClocksRight = !activities.containsKey(Feature.WRONG_CLOCK);
       run.reached(LastingFault.judge(cluster, truth, areClocksRight).label(), 1);
+    } else if (ending == 1 && exclusions.has(FaultKind.DISKS_GO_BACK)) {
+      DisksGoBack.judge(simulation, cluster.config())
+          .forEach(situation -> run.reached(situation, 1));
     }
   }
 

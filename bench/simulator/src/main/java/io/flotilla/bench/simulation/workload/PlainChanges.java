@@ -3,7 +3,6 @@ package io.flotilla.bench.simulation.workload;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
@@ -68,7 +67,7 @@ public final class PlainChanges {
   private <Q extends MessageLite, T extends MessageLite> PlainResponses<T> open(
       Method<Q, T> method, Q request) {
     node = node % cluster.nodes().size() + 1;
-    String address = ClusterNode.clientAddress(node);
+    String address = cluster.addresses().get(node - 1);
     PlainResponses<T> responses = new PlainResponses<>(cluster.simulation(), method.responses());
     responses.open(listener -> rpc.open(address, method.name(), listener), request);
     return responses;
@@ -129,11 +128,11 @@ public final class PlainChanges {
 
     private FeedEvent eventOf(FeedResponse response) {
       if (response.hasCut()) {
-        long[] positions =
-            WatchToken.parse(response.getCut().getToken())
-                .positions(cluster.id(), 0, cluster.config().shards());
+        WatchToken token = WatchToken.parse(response.getCut().getToken());
+        long[] positions = token.positions(cluster.id(), 0, cluster.config().shards());
         Instant time = Instant.ofEpochMilli(response.getCut().getTimeMs());
-        return new FeedEvent.Resolved(Cut.of(cluster.id(), time, positions));
+        return new FeedEvent.Resolved(
+            Cut.of(cluster.id(), time, positions).withEras(token.eras(0, positions.length)));
       }
       return response.getChangesCount() > 0
           ? new FeedEvent.Changes(response.getChangesList().stream().map(FeedChange::of).toList())

@@ -161,7 +161,7 @@ final class PlainWatchTest extends WatchScene {
     String large = WatchToken.of(cluster, 0, Arrays.copyOf(now, 16_384)).toString();
 
     List<RpcStream> filling = openUntilBusy(ofKey.toBuilder().setToken(large).build());
-    assertThat(filling).as("128 KiB each").hasSizeBetween(500, 512);
+    assertThat(filling).as("192 KiB each").hasSizeBetween(333, 341);
     filling.get(0).close();
     List<RpcStream> prefixes = openUntilBusy(ofAll);
     assertThat(prefixes).isNotEmpty();

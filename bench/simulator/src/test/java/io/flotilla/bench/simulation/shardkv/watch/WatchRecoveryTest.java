@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.shardkv.watch;
 import static io.flotilla.bench.simulation.scene.Outage.SECOND;
 import static io.flotilla.bench.simulation.scene.Outage.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.scene.Outage;
@@ -10,6 +11,8 @@ import io.flotilla.bench.simulation.scene.WatchReader;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
@@ -61,7 +64,11 @@ final class WatchRecoveryTest {
       put(name, "newer");
     }
 
-    WatchReader resumed = read(WatchSpec.key(key).from(readers.get(0).changes.get(0).token()));
+    KeyChange lost = readers.get(0).changes.get(0);
+    WatchSpec ofToken = WatchSpec.key(key).from(lost.token());
+    assertThatThrownBy(() -> outage.await(outage.client.watch(ofToken).thenCompose(Watch::next)))
+        .hasMessageContaining("TOO_OLD");
+    WatchReader resumed = read(WatchSpec.key(key).afterVersion(lost.version()));
     for (WatchReader reader : List.of(readers.get(0), readers.get(1), resumed)) {
       outage.until("the watch ends", () -> reader.failure.isPresent());
       assertThat(reader.failure.orElseThrow().code()).isEqualTo(FlotillaException.Code.TOO_OLD);

@@ -1,0 +1,137 @@
+package io.flotilla.bench.simulation.mix;
+
+import com.google.common.collect.Maps;
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.archive.Moment;
+import io.flotilla.copies.archive.Survey;
+import io.flotilla.sim.Simulation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * An ending in which all disks are put back from a cold copy. The counters then stay behind, reach
+ * the same values or pass them, and no reader or copy may join the two histories. It has a cluster
+ * of its own, because the other judges know only one history.
+ */
+public final class DisksGoBack {
+  private static final int KEYS = 12;
+  private static final int SHARDS = 4;
+  private static final int GROUPS = 2;
+
+  private final RandomGenerator random;
+  private final ForkedCluster site;
+  private final ForkSeries series;
+  private final ForkMirror mirror;
+  private final List<String> situations = new ArrayList<>();
+
+  private DisksGoBack(RandomGenerator random, ForkedCluster site, ForkSeries series) {
+    this.random = random;
+    this.site = site;
+    this.series = series;
+    this.mirror = new ForkMirror(site);
+  }
+
+  /** Runs the ending with the timings of {@code config}, and returns the situations that it met. */
+  public static List<String> judge(Simulation simulation, ClusterConfig config) {
+    RandomGenerator random = simulation.random("disks go back");
+    ClusterConfig shape = config.with(3 + random.nextInt(2), GROUPS).withShards(SHARDS);
+    ForkedCluster site =
+        new ForkedCluster(simulation, shape, /* keepsHistory= */ random.nextBoolean());
+    try (ForkSeries series = new ForkSeries(site)) {
+      DisksGoBack ending = new DisksGoBack(random, site, series);
+      ending.run();
+      return ending.situations;
+    }
+  }
+
+  private void run() {
+    write(drawKeys(), "kept");
+    ForkReaders readers = new ForkReaders(site);
+    series.archive();
+    mirror.catchUp();
+    move();
+    ForkedCluster.Copy copy = site.copy();
+
+    List<String> keys = drawKeys();
+    write(keys, "undone");
+    boolean isMapUndone = maybe("an undone move", this::move);
+    readers.awaitAllChanges();
+    mirror.catchUp();
+    Cut undone = series.archive();
+    Map<String, String> undoneRows = site.rows();
+    maybe("a backup of the undone history", series::backUp);
+    Check.that(
+        !series.hasToldWhy(), "histories: a restart or a move was taken for another history");
+
+    maybe("a stopped archiver", series::stopArchiver);
+    maybe("a stopped mirror", mirror::stop);
+    maybe("readers that are cut off", readers::cutOff);
+    if (isMapUndone) {
+      // docs/run/disks.md: "restart the clients afterwards". They know a map that is undone.
+      series.stopArchiver();
+      mirror.stop();
+      readers.stop();
+    }
+    site.goBack(copy);
+    maybe("the same keys written again", () -> write(keys, "again"));
+    maybe("other keys written", () -> write(drawKeys(), "new"));
+    maybe("a later move", this::move);
+    site.simulation.network().heal();
+
+    readers.judge(undone.token());
+    mirror.catchUp();
+    mirror.stop();
+    mirror.requireSaved(Maps.filterKeys(undoneRows, keys::contains));
+    judgeSeries(undone, undoneRows);
+  }
+
+  private void judgeSeries(Cut undone, Map<String, String> undoneRows) {
+    Cut anew = series.archive();
+    Check.that(series.hasToldWhy(), "histories: the archiver has not said why it starts anew");
+    maybe("an incremental backup", series::backUp);
+    write(drawKeys(), "last");
+    Cut last = series.archive();
+    series.stopArchiver();
+    series.requireRestored(Moment.LATEST, site.rows());
+    List<Survey.Span> spans = series.spans();
+    Check.that(
+        spans.size() == 2
+            && spans.get(1).first().isAfter(undone.time())
+            && !spans.get(1).first().isAfter(anew.time())
+            && spans.get(1).last().isAfter(anew.time()),
+        "histories: %s do not fit the %s and the %s",
+        spans,
+        undone,
+        last);
+    series.requireRestored(new Moment(spans.get(0).last()), undoneRows);
+  }
+
+  private List<String> drawKeys() {
+    return Stream.generate(() -> "key" + random.nextInt(KEYS))
+        .limit(random.nextInt(1, KEYS))
+        .toList();
+  }
+
+  private void move() {
+    site.move(random.nextInt(SHARDS), 1 + random.nextInt(GROUPS));
+  }
+
+  private void write(List<String> keys, String value) {
+
+    keys.forEach(key -> site.put(key, value));
+  }
+
+  private boolean maybe(String situation, Runnable step) {
+    boolean isDrawn = random.nextBoolean();
+    if (isDrawn) {
+      situations.add("disks went back, with " + situation);
+      step.run();
+    }
+    return isDrawn;
+  }
+}

@@ -1,0 +1,324 @@
+package io.flotilla.bench.simulation.shardkv.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.mix.DisksGoBack;
+import io.flotilla.bench.simulation.mix.ForkSeries;
+import io.flotilla.bench.simulation.mix.ForkedCluster;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.client.coordination.PrefixCache;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.request.PublicApi;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.archive.Moment;
+import io.flotilla.shardkv.rules.Eras;
+import io.flotilla.sim.Simulation;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** All disks go back to a copy, and the cluster issues its versions again. */
+@Tag("slow")
+final class OtherHistoryTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final String KEY = "{a}key";
+  private static final int SHARD = KeySlot.shard(ByteString.copyFromUtf8(KEY), 2);
+  private static final WatchSpec ALL = WatchSpec.prefix("");
+  private static final FeedSpec FEED = FeedSpec.all().every(Duration.ofSeconds(1));
+
+  private final Simulation simulation = new Simulation(1);
+  private ForkedCluster site;
+  private FlotillaClient client;
+  private boolean arePollsLost;
+
+  private ForkedCluster.Copy begin(boolean keepsHistory) {
+    site =
+        new ForkedCluster(
+            simulation, ClusterConfig.smallest().with(1, 2).withShards(2), keepsHistory);
+    client = site.cluster.client("reader", Duration.ofSeconds(10));
+    site.put(KEY, "kept");
+    return site.copy();
+  }
+
+  @Test
+  void noReaderOrCopyJoinsTheTwoHistories() {
+    for (long seed = 1; seed <= Long.getLong("flotilla.seeds", 4); seed++) {
+      Simulation each = new Simulation(seed);
+      assertThatCode(() -> DisksGoBack.judge(each, ClusterConfig.drawn(each.random("cluster"))))
+          .as("seed %d", seed)
+          .doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void everyKindOfTokenIsRefusedAtEqualAndAtHigherCounters() {
+    ForkedCluster.Copy copy = begin(false);
+    Watch watch = site.await(client.watch(WatchSpec.key(KEY)));
+    site.put(KEY, "undone");
+    List<WatchToken> tokens =
+        List.of(
+            site.await(watch.next()).get(0).token(),
+            site.await(client.watch(ALL)).token(),
+            WatchToken.parse(site.await(client.scan(Range.prefix("").request())).getWatchToken()),
+            site.await(client.view()).cut().token(),
+            cut().token());
+    site.goBack(copy);
+    for (int writes = 0; writes < 3; writes++) {
+      tokens.forEach(token -> expectGap(client.watch(WatchSpec.key(KEY).from(token))));
+      site.put("{a}other", "new");
+    }
+  }
+
+  @Test
+  void tokensFromBeforeTheCopyAndWithoutErasGoOn() {
+    ForkedCluster.Copy copy = begin(true);
+    Cut before = cut();
+    site.put(KEY, "undone");
+    site.goBack(copy);
+    site.put(KEY, "new");
+    assertThat(firstValue(before.token())).isEqualTo("new");
+    assertThat(firstValue(WatchToken.of(before.cluster(), 0, before.positions()))).isEqualTo("new");
+  }
+
+  @Test
+  void anIdleShardKeepsItsEraThroughElectionsCheckpointsAndMoves() {
+    begin(false);
+    WatchToken token = cut().token();
+    String elsewhere =
+        Stream.of("b", "c", "d", "e")
+            .filter(key -> KeySlot.shard(ByteString.copyFromUtf8(key), 2) != SHARD)
+            .findFirst()
+            .orElseThrow();
+    int gid = site.await(client.admin().query(-1)).shard(1 - SHARD).owner();
+    site.move(SHARD, gid);
+    outliveTheEras(elsewhere);
+    Watch watch = site.await(client.watch(WatchSpec.prefix("{a}").from(token)));
+    site.put(KEY, "next");
+    assertThat(site.await(watch.next())).hasSize(1);
+  }
+
+  @Test
+  void theHistoryOnDiskKnowsErasThatTheShardHasForgotten() {
+    ForkedCluster.Copy copy = begin(true);
+    site.put(KEY, "undone");
+    WatchToken undone = cut().token();
+    site.goBack(copy);
+    site.put(KEY, "new");
+    WatchToken kept = cut().token();
+    outliveTheEras("{a}other");
+    assertThat(firstValue(kept)).isEqualTo("0");
+    WatchToken bare = WatchToken.of(site.cluster.id(), 0, kept.positions(site.cluster.id(), 0, 2));
+    assertThat(firstValue(bare)).isEqualTo("0");
+    expectGap(client.watch(ALL.from(undone)).thenCompose(Watch::next));
+    expectGap(client.watch(WatchSpec.key(KEY).from(undone)).thenCompose(Watch::next));
+  }
+
+  @Test
+  void aTokenInTheMiddleOfAResponseHasItsOwnEra() {
+    begin(true);
+    WatchToken start = cut().token();
+    site.put(KEY, "first");
+    site.copy();
+    site.put(KEY, "second");
+    List<KeyChange> changes = site.await(client.watch(ALL.from(start)).thenCompose(Watch::next));
+    assertThat(firstValue(changes.get(0).token())).isEqualTo("second");
+  }
+
+  @Test
+  void thereAreNoErasWhileANodeIsOfAnOlderRelease() {
+    SimCluster mixed = new SimCluster(simulation, ClusterConfig.smallest());
+    ClusterNode old = mixed.nodes().get(0);
+    old.configure(config -> config.withFeatureLevel(FeatureLevel.FOURTH));
+    old.process().crash(false);
+    old.restart();
+    mixed.bootstrap();
+    mixed.awaitLevel(FeatureLevel.FOURTH);
+    CompletableFuture<Cut> cut =
+        mixed.operator().put(KEY, "1").thenCompose(done -> mixed.operator().cut());
+
+    assertThat(simulation.runUntil(cut::isDone, 20 * SECOND)).isTrue();
+    assertThat(cut.join().eras()).containsOnly(0);
+  }
+
+  @Test
+  void aLeaderKeepsItsEra() {
+    begin(false);
+    site.put(KEY, "1");
+    int[] first = cut().eras();
+    site.put(KEY, "2");
+    assertThat(cut().eras()).isEqualTo(first);
+  }
+
+  @Test
+  void aRunningWatchEndsAlthoughNobodyWrites() {
+    ForkedCluster.Copy copy = begin(false);
+    site.put(KEY, "undone");
+    Watch watch = site.await(client.watch(ALL));
+    site.goBack(copy);
+    expectGap(watch.next());
+  }
+
+  @Test
+  void aFeedResolvesNoCutOfAnotherHistoryAtTheSameCounters() {
+    ForkedCluster.Copy copy = begin(false);
+    site.put(KEY, "undone");
+    Feed feed = site.await(withoutPolls().feed(FEED));
+    site.await(feed.next());
+    arePollsLost = true;
+    site.goBack(copy);
+    site.put(KEY, "new");
+    expectGap(nextCut(feed));
+  }
+
+  @Test
+  void aFeedDoesNotWaitForEverForACutThatWasUndone() {
+    ForkedCluster.Copy copy = begin(false);
+    Feed feed = site.await(withoutPolls().feed(FEED.every(Duration.ofSeconds(8))));
+    site.await(feed.next());
+    arePollsLost = true;
+    site.copy();
+    site.put(KEY, "undone");
+    simulation.runFor(8 * SECOND);
+    site.goBack(copy);
+    arePollsLost = false;
+    expectGap(nextCut(feed));
+  }
+
+  @Test
+  void aCacheWithUndoneRowsHasNotCaughtUp() {
+    ForkedCluster.Copy copy = begin(false);
+    site.put(KEY, "undone");
+    PrefixCache cache = site.await(withoutPolls().coordination().cache(ByteString.EMPTY));
+    arePollsLost = true;
+    site.goBack(copy);
+    simulation.at(5 * SECOND, "polls arrive again", () -> arePollsLost = false);
+    site.await(cache.catchUp(Duration.ofSeconds(30)));
+    assertThat(cache.get(KEY)).contains("kept");
+  }
+
+  @Test
+  void aNewBackupIsNotContinuedByUndonePiecesAroundItsCounters() {
+    begin(true);
+    site.put("larger than the increments", "x".repeat(1_000));
+    ForkedCluster.Copy copy = site.copy();
+    try (ForkSeries series = new ForkSeries(site)) {
+      series.archive();
+      series.stopArchiver();
+      List.of("1", "2", "3").forEach(key -> site.put(KEY + key, "undone"));
+      series.archive();
+      series.stopArchiver();
+      series.backUp();
+      site.goBack(copy);
+      site.put(KEY, "new");
+      series.backUp();
+      assertThat(series.hasToldWhy()).isTrue();
+      series.requireRestored(Moment.LATEST, site.rows());
+      assertThat(series.spans()).hasSize(2);
+    }
+  }
+
+  @Test
+  void anArchiveThatMissedTheUndoneHistoryReplacesItsBackup() {
+    ForkedCluster.Copy copy = begin(true);
+    try (ForkSeries series = new ForkSeries(site)) {
+      series.archive();
+      series.stopArchiver();
+      site.put(KEY, "undone");
+      series.backUp();
+      site.goBack(copy);
+      List.of("1", "2").forEach(key -> site.put(KEY + key, "new"));
+      series.archive();
+      series.requireRestored(Moment.LATEST, site.rows());
+    }
+  }
+
+  /** A client whose new streams of polls lead nowhere while {@link #arePollsLost}. */
+  private FlotillaClient withoutPolls() {
+    return site.cluster.client(
+        "deaf",
+        Duration.ofSeconds(10),
+        rpc ->
+            (Rpc)
+                Proxy.newProxyInstance(
+                    Rpc.class.getClassLoader(),
+                    new Class<?>[] {Rpc.class},
+                    (proxy, method, arguments) -> {
+                      if (arePollsLost
+                          && method.getName().equals("open")
+                          && arguments[1].equals(PublicApi.Watches.POLL.name())) {
+                        arguments[0] = "nowhere:1";
+                      }
+                      return method.invoke(rpc, arguments);
+                    }));
+  }
+
+  /** Writes under more leaders than a shard remembers, and restarts from checkpoints. */
+  private void outliveTheEras(String key) {
+    for (int era = 0; era <= Eras.EARLIER_MAX + 1; era++) {
+      site.put(key, String.valueOf(era));
+      site.copy();
+    }
+    site.put(key, "last");
+    ClusterNode node = site.cluster.nodes().get(0);
+    node.execute(
+        () ->
+            node.operations()
+                .orElseThrow()
+                .groups()
+                .forEach(group -> group.raft().checkpoint(() -> {})));
+    simulation.runFor(SECOND);
+    site.copy();
+  }
+
+  private static CompletableFuture<FeedEvent> nextCut(Feed feed) {
+    return feed.next()
+        .thenCompose(
+            event ->
+                event instanceof FeedEvent.Resolved
+                    ? CompletableFuture.completedFuture(event)
+                    : nextCut(feed));
+  }
+
+  private Cut cut() {
+    return site.await(client.cut());
+  }
+
+  private String firstValue(WatchToken from) {
+    return site.await(client.watch(ALL.from(from)).thenCompose(Watch::next))
+        .get(0)
+        .value()
+        .orElseThrow()
+        .toStringUtf8();
+  }
+
+  private void expectGap(CompletableFuture<?> call) {
+    site.until("the gap", call::isDone);
+    assertThatThrownBy(call::join)
+        .cause()
+        .hasMessageContaining("is of another history")
+        .isInstanceOfSatisfying(
+            FlotillaException.class,
+            gap -> assertThat(gap.code()).isEqualTo(FlotillaException.Code.TOO_OLD));
+  }
+}
