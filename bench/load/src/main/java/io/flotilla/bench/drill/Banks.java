@@ -13,11 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -27,6 +32,7 @@ import java.util.stream.IntStream;
 final class Banks {
   static final String PREFIX = "bank/";
   static final int COUNT = 10;
+  private static final String RECEIPT = PREFIX + "receipt-";
   private static final int ACCOUNTS_EACH = 10;
   private static final long TOTAL_EACH = ACCOUNTS_EACH * Ledger.OPENING_BALANCE;
   private static final int AMOUNT_MAX = 100;
@@ -48,7 +54,7 @@ final class Banks {
         random.ints(0, ACCOUNTS_EACH).distinct().limit(2).mapToObj(accounts(bank)::get).toList();
     Ledger.Transfer transfer =
         new Ledger.Transfer(
-            PREFIX + "receipt-" + receipts.incrementAndGet(),
+            RECEIPT + receipts.incrementAndGet(),
             pair.get(0),
             pair.get(1),
             1 + random.nextInt(AMOUNT_MAX));
@@ -116,6 +122,20 @@ final class Banks {
         .findFirst()
         .ifPresent(receipt -> problems.add("the acknowledged " + receipt + " is missing"));
     return problems;
+  }
+
+  /** The receipts that a text names. */
+  static Set<String> receiptsIn(String text) {
+    return Pattern.compile(RECEIPT + "\\d+")
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** A disaster has taken these receipts, so they must be absent whatever their clients heard. */
+  void lose(Set<String> lost) {
+    ledger.lose(lost);
   }
 
   /** Whether any transfer and any audit were answered. */

@@ -21,6 +21,7 @@ public enum Drill {
   TRANSFERS("money is transferred during kills, moves and partitions", true),
   BACKUP("backups are taken during transfers, kills and moves, and then restored", true),
   STANDBY("the primary is lost, and its standby is promoted", true),
+  SWITCH_OVER("the clients follow to a standby and back, also after a disaster", true),
   REDIS("Redis clients join in, while shards move and servers are killed", true),
   FULL_DISK("the disks fill up, and deleting or a new node makes room", true);
 
@@ -69,7 +70,7 @@ public enum Drill {
 
   /** Whether the nodes must keep the history of the feed on disk. */
   public boolean needsHistory() {
-    return this == BACKUP;
+    return this == BACKUP || this == SWITCH_OVER;
   }
 
   /** Whether the nodes need the Redis port. */
@@ -105,6 +106,7 @@ public enum Drill {
       case TRANSFERS -> Transfers.play(stage);
       case BACKUP -> Backups.play(stage);
       case STANDBY -> StandbyDrill.play(stage);
+      case SWITCH_OVER -> SwitchOverDrill.play(stage);
       case REDIS -> RedisDrill.play(stage);
       case FULL_DISK -> FullDisk.play(stage);
     }

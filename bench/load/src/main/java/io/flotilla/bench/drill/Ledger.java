@@ -4,6 +4,7 @@ import io.flotilla.sim.history.OpStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -22,9 +23,14 @@ final class Ledger {
   record Transfer(String receipt, String from, String to, long amount) {}
 
   private final Map<Transfer, OpStatus> transfers = new ConcurrentHashMap<>();
+  private final Set<String> lost = ConcurrentHashMap.newKeySet();
 
   void add(Transfer transfer, OpStatus status) {
     transfers.put(transfer, status);
+  }
+
+  void lose(Set<String> receipts) {
+    lost.addAll(receipts);
   }
 
   long count(OpStatus status) {
@@ -44,7 +50,11 @@ final class Ledger {
     transfers.forEach(
         (transfer, status) -> {
           int times = times(transfer, stored);
-          if (times < (status == OpStatus.OK ? 1 : 0)
+          if (lost.contains(transfer.receipt())) {
+            if (times > 0) {
+              problems.add(transfer + " is listed as lost, but has its receipt");
+            }
+          } else if (times < (status == OpStatus.OK ? 1 : 0)
               || times > (status == OpStatus.FAIL ? 0 : 1)) {
             problems.add(
                 transfer + " ended as " + status.word() + " and has " + times + " receipts");

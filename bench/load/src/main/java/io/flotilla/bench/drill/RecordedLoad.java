@@ -61,6 +61,7 @@ public final class RecordedLoad implements AutoCloseable {
   private StepMeter meter = new StepMeter(System.nanoTime());
   private Optional<FinalReads> finalReads = Optional.empty();
   private boolean isStopping;
+  private long stoppedNanos;
   private int running;
   private int names;
   private long begun;
@@ -170,12 +171,15 @@ public final class RecordedLoad implements AutoCloseable {
     return onLoop(this::allKeys);
   }
 
-  /** Stops clients from starting operations, and returns the current time. */
+  /** Stops clients from starting operations, and returns when that was first asked. */
   public long stop() {
     return onLoop(
         () -> {
-          isStopping = true;
-          return loop.nanoTime();
+          if (!isStopping) {
+            isStopping = true;
+            stoppedNanos = loop.nanoTime();
+          }
+          return stoppedNanos;
         });
   }
 

@@ -11,11 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
@@ -26,8 +24,6 @@ import java.util.stream.IntStream;
 final class StandbyDrill {
   private static final int TOKEN_KEYS = 32;
   private static final long TOKEN_PAUSE_MILLIS = 20;
-  private static final long POLL_MILLIS = 100;
-  private static final Duration CATCH_UP_MAX = Duration.ofMinutes(2);
 
   private final Stage stage;
   private final Toolbox tools;
@@ -35,14 +31,14 @@ final class StandbyDrill {
   private final FlotillaClient standby;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicLong highestToken = new AtomicLong();
-  private Optional<Future<?>> mirror = Optional.empty();
-  private volatile String lastWords = "";
+  private final MirrorService mirror;
 
   private StandbyDrill(Stage stage, String endpoint, FlotillaClient standby) throws IOException {
     this.stage = stage;
     this.tools = stage.site().toolbox();
     this.endpoint = endpoint;
     this.standby = standby;
+    this.mirror = new MirrorService(stage, String.join(",", stage.site().endpoints()), endpoint);
   }
 
   static void play(Stage stage) throws IOException {
@@ -56,6 +52,7 @@ final class StandbyDrill {
         drill.run();
       } finally {
         drill.threads.shutdownNow();
+        drill.mirror.close();
       }
     }
   }
@@ -67,15 +64,17 @@ final class StandbyDrill {
         stage,
         transfers -> {
           banks.add(transfers.banks());
-          catchUp();
+          mirror.catchUp(standby);
           MovesAmongKills faults = new MovesAmongKills(stage);
           do {
             faults.killOne();
             disturbStandby();
           } while (stage.goesOn());
           owed.addAll(transfers.banks().acknowledged());
-          catchUp();
-          losePrimary();
+          mirror.catchUp(standby);
+          // A mirror would demote the returning primary, whose clients must stay there.
+          mirror.kill();
+          losePrimary(stage, endpoint);
         });
     Map<String, String> copy = new FinalChecks(stage, standby).export(Banks.PREFIX);
     banks
@@ -88,54 +87,21 @@ final class StandbyDrill {
   private void disturbStandby() throws IOException {
     RecordedLoad.Fault fault = stage.fault("a crash of the standby, and a kill of its mirror");
     tools.crash(endpoint);
-    catchUp();
-    mirror.ifPresent(running -> running.cancel(true));
-    keepMirror();
+    mirror.catchUp(standby);
+    mirror.kill();
+    mirror.keep();
     fault.over();
   }
 
-  /** Starts the mirror if it does not run, as a service manager would. */
-  private void keepMirror() {
-    if (mirror.filter(running -> !running.isDone()).isEmpty()) {
-      String from = String.join(",", stage.site().endpoints());
-      Runnable command =
-          () ->
-              lastWords =
-                  tools
-                      .flotilla(
-                          "mirror", "--from", from, "--endpoints", endpoint, "--interval", "500ms")
-                      .err();
-      mirror = Optional.of(threads.submit(command));
-    }
-  }
-
-  /** Waits for two cuts, because the first may have been asked for before this call. */
-  private void catchUp() throws IOException {
-    Instant end = Instant.now().plus(CATCH_UP_MAX);
-    long moment = System.currentTimeMillis();
-    for (int cuts = 0; cuts < 2; stage.holdFully(POLL_MILLIS)) {
-      if (Instant.now().isAfter(end)) {
-        throw new IOException("the standby does not catch up; the mirror last said: " + lastWords);
-      }
-      keepMirror();
-      long reached = stage.ask(() -> standby.reservations().first()).getMomentMs();
-      if (reached > moment) {
-        moment = reached;
-        cuts++;
-      }
-    }
-  }
-
   /** The primary returns after the promotion, because the drill ends with checks of its history. */
-  private void losePrimary() throws IOException {
-    RecordedLoad.Fault fault =
-        stage.fault("the loss of the primary and the mirror, and the promotion");
+  static void losePrimary(Stage stage, String standby) throws IOException {
+    RecordedLoad.Fault fault = stage.fault("the loss of the primary, and the promotion");
     for (int node : stage.site().nodes()) {
       stage.site().kill(node);
     }
-    mirror.ifPresent(running -> running.cancel(true));
     Instant lost = Instant.now();
-    Toolbox.Outcome promotion = tools.flotilla("ctl", "promote", "--endpoints", endpoint);
+    Toolbox.Outcome promotion =
+        stage.site().toolbox().flotilla("ctl", "promote", "--endpoints", standby);
     if (promotion.exit() == 0) {
       stage.note(
           String.format(

@@ -8,6 +8,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.Outcome;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,7 +81,8 @@ final class DrillToolbox implements Toolbox, AutoCloseable {
   public String newCluster() throws IOException {
     int number = clusters.size();
     Path home = ground.dir().resolve("spare" + number);
-    Layout layout = new Layout(1, 2, 1, SHARDS, home, ground.basePort() + PORT_OFFSET + number);
+    int basePort = ground.basePort() + PORT_OFFSET + number;
+    Layout layout = new Layout(1, 2, 1, SHARDS, home, basePort, false, ground.settings());
     Playground cluster = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
     clusters.add(cluster);
     cluster.start(line -> {});

@@ -128,7 +128,7 @@ public record Analysis(
     for (int i = 0; i < faults.size(); i++) {
       FaultLine fault = faults.get(i);
       long from = fault.call();
-      long to = i + 1 < faults.size() ? faults.get(i + 1).call() : end;
+      long to = i + 1 < faults.size() ? faults.get(i + 1).call() : Math.max(from, end);
       List<OperationTiming> open =
           operations.stream().filter(each -> each.call() < to && each.returned() >= from).toList();
       costs.add(
