@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -233,14 +234,7 @@ final class Driver {
 
   /** Runs a load in turns without a ramp, for as long as an event takes in another thread. */
   Turns during(Event event, Store store, Load load) throws Exception {
-    FutureTask<?> task =
-        new FutureTask<>(
-            () -> {
-              event.run();
-              return true;
-            });
-    Thread thread = new Thread(task, "event");
-    thread.start();
+    Future<?> task = start("event", event);
     try {
       List<LoadReport> reports = new ArrayList<>();
       do {
@@ -249,8 +243,20 @@ final class Driver {
       task.get();
       return new Turns(reports);
     } finally {
-      thread.interrupt();
+      task.cancel(true);
     }
+  }
+
+  /** Runs an event in a new thread. */
+  static Future<?> start(String name, Event event) {
+    FutureTask<?> task =
+        new FutureTask<>(
+            () -> {
+              event.run();
+              return true;
+            });
+    new Thread(task, name).start();
+    return task;
   }
 
   /** Makes {@code count} calls, some at a time. */

@@ -25,6 +25,7 @@ enum Part {
   SCANS,
   DELETES,
   STANDBY,
+  SWITCHES,
   SIZES,
   FAILOVER,
   SPACE,
@@ -54,6 +55,7 @@ enum Part {
       case SCANS -> EventParts.scans(lab, section);
       case DELETES -> EventParts.deletes(lab, section);
       case STANDBY -> StandbyPart.measure(lab, section);
+      case SWITCHES -> SwitchesPart.measure(lab, section);
       case SIZES -> SizeParts.data(lab, section);
       case FAILOVER -> EventParts.failover(lab, section);
       case SPACE -> SpacePart.measure(lab, section);

@@ -63,7 +63,8 @@ final class StandbyPart {
     section.add(table);
   }
 
-  private static long moment(Cluster standby) {
+  /** The moment of its primary that a standby has recorded; 0 during a full copy. */
+  static long moment(Cluster standby) {
     return standby.client.reservations().first().join().getMomentMs();
   }
 }

@@ -7,6 +7,7 @@
  * ├ StartPart, PeersPart, ...       one measurement each; a name in the plural has several alike
  * └ Lab                             what a part works with
  *   ├ Site, Linux                   owns processes and files; reads /proc
+ *   ├ CountingRelay                 counts the traffic of a command
  *   └ Driver                        warms stores up, and lets loads take turns
  *     └ Load, Turns, Results        what is called; the figures of one load; those of several
  * Store                             running servers and their clients
