@@ -192,19 +192,22 @@
     <allow pkg="java.nio.file"/>
     <allow pkg="java.nio.channels"/>
     <allow pkg="java.util.concurrent.locks"/>
-    <!-- No cycles: each of cluster, fault, workload, mix and seed uses only those before it. -->
+    <!-- No cycles: each of cluster, fault, workload, sites, mix and seed uses only those before it. -->
     <subpackage name="simulation">
       <subpackage name="cluster">
-        <disallow pkg="io\.flotilla\.bench\.simulation\.(fault|workload|mix|seed)" regex="true"/>
+        <disallow pkg="io\.flotilla\.bench\.simulation\.(fault|workload|sites|mix|seed)" regex="true"/>
       </subpackage>
       <subpackage name="copies">
         <allow class="java\.nio\.file\.\w+Exception" regex="true"/>
-        <disallow pkg="io\.flotilla\.bench\.simulation\.(fault|workload|mix|seed)" regex="true"/>
+        <disallow pkg="io\.flotilla\.bench\.simulation\.(fault|workload|sites|mix|seed)" regex="true"/>
       </subpackage>
       <subpackage name="fault">
-        <disallow pkg="io\.flotilla\.bench\.simulation\.(workload|mix|seed)" regex="true"/>
+        <disallow pkg="io\.flotilla\.bench\.simulation\.(workload|sites|mix|seed)" regex="true"/>
       </subpackage>
       <subpackage name="workload">
+        <disallow pkg="io\.flotilla\.bench\.simulation\.(sites|mix|seed)" regex="true"/>
+      </subpackage>
+      <subpackage name="sites">
         <disallow pkg="io\.flotilla\.bench\.simulation\.(mix|seed)" regex="true"/>
       </subpackage>
       <subpackage name="mix">

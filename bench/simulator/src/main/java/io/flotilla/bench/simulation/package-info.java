@@ -5,6 +5,7 @@
  * <pre>
  * seed      runs whole clusters from their seeds
  * mix       the features that a seed draws
+ * sites     two clusters that take turns as the primary
  * workload  the clients and the operator
  * fault     injects and repairs faults
  * cluster   the nodes, over simulated seams

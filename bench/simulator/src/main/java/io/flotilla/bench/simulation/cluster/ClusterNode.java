@@ -259,6 +259,12 @@ public final class ClusterNode {
     serverWrapper = wrapper;
   }
 
+  /** The same, around the earlier wrappers. */
+  public void wrapServerMore(UnaryOperator<RpcServer> wrapper) {
+    UnaryOperator<RpcServer> earlier = serverWrapper;
+    serverWrapper = server -> wrapper.apply(earlier.apply(server));
+  }
+
   /** Refuses to be the third node of a detour from now on. */
   public void stopRelaying() {
     isRelaying = false;

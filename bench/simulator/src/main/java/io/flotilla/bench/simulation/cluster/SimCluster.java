@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A simulated cluster, initialized and configured with the calls an operator would use. One thread.
@@ -90,6 +91,13 @@ public final class SimCluster {
 
   public List<ClusterNode> nodes() {
     return nodes;
+  }
+
+  /** The machines of its nodes and of its operator. */
+  public List<SimNode> machines() {
+    return Stream.concat(
+            nodes.stream().map(ClusterNode::process), Stream.of(simulation.node(site + "operator")))
+        .toList();
   }
 
   /** The operator's client. Like the commands, it never follows to a successor. */

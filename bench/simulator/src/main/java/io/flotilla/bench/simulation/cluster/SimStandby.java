@@ -23,6 +23,7 @@ public final class SimStandby {
   private final SimCluster primary;
   private final SimCluster standby;
   private int processes;
+  private boolean withUsers;
 
   /**
    * A command on a machine of its own.
@@ -56,6 +57,11 @@ public final class SimStandby {
 
   public SimCluster cluster() {
     return standby;
+  }
+
+  /** Later commands carry the users over, as they do between clusters with TLS. */
+  public void carryUsers() {
+    withUsers = true;
   }
 
   /** Starts {@code flotilla mirror}. */
@@ -131,7 +137,7 @@ public final class SimStandby {
         machine.loop("mirror"),
         primary::trueMillis,
         interval,
-        false,
+        withUsers,
         lostWrites,
         listener);
   }

@@ -7,6 +7,8 @@
  * ├ ClusterNode, RunningNode           one server; one life of its process
  * └ ClusterInit, FailFastListener      the first start; a listener for nodes that must not fail
  * ReplicaObserver, ReplicaViews        show the replicas to the judges
+ * OpenedMachines                       reports each state machine that opens
+ * SimStandby                           a second cluster, and the commands between the two
  * TappedWire, MoveTap, InterceptedRpc  observe what a node or a client sends
  * CutRounds                            intercepts the rounds of cuts, and checks their limits
  * RelaySwitch                          turns the detours through a node off

@@ -25,6 +25,12 @@ public interface Activity {
   /** Judges what the model does not, and {@linkplain Run#reached counts} what has happened. */
   void judge(Run run, ReferenceModel model);
 
+  /**
+   * Does what the model could not follow, under a judge of its own. The cluster has settled, nobody
+   * restarts its nodes, and it must be settled again afterwards.
+   */
+  default void afterVerdict(Run run) {}
+
   /** The run is over, perhaps by a failure. Frees what the garbage collector cannot. */
   default void close() {}
 }

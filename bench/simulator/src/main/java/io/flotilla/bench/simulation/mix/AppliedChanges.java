@@ -1,21 +1,18 @@
 package io.flotilla.bench.simulation.mix;
 
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.OpenedMachines;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Allowances;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.service.OpenGroup;
-import io.flotilla.shardkv.service.Operations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -42,12 +39,10 @@ public final class AppliedChanges {
   private final SimCluster cluster;
   private final Ledger ledger;
   private final Allowances allowances;
-  private final Set<KvMachine> known = new LinkedHashSet<>();
   private final Map<Place, List<Copy>> copies = new LinkedHashMap<>();
   private final Map<Integer, Progress> furthest = new TreeMap<>();
   private final List<BiConsumer<ClusterNode, KvMachine>> openListeners = new ArrayList<>();
   private final long[] bytesByNode;
-  private final long[] tasksByNode;
   private Optional<StoredChanges> stored = Optional.empty();
 
   public AppliedChanges(SimCluster cluster) {
@@ -55,8 +50,7 @@ public final class AppliedChanges {
     this.allowances = new Allowances(cluster.config().shards());
     this.ledger = new Ledger(cluster::trueMillis);
     this.bytesByNode = new long[cluster.nodes().size() + 1];
-    this.tasksByNode = new long[cluster.nodes().size() + 1];
-    cluster.simulation().afterEveryEvent(() -> cluster.nodes().forEach(this::listen));
+    OpenedMachines.report(cluster, this::listen);
   }
 
   public Ledger ledger() {
@@ -98,27 +92,18 @@ public final class AppliedChanges {
         .toList();
   }
 
-  private void listen(ClusterNode node) {
-    if (tasksByNode[node.id()] == node.process().tasks()) {
-      return;
-    }
-    tasksByNode[node.id()] = node.process().tasks();
-    for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
-      KvMachine machine = group.machine();
-      if (known.add(machine)) {
-        machine.listeners().onKey(ledger.listener(() -> machine.applied().index()));
-        machine
-            .listeners()
-            .onKey(
-                (shard, key, version, previous, after, isExpired) ->
-                    copied(
-                        node,
-                        new Place(shard, version),
-                        key.size() + after.map(row -> row.value().size()).orElse(0)));
-        machine.listeners().onTransactions(shard -> locksChanged(machine, shard));
-        openListeners.forEach(listener -> listener.accept(node, machine));
-      }
-    }
+  private void listen(ClusterNode node, KvMachine machine) {
+    machine.listeners().onKey(ledger.listener(() -> machine.applied().index()));
+    machine
+        .listeners()
+        .onKey(
+            (shard, key, version, previous, after, isExpired) ->
+                copied(
+                    node,
+                    new Place(shard, version),
+                    key.size() + after.map(row -> row.value().size()).orElse(0)));
+    machine.listeners().onTransactions(shard -> locksChanged(machine, shard));
+    openListeners.forEach(listener -> listener.accept(node, machine));
   }
 
   private void copied(ClusterNode node, Place place, int bytes) {

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The rows of a second cluster, which a mirror or a restore has filled.
+ * The rows of a second cluster, which a restore has filled.
  *
  * @param readMillis the true time just after they were read
  */

@@ -28,7 +28,7 @@ public final class Run {
    * docs/use/clients.md: "A call is retried until its deadline". This only ends a run that hangs,
    * so it is longer than every deadline of the features.
    */
-  private static final long WAIT_NANOS_MAX = 60_000_000_000L;
+  static final long WAIT_NANOS_MAX = 60_000_000_000L;
 
   private static final long LOOK_NANOS = 200_000_000L;
 

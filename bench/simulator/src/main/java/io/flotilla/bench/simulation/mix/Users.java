@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Receipts;
 import io.flotilla.bench.simulation.model.ReferenceModel;
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
  * the second tag during the faults. The model sees to it that a refused call has no effect.
  */
 final class Users implements Activity {
+  static final Grant ADMIN = grant(Grant.Role.ADMIN, ByteString.EMPTY);
+
   private static final String USER = "ada";
   private static final long STALE_MILLIS = 5_000;
   private static final long MILLI = 1_000_000;
@@ -51,9 +54,14 @@ final class Users implements Activity {
 
   @Override
   public void install(Run run) {
-    for (ClusterNode node : run.cluster.nodes()) {
+    admit(run.cluster, gate);
+  }
+
+  /** Makes the nodes log in the user of {@code gate}, from their next start on. */
+  static void admit(SimCluster cluster, UserGate gate) {
+    for (ClusterNode node : cluster.nodes()) {
       node.checkUsers(new UsersConfig(STALE_MILLIS * MILLI, MILLI, 0));
-      node.wrapServer(server -> gate.server(server, node));
+      node.wrapServerMore(server -> gate.server(server, node));
     }
   }
 
@@ -65,9 +73,10 @@ final class Users implements Activity {
         IntStream.range(0, 3)
             .mapToObj(at -> MixedKeys.prefix(tags.get((first + at) % tags.size())))
             .toList();
-    add(run, "root", List.of(grant(Grant.Role.ADMIN, ByteString.EMPTY)));
+    add(run, run.cluster, "root", List.of(ADMIN));
     add(
         run,
+        run.cluster,
         USER,
         List.of(
             grant(Grant.Role.WRITE, ByteString.copyFromUtf8(Receipts.PREFIX)),
@@ -77,13 +86,13 @@ final class Users implements Activity {
     run.load.addClient(USER, gate::client);
   }
 
-  private static void add(Run run, String name, List<Grant> grants) {
+  static void add(Run run, SimCluster cluster, String name, List<Grant> grants) {
     UserChange.Builder change = UserChange.newBuilder().setName(name);
     change.getAddBuilder().addAllGrants(grants);
-    run.await(run.cluster.operator().admin().changeUser(change.build()));
+    run.await(cluster.operator().admin().changeUser(change.build()));
   }
 
-  private static Grant grant(Grant.Role role, ByteString prefix) {
+  static Grant grant(Grant.Role role, ByteString prefix) {
     return Grant.newBuilder().setRole(role).setPrefix(prefix).build();
   }
 

@@ -12,7 +12,8 @@
  * ├ Feeds, JudgedFeed, Route                 feeds; library or plain gRPC, and the judge of gaps
  * ├ Archives, Series, Restores               backups and the archive; their store; their judge
  * ├ Repairs                                  judges dry runs, and restores that only add keys
- * ├ Standbys, CopiedRows                     a mirror; the judge of a second cluster's rows
+ * ├ CopiedRows                               judges the rows of a restored cluster
+ * ├ Standbys                                 sets up a second site, with its users and clients
  * ├ ListTransactions, TransactIds            transactions on keys of their own
  * ├ RedisClients                             clients of the Redis port, on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds

@@ -49,6 +49,7 @@ public final class Ledger {
   private Consumer<Change> listener = change -> {};
   private final List<List<Change>> entries = new ArrayList<>();
   private final Map<Integer, List<Change>> shards = new TreeMap<>();
+  private boolean isClosed;
 
   /**
    * @param clock the true wall time
@@ -74,6 +75,11 @@ public final class Ledger {
   /** Whether {@code key} is that of a lock. No other key of a run has this text. */
   public static boolean isOfLock(ByteString key) {
     return key.toStringUtf8().contains("/{lock-");
+  }
+
+  /** Ignores all later changes, whose versions may jump. */
+  public void close() {
+    isClosed = true;
   }
 
   /** The current moment. */
@@ -121,6 +127,9 @@ public final class Ledger {
         long previous,
         Optional<Row> after,
         boolean isExpired) {
+      if (isClosed) {
+        return;
+      }
       if (applying != applied.getAsLong()) {
         applying = applied.getAsLong();
         entry = NONE;

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Keys, rows and times in the messages of failures. */
-final class Texts {
+public final class Texts {
   private static final int VALUE_BYTES_MAX = 32;
 
   /** Runs start at a multiple of this time, so the rest is the time of the timeline. */
@@ -17,11 +17,11 @@ final class Texts {
 
   private Texts() {}
 
-  static String of(ByteString bytes) {
+  public static String of(ByteString bytes) {
     return bytes.substring(0, Math.min(bytes.size(), VALUE_BYTES_MAX)).toStringUtf8();
   }
 
-  static String of(Optional<Row> row) {
+  public static String of(Optional<Row> row) {
     return row.map(Texts::of).orElse("absent");
   }
 

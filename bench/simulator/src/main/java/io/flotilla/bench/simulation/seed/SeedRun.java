@@ -196,12 +196,12 @@ public final class SeedRun {
     recover();
     judge();
     compareReplicas();
+    settleForGood();
+    activities.values().forEach(activity -> activity.afterVerdict(run));
     long ending = simulation.seed() % ENDINGS;
     if (ending == 0 && exclusions.has(FaultKind.STARVED_MAJORITY)) {
-      settleForGood();
       new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
     } else if (ending == 2 && exclusions.has(FaultKind.LASTING_FAULT)) {
-      settleForGood();
       boolean areClocksRight = !activities.containsKey(Feature.WRONG_CLOCK);
       run.reached(LastingFault.judge(cluster, truth, areClocksRight).label(), 1);
     } else if (ending == 1 && exclusions.has(FaultKind.DISKS_GO_BACK)) {

@@ -5,13 +5,16 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.View;
+import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.serial.Effect;
+import io.flotilla.sim.history.serial.ListTransaction;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
@@ -22,7 +25,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /** Makes random calls on {@link ListKeys}, and describes their effects for the history. */
 final class ListCalls {
@@ -34,7 +36,25 @@ final class ListCalls {
    * @param answer its effects, each atomic; only a scan has several
    * @param branches what it may have done if there is no answer
    */
-  record Call(CompletableFuture<List<Effect>> answer, List<Effect> branches) {}
+  record Call(CompletableFuture<List<Effect>> answer, List<Effect> branches) {
+    /** Why it has failed; empty if it was answered. The call must have ended. */
+    Optional<Throwable> failure() {
+      return answer.handle((effects, failure) -> Optional.ofNullable(failure)).join();
+    }
+
+    /** What it adds to the history. The call must have ended. */
+    List<ListTransaction> history(String name, long begun, long ended) {
+      Optional<FlotillaException.Code> code = failure().map(WorkloadClient::codeOf);
+      if (code.isEmpty()) {
+        return answer.join().stream()
+            .map(effect -> new ListTransaction(name, begun, ended, OpStatus.OK, List.of(effect)))
+            .toList();
+      }
+      OpStatus status =
+          code.get() == FlotillaException.Code.UNKNOWN_OUTCOME ? OpStatus.UNKNOWN : OpStatus.FAIL;
+      return List.of(new ListTransaction(name, begun, ended, status, branches));
+    }
+  }
 
   /** A way to send a transaction. */
   interface Sender {
@@ -57,7 +77,7 @@ final class ListCalls {
       case 2 -> append(store);
       case 3 -> scan(store);
       case 4 -> snapshot(sender, keys.draw(random, random.nextInt(2, 5)));
-      case 5 -> snapshot(sender, ListKeys.PLACES);
+      case 5 -> snapshot(sender, keys.places);
       case 6, 7 -> relocate(sender);
       case 8, 9 -> atomically(store);
       default -> transaction(sender, keys.draw(random, random.nextInt(2, 5)));
@@ -79,16 +99,16 @@ final class ListCalls {
 
   private CompletableFuture<List<Effect>> readAll(View view) {
     Map<ByteString, VersionedValue> found = new TreeMap<>(KeyOrder.UNSIGNED);
-    Range range = Range.prefix(ListKeys.PREFIX).pageSize(random.nextInt(1, 6));
+    Range range = Range.prefix(keys.prefix).pageSize(random.nextInt(1, 6));
     CompletableFuture<?> reads = pages(view, random.nextBoolean() ? range : range.reverse(), found);
-    for (String place : ListKeys.PLACES) {
+    for (String place : keys.places) {
       ByteString key = copyFromUtf8(place);
       reads =
           reads
               .thenCompose(done -> view.getVersioned(key))
               .thenAccept(row -> row.ifPresent(value -> found.put(key, value)));
     }
-    List<String> all = Stream.concat(keys.names().stream(), ListKeys.PLACES.stream()).toList();
+    List<String> all = keys.all();
     return reads.thenApply(
         done ->
             List.of(NOTHING.reading(keys.saw(all, key -> Optional.ofNullable(found.get(key))))));
@@ -127,7 +147,7 @@ final class ListCalls {
 
   /** Extends the moving list and stores it under another key, if it is as last seen. */
   private Call relocate(Sender sender) {
-    List<String> places = ListKeys.PLACES;
+    List<String> places = keys.places;
     String from =
         places.stream().filter(key -> lastValue(key).isPresent()).findFirst().orElse(places.get(0));
     String to =
@@ -208,8 +228,8 @@ final class ListCalls {
     int limit = keys.names().size();
     return new Call(
         store
-            .scan(copyFromUtf8(ListKeys.PREFIX), limit, Optional.empty())
-            .thenApply(page -> PageRead.of(keys.names(), ListKeys.PREFIX, "", limit, page))
+            .scan(copyFromUtf8(keys.prefix), limit, Optional.empty())
+            .thenApply(page -> PageRead.of(keys.names(), keys.prefix, "", limit, page))
             .thenApply(rows -> rows.stream().map(row -> read(row.key(), row.value())).toList()),
         List.of());
   }

@@ -16,21 +16,25 @@ import java.util.stream.Stream;
  * The keys of the transaction workload, and the values that clients last saw. Each value is a list.
  *
  * <p>One list is stored under a different key after each write. That covers deletes and reads of
- * absent keys: a snapshot of its {@link #PLACES} must find it exactly once.
+ * absent keys: a snapshot of its {@link #places} must find it exactly once.
  */
 final class ListKeys {
-  static final String PREFIX = "t-";
-
   /** The name of the moving list in the history. */
   static final String MOVING = "moving";
 
-  static final List<String> PLACES = List.of("m-1", "m-2", "m-3");
+  final String prefix;
+  final List<String> places;
 
   private final List<String> names;
   private final Map<String, VersionedValue> seen = new TreeMap<>();
 
-  /** Draws 4 to 11 keys, of which at least two share a shard. Fewer keys give more conflicts. */
-  ListKeys(RandomGenerator random) {
+  /**
+   * Draws 4 to 11 keys that begin with {@code space}, of which at least two share a shard. Fewer
+   * keys give more conflicts.
+   */
+  ListKeys(RandomGenerator random, String space) {
+    this.prefix = space + "t-";
+    this.places = List.of(space + "m-1", space + "m-2", space + "m-3");
     this.names =
         Stream.concat(
                 Stream.of("{tag}1", "{tag}2"),
@@ -39,7 +43,7 @@ final class ListKeys {
                     .distinct()
                     .limit(random.nextInt(2, 10))
                     .mapToObj(Integer::toString))
-            .map(PREFIX::concat)
+            .map(prefix::concat)
             .sorted()
             .toList();
   }
@@ -47,6 +51,11 @@ final class ListKeys {
   /** The keys of the lists that stay in place, in ascending order. */
   List<String> names() {
     return names;
+  }
+
+  /** The same and the places of the moving list. */
+  List<String> all() {
+    return Stream.concat(names.stream(), places.stream()).toList();
   }
 
   /** Draws {@code count} different keys, at most 4. */
@@ -70,14 +79,14 @@ final class ListKeys {
     List<String> moving = new ArrayList<>();
     for (String key : keys) {
       Effect.Read read = saw(key, result.apply(ByteString.copyFromUtf8(key)));
-      if (PLACES.contains(key)) {
+      if (places.contains(key)) {
         // A list that is in two places shows its elements twice.
         moving.addAll(read.elements());
       } else {
         reads.add(read);
       }
     }
-    if (keys.containsAll(PLACES)) {
+    if (keys.containsAll(places)) {
       reads.add(new Effect.Read(MOVING, moving));
     }
     return reads;

@@ -5,8 +5,6 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.sim.Simulation;
-import io.flotilla.sim.history.OpStatus;
-import io.flotilla.sim.history.serial.ListTransaction;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,23 +53,7 @@ final class TransactionClient {
             .handle(
                 (effects, failure) -> {
                   pending.remove(id);
-                  long now = simulation.now();
-                  if (failure == null) {
-                    effects.forEach(
-                        effect ->
-                            recorder.add(
-                                new ListTransaction(id, begun, now, OpStatus.OK, List.of(effect))));
-                  } else {
-                    boolean isUnknown =
-                        WorkloadClient.codeOf(failure) == FlotillaException.Code.UNKNOWN_OUTCOME;
-                    recorder.add(
-                        new ListTransaction(
-                            id,
-                            begun,
-                            now,
-                            isUnknown ? OpStatus.UNKNOWN : OpStatus.FAIL,
-                            call.branches()));
-                  }
+                  call.history(id, begun, simulation.now()).forEach(recorder::add);
                   return Optional.ofNullable(failure);
                 })
             .thenAccept(then)

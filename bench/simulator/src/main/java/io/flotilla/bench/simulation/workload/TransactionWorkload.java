@@ -65,7 +65,7 @@ public final class TransactionWorkload {
     this.callers = Math.min(CALLERS, callersMax);
     this.random = simulation.random("transactions");
     this.lateSteps = new LateSteps(cluster);
-    this.keys = new ListKeys(random);
+    this.keys = new ListKeys(random, "");
     this.calls = new ListCalls(keys, random);
     this.unary =
         new UnaryTransport(
@@ -149,8 +149,8 @@ public final class TransactionWorkload {
     }
     // A call that begins at the very end of another counts as concurrent with it.
     simulation.runFor(MILLI);
-    List<String> all = Stream.concat(keys.names().stream(), ListKeys.PLACES.stream()).toList();
-    last.record(calls.snapshot(last.store()::transact, all), TransactionWorkload::requireAnswer);
+    last.record(
+        calls.snapshot(last.store()::transact, keys.all()), TransactionWorkload::requireAnswer);
     awaitCalls();
   }
 

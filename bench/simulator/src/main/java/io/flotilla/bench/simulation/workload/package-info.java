@@ -13,6 +13,7 @@
  * TransactionWorkload                            transactions on lists
  * ├ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
  * └ LateSteps                                    their delayed and repeated steps
+ * FollowingLoad                                  the same calls, by clients that follow a successor
  * RedisWorkload                                  clients of the Redis port
  * └ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
  * PlainChanges, PlainResponses                   watches and feeds without the library

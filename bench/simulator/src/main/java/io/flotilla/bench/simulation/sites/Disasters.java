@@ -1,0 +1,136 @@
+package io.flotilla.bench.simulation.sites;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import io.flotilla.bench.simulation.sites.Site.Change;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.mirror.Promotion;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** The episodes in which a site is lost. Each ends when it has returned as the other's standby. */
+record Disasters(
+    RandomGenerator random,
+    SitesJudge judge,
+    Operator operator,
+    Troubles troubles,
+    Applications applications,
+    List<Situation> reached) {
+  /** About how often a command changes the reservations. */
+  private static final int INTERVAL_STEPS = 3;
+
+  private static final int PROMOTION_STEPS = 6;
+  private static final int HAND_OVER_STEPS = 8;
+  private static final int WAY_BACK_STEPS = 6;
+
+  /** What has become of a primary whose standby is promoted. */
+  private enum Fate {
+    DEAD,
+    /** Its clients still reach it. */
+    CUT_OFF,
+    HEALTHY
+  }
+
+  /** The standby is promoted, and the old primary is fenced as soon as a command reaches it. */
+  void lostPrimary() {
+    Site old = judge.primary();
+    Site successor = judge.standby();
+    Fate fate = Fate.values()[random.nextInt(Fate.values().length)];
+    begin();
+    troubles.awaitStep(operator.keepMirror(), INTERVAL_STEPS);
+    long comparisons = operator.comparisons();
+    WatchToken fork = promote(old, fate);
+    Check.that(
+        fate != Fate.HEALTHY || old.isClosed(), "fencing: the promotion has left %s open", old);
+    troubles.repair();
+    if (operator.runningMirror().isPresent() && !old.isClosed()) {
+      operator.await("the mirror fences the old primary", old::isClosed);
+      reached.add(Situation.OLD_PRIMARY_FENCED_BY_THE_MIRROR);
+    }
+    JudgedLosses losses = goBack(successor);
+    List<Change> lost = old.after(fork).stream().filter(change -> !change.isCopied()).toList();
+    losses.requireOnly(lost);
+    if (operator.comparisons() == comparisons) {
+      losses.requireAll(lost);
+      reached.addAll(Collections.nCopies(losses.size(), Situation.LOST_WRITE_FOUND_IN_THE_HISTORY));
+    } else {
+      losses.requireLastValues(lost);
+      reached.addAll(Collections.nCopies(losses.size(), Situation.LOST_WRITE_FOUND_BY_COMPARING));
+    }
+  }
+
+  /** A fault meets the first attempt. Returns the cut of the old primary at which the two part. */
+  private WatchToken promote(Site old, Fate fate) {
+    Site successor = judge.other(old);
+    applications.load().hurry();
+    Job<?> first = operator.promote(successor, false);
+    befall(old, fate);
+    troubles.awaitStep(first, PROMOTION_STEPS);
+    troubles.strike(first, successor);
+    operator.awaitEnd(first);
+    troubles.revive(successor);
+    Job<Optional<Promotion.Reached>> second = operator.promote(successor, false);
+    befall(old, fate);
+    operator.require(second);
+    Check.that(successor.isOpen(), "promotion: it has ended before %s is open", successor);
+    Optional<Promotion.Reached> reached = second.end().join();
+    Check.that(reached.isPresent(), "promotion: the standby was at no cut");
+    judge.requirePrefix(reached.orElseThrow().token());
+    return reached.orElseThrow().token();
+  }
+
+  private void befall(Site site, Fate fate) {
+    if (fate == Fate.DEAD) {
+      site.machines().forEach(machine -> machine.crash(true));
+    } else if (fate == Fate.CUT_OFF) {
+      troubles.cutLink(site);
+    }
+  }
+
+  /** The standby dies in a switch-over, perhaps promoted. Only force opens the primary again. */
+  void lostSuccessor() {
+    Site old = judge.primary();
+    Site successor = judge.standby();
+    begin();
+    Job<?> job = operator.switchOver(old);
+    operator.await("the primary is demoted", old::isDemoted);
+    troubles.awaitStep(job, HAND_OVER_STEPS, successor::isOpen);
+    job.kill();
+    befall(successor, Fate.DEAD);
+    Check.that(
+        !operator.succeeds(operator.promote(old, false)),
+        "one primary: %s has opened without force",
+        old);
+    operator.require(operator.promote(old, true));
+    Check.that(old.isOpen(), "liveness: force does not lead back to a writable cluster");
+    troubles.repair();
+    goBack(old);
+    reached.add(Situation.LOST_SUCCESSOR_OVERRULED);
+  }
+
+  private void begin() {
+    applications.beginDisaster();
+    judge.beginDisaster();
+    applications.load().hurry();
+  }
+
+  /** A fault meets the first mirror. The judge compares the sites at the cut of the next. */
+  private JudgedLosses goBack(Site survivor) {
+    JudgedLosses losses = new JudgedLosses();
+    operator.killAll();
+    applications.load().hurry();
+    Job<?> first = operator.mirror(survivor, Optional.of(losses.file()));
+    troubles.awaitStep(first, WAY_BACK_STEPS);
+    troubles.strike(first, troubles.anySite());
+    troubles.repair();
+    first.kill();
+    operator.awaitCut(operator.mirror(survivor, Optional.of(losses.file())));
+    judge.endDisaster(survivor);
+    applications.endDisaster();
+    // The next mirror has no such file, and so exits if a planned episode loses a write.
+    operator.killAll();
+    return losses;
+  }
+}

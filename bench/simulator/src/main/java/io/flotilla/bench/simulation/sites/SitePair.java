@@ -1,0 +1,100 @@
+package io.flotilla.bench.simulation.sites;
+
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ObjLongConsumer;
+import java.util.random.RandomGenerator;
+
+/** A cluster and its standby, from the first copy to the last switch-over. */
+public final class SitePair {
+  /** The keys of the clients that follow the primary begin with this. */
+  public static final String PREFIX = "site/";
+
+  private static final int EPISODES = 3;
+
+  private final Simulation simulation;
+  private final RandomGenerator random;
+  private final Site home;
+  private final SitesJudge judge;
+  private final Operator operator;
+  private final Troubles troubles;
+
+  /** Neither cluster may have had a write yet. */
+  public SitePair(SimCluster primary, SimStandby standby, RandomGenerator random) {
+    this.simulation = primary.simulation();
+    this.random = random;
+    this.home = new Site(primary, /* isPrimary= */ true);
+    this.judge = new SitesJudge(home, new Site(standby.cluster(), /* isPrimary= */ false));
+    this.operator = new Operator(standby, judge, Duration.ofMillis(random.nextLong(300, 1_500)));
+    this.troubles = new Troubles(simulation, random, judge, operator);
+  }
+
+  /** Starts or kills a mirror, or harms the standby. The primary has faults of its own. */
+  public void disturb() {
+    int choice = random.nextInt(10);
+    if (choice == 0 || operator.running().isEmpty()) {
+      operator.mirror(home, Optional.empty());
+    } else if (choice == 1) {
+      operator.killAll();
+    } else if (choice == 2) {
+      troubles.crashNode(judge.standby());
+    } else if (choice <= 4) {
+      troubles.moveShard(judge.standby());
+    }
+  }
+
+  /** At how many cuts the keys of the two sites were compared. */
+  public long judgedCuts() {
+    return operator.judgedCuts();
+  }
+
+  /** Ends all commands, so that none is at work while the first cluster alone is judged. */
+  public void rest() {
+    operator.killAll();
+  }
+
+  /**
+   * Plays drawn episodes on the repaired clusters. The first one then is the primary again, and the
+   * second is gone.
+   *
+   * @param clients they follow the primary
+   * @param counter gets each situation, and how often it was reached
+   */
+  public void play(List<FlotillaClient> clients, ObjLongConsumer<String> counter) {
+    troubles.repair();
+    operator.awaitCut(operator.keepMirror());
+    judge.watchRoles();
+    Applications applications = new Applications(simulation, clients);
+    List<Situation> reached = new ArrayList<>();
+    Switches switches = new Switches(random, judge, operator, troubles, applications, reached);
+    Disasters disasters = new Disasters(random, judge, operator, troubles, applications, reached);
+    for (int episode = 0; episode < EPISODES; episode++) {
+      switch (random.nextInt(12)) {
+        case 0, 1, 2 -> disasters.lostPrimary();
+        case 3 -> disasters.lostSuccessor();
+        case 4 -> switches.demoted();
+        case 5, 6, 7 -> switches.contested();
+        default -> switches.troubled();
+      }
+      applications.load().requireService();
+      operator.awaitCut(operator.keepMirror());
+      applications.load().viewCopy(judge.standby().cluster.operator());
+    }
+    if (!judge.primary().equals(home)) {
+      switches.calm();
+    }
+    applications.finish();
+    rest();
+    judge.standby().machines().forEach(machine -> machine.crash(false));
+    for (Situation situation : Situation.values()) {
+      counter.accept(situation.label(), Collections.frequency(reached, situation));
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.flotilla.bench.simulation.sites;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.sites.Site.Change;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.shardkv.store.row.Row;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The promises that hold over both clusters. */
+final class SitesJudge implements Site.Listener {
+  /** A node's time may be this far ahead of the true time, as in the model's "never early". */
+  private static final long EARLY_MILLIS_MAX = 15;
+
+  private record Version(ByteString key, long number) {}
+
+  private final Map<Version, ByteString> values = new LinkedHashMap<>();
+  private final List<Cut> cuts = new ArrayList<>();
+  private Site primary;
+  private Site standby;
+
+  /** The keys with which the primary took over, and the other site's highest version then. */
+  private Contents inherited = new Contents(List.of());
+
+  private long floor;
+  private boolean isDisaster;
+
+  SitesJudge(Site primary, Site standby) {
+    this.primary = primary;
+    this.standby = standby;
+  }
+
+  /** The site that has last begun to take writes. */
+  Site primary() {
+    return primary;
+  }
+
+  Site standby() {
+    return standby;
+  }
+
+  Site other(Site site) {
+    return site.equals(primary) ? standby : primary;
+  }
+
+  List<Site> sites() {
+    return List.of(primary, standby);
+  }
+
+  /** Judges the roles from now on. The standby must have reached a cut. */
+  void watchRoles() {
+    primary.changes().forEach(change -> change.row().ifPresent(row -> served(change.key(), row)));
+    sites().forEach(site -> site.listen(this));
+  }
+
+  /** From now on a site may open beside the other, and without its last writes. */
+  void beginDisaster() {
+    isDisaster = true;
+  }
+
+  void endDisaster(Site survivor) {
+    standby = other(survivor);
+    primary = survivor;
+    isDisaster = false;
+    Check.that(primary.isOpen() && standby.isClosed(), "one primary: it is not %s alone", primary);
+  }
+
+  @Override
+  public void opened(Site site) {
+    Check.that(isDisaster || other(site).isClosed(), "one primary: both sites take writes");
+    if (site.equals(standby)) {
+      standby = primary;
+      primary = site;
+      inherited = new Contents(site.changes());
+      inherited.forEach(this::served);
+      floor = standby.changes().stream().mapToLong(Change::version).max().orElse(0);
+      if (!isDisaster) {
+        Contents left = new Contents(standby.changes());
+        Check.that(!left.hasLeasedKeys(), "switch-over: %s still has leased keys", standby);
+        inherited.requireCopyOf(left, nowMillis(), "switch-over");
+      }
+    }
+  }
+
+  @Override
+  public void changed(Site site, Change change) {
+    if (change.isOwn() && change.row().isPresent()) {
+      served(change.key(), change.row().get());
+      Check.that(
+          site.equals(standby) || change.version() > floor,
+          "versions of two sites: %s, and the other site had reached %d",
+          change,
+          floor);
+    }
+  }
+
+  /** A client may read a version at one site, and write by that version at the other. */
+  private void served(ByteString key, Row row) {
+    ByteString first = values.computeIfAbsent(new Version(key, row.counter()), any -> row.value());
+    Check.that(
+        first.equals(row.value()),
+        "versions of two sites: version %d of %s names two values",
+        row.counter(),
+        key.toStringUtf8());
+  }
+
+  /**
+   * A command says that the other site is at this cut.
+   *
+   * @param isThere whether no other command can have changed that site since
+   */
+  void reached(Cut cut, boolean isThere) {
+    cuts.add(cut);
+    if (isThere) {
+      Site source = cut.cluster().equals(primary.cluster.id()) ? primary : standby;
+      new Contents(other(source).changes())
+          .requireCopyOf(new Contents(source.upTo(cut.token())), nowMillis(), "standby");
+    }
+  }
+
+  /** The cuts of a site that the other has reached. */
+  List<Cut> cutsOf(Site source) {
+    return cuts.stream().filter(cut -> cut.cluster().equals(source.cluster.id())).toList();
+  }
+
+  /** The primary must have begun with its predecessor's history up to {@code fork}. */
+  void requirePrefix(WatchToken fork) {
+    for (Cut cut : cutsOf(standby)) {
+      Check.that(fork.hasReached(cut.token()), "promotion: the standby has lost the %s", cut);
+    }
+    inherited.requireCopyOf(new Contents(standby.upTo(fork)), nowMillis(), "promotion");
+  }
+
+  private long nowMillis() {
+    return primary.cluster.trueMillis() + EARLY_MILLIS_MAX;
+  }
+}

@@ -1,0 +1,109 @@
+package io.flotilla.bench.simulation.sites;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** The planned episodes. Each begins with a mirror that runs, and ends with one writable site. */
+record Switches(
+    RandomGenerator random,
+    SitesJudge judge,
+    Operator operator,
+    Troubles troubles,
+    Applications applications,
+    List<Situation> reached) {
+  /** About how often a command changes the reservations. */
+  private static final int SWITCH_STEPS = 18;
+
+  private static final int DEMOTION_STEPS = 4;
+
+  /** No call of a client may fail, nothing is copied, and the mirror must turn round. */
+  void calm() {
+    Site from = judge.primary();
+    Job<?> mirror = operator.keepMirror();
+    long comparisons = operator.comparisons();
+    applications.load().takeFailures();
+    operator.require(switchOver(from));
+    Check.that(judge.other(from).isOpen(), "switch-over: it has ended before the standby is open");
+    operator.awaitCut(mirror);
+    Check.that(operator.comparisons() == comparisons, "switch-over: all keys were read");
+    List<Throwable> failures = applications.load().takeFailures();
+    Check.that(failures.isEmpty(), "switch-over: calls of clients have failed: %s", failures);
+    int turns = applications.lockTurns();
+    operator.await("the lock is won at the successor", () -> applications.lockTurns() > turns);
+  }
+
+  /** A fault meets a switch-over. */
+  void troubled() {
+    Job<?> job = switchOver(judge.primary());
+    troubles.awaitStep(job, SWITCH_STEPS);
+    troubles.strike(job, troubles.anySite());
+    operator.awaitEnd(job);
+    leadBack();
+  }
+
+  /** A second operator switches too, in either direction, or opens the demoted primary again. */
+  void contested() {
+    Site from = judge.primary();
+    Job<?> job = switchOver(from);
+    troubles.awaitStep(job, SWITCH_STEPS);
+    troubles.stall(job);
+    boolean undoes = from.isDemoted() && judge.other(from).isClosed() && random.nextInt(3) > 0;
+    Job<?> rival =
+        undoes ? undo(from) : operator.switchOver(random.nextInt(4) > 0 ? from : judge.other(from));
+    reached.add(undoes ? Situation.UNDO_BESIDE_A_SWITCH_OVER : Situation.TWO_SWITCH_OVERS_AT_ONCE);
+    operator.awaitEnd(rival);
+    operator.awaitEnd(job);
+    leadBack();
+  }
+
+  /** A fault meets a demotion that names no successor. */
+  void demoted() {
+    applications.load().hurry();
+    Job<?> job = operator.demote(judge.primary());
+    troubles.awaitStep(job, DEMOTION_STEPS);
+    troubles.strike(job, judge.primary());
+    operator.awaitEnd(job);
+    leadBack();
+  }
+
+  /**
+   * If no site takes all writes, the operator goes on or back. Only one of the two may be refused.
+   */
+  private void leadBack() {
+    troubles.repair();
+    if (judge.primary().isOpen()) {
+      return;
+    }
+    Site old = judge.standby().isDemoted() ? judge.standby() : judge.primary();
+    Supplier<Job<?>> on = () -> switchOver(old);
+    Supplier<Job<?>> back = () -> undo(old);
+    boolean goesOn = random.nextBoolean();
+    if (!operator.succeeds((goesOn ? on : back).get())) {
+      operator.require((goesOn ? back : on).get());
+    }
+    Check.that(judge.primary().isOpen(), "liveness: no command leads back to a writable cluster");
+    reached.add(old.isOpen() ? Situation.DEMOTION_UNDONE : Situation.SWITCH_OVER_RESUMED);
+  }
+
+  /**
+   * At a standby the same command is the promotion of a disaster. So the other commands end once
+   * they have won the race, before they make this site a standby.
+   */
+  private Job<?> undo(Site demoted) {
+    List<Job<?>> others = operator.running();
+    Job<?> job = operator.promote(demoted, false);
+    operator.await("a site opens", () -> !job.isRunning() || judge.other(demoted).isOpen());
+    if (job.isRunning()) {
+      others.forEach(Job::kill);
+    }
+    return job;
+  }
+
+  private Job<?> switchOver(Site from) {
+    applications.load().hurry();
+    return operator.switchOver(from);
+  }
+}
