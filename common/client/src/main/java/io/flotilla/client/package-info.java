@@ -52,6 +52,8 @@ package io.flotilla.client;
 // and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
 // start the calls that Admission has room for. Flushes waits for the writes, and Listeners reports
 // the calls of a variant that is observed. LastRevokes frees the locks of a client that closes.
+// Follower chooses the cluster, by the rules of Ancestry and by what Survey, its Scouts and Probes
+// find out.
 //
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   atomically    runs an application's function until it commits

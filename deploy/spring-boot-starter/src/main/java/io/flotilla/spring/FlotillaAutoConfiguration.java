@@ -2,6 +2,7 @@ package io.flotilla.spring;
 
 import io.flotilla.client.CallListener;
 import io.flotilla.client.ClientConfig;
+import io.flotilla.client.ClusterListener;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.blocking.BlockingStore;
@@ -27,7 +28,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
 
-/** The client and its blocking store. Every {@link CallListener} bean observes the client. */
+/**
+ * The client and its blocking store. Every {@link CallListener} and {@link ClusterListener} bean
+ * observes the client.
+ */
 @AutoConfiguration
 @EnableConfigurationProperties(FlotillaProperties.class)
 public final class FlotillaAutoConfiguration {
@@ -47,12 +51,19 @@ public final class FlotillaAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(KeyValueStore.class)
   FlotillaClient flotillaClient(
-      FlotillaProperties properties, ObjectProvider<CallListener> listeners) {
+      FlotillaProperties properties,
+      ObjectProvider<CallListener> listeners,
+      ObjectProvider<ClusterListener> changes) {
     // A test must never fall back to the real cluster.
     FlotillaProperties.require(
         properties.testKit() == FlotillaProperties.TestKit.NONE,
         "flotilla.test-kit needs the dependency io.flotilla:flotilla-testkit");
-    return connect(properties.config(), listeners);
+    FlotillaClient client = connect(properties.config(), listeners);
+    // The beans are looked up late, so that they may depend on the client.
+    client.onClusterChange(
+        (from, to, isSuccessor) ->
+            changes.orderedStream().forEach(bean -> bean.changed(from, to, isSuccessor)));
+    return client;
   }
 
   @Bean

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -23,6 +24,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param token a token, instead of both
  * @param cache the settings of the cache manager
  * @param testKit the store of the test kit to use instead of the endpoints
+ * @param clusterId the id of the expected cluster; the client uses only it and its successors
  */
 @ConfigurationProperties("flotilla")
 public record FlotillaProperties(
@@ -35,8 +37,27 @@ public record FlotillaProperties(
     @DefaultValue("") String password,
     @DefaultValue("") String token,
     @DefaultValue Cache cache,
-    @DefaultValue("none") TestKit testKit) {
+    @DefaultValue("none") TestKit testKit,
+    @DefaultValue("") String clusterId) {
   static final String CACHE_PREFIX = "cache/";
+
+  @ConstructorBinding
+  public FlotillaProperties {}
+
+  /** Properties that name no cluster. */
+  public FlotillaProperties(
+      List<String> endpoints,
+      Duration deadline,
+      String ca,
+      String cert,
+      String key,
+      String user,
+      String password,
+      String token,
+      Cache cache,
+      TestKit testKit) {
+    this(endpoints, deadline, ca, cert, key, user, password, token, cache, testKit, "");
+  }
 
   /**
    * The settings of the cache manager.
@@ -69,7 +90,7 @@ public record FlotillaProperties(
     require(
         user.isEmpty() == password.isEmpty(), "set flotilla.user and flotilla.password together");
     require(user.isEmpty() || token.isEmpty(), "set flotilla.user or flotilla.token, not both");
-    ClientConfig config = ClientConfig.of(endpoints).withDeadline(deadline);
+    ClientConfig config = ClientConfig.of(endpoints).withDeadline(deadline).withCluster(clusterId);
     if (ca.isEmpty()) {
       require((cert + user + token).isEmpty(), "a certificate or a login needs flotilla.ca");
       return config;
