@@ -4,6 +4,7 @@ import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -24,6 +25,10 @@ final class Ancestry {
   void learn(Lineage own) {
     promotions = Math.max(promotions, own.getPromotions());
     family.addAll(own.getPredecessorsList());
+  }
+
+  List<String> predecessors() {
+    return family.stream().filter(member -> !member.equals(cluster)).toList();
   }
 
   /** Whether the other cluster has held the same data, before this one or after it. */

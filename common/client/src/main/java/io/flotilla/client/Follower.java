@@ -108,7 +108,12 @@ final class Follower implements MapWatch.Guide {
   }
 
   @Override
-  public void stillWatching() {
+  public List<String> predecessors() {
+    return home.predecessors();
+  }
+
+  @Override
+  public void suspectSuccessor() {
     if (lastProbe.isDone()) {
       lastProbe = Probes.send(core, options);
     }

@@ -12,6 +12,7 @@ import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -53,8 +54,13 @@ public final class MapWatch {
     /** Whether the watch takes an answer of {@code cluster} from {@code address}. */
     boolean admits(String address, String cluster);
 
-    /** Is called after each poll while the client has watches, and so every few seconds. */
-    default void stillWatching() {}
+    /** See {@link MapWatch#suspectSuccessor}. */
+    default void suspectSuccessor() {}
+
+    /** See {@link MapWatch#predecessors}. */
+    default List<String> predecessors() {
+      return List.of();
+    }
   }
 
   private final ClientSeams seams;
@@ -158,6 +164,18 @@ public final class MapWatch {
     return cluster;
   }
 
+  /** The ids of the clusters whose data this one is known to continue. */
+  @Internal
+  public List<String> predecessors() {
+    return guide.predecessors();
+  }
+
+  /** A replica, which may lag, has said that the cluster has a successor. */
+  @Internal
+  public void suspectSuccessor() {
+    guide.suspectSuccessor();
+  }
+
   /** Why there is no map yet, for error messages. */
   public String cause() {
     return endpoints.cause();
@@ -219,9 +237,6 @@ public final class MapWatch {
       }
       failures = 0;
       pollLater(hadMap && hasNews);
-      if (hadMap && isFollowing.getAsBoolean()) {
-        guide.stillWatching();
-      }
     } else {
       pollElsewhere(address);
     }

@@ -9,8 +9,9 @@ import io.flotilla.v1.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An old primary still serves views and watches. So a client that follows adds a probe to them: a
- * read of no key, which needs no right, and which a cluster with a successor refuses.
+ * An old primary still serves views and watches. So a client that follows probes before each view,
+ * and when a poll hints at a successor. A probe is a read of no key, which needs no right, and
+ * which a cluster with a successor refuses.
  */
 final class Probes {
   private Probes() {}

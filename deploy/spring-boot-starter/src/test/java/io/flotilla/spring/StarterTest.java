@@ -122,6 +122,15 @@ final class StarterTest {
         fake.withClassLoader(new FilteredClassLoader(FakeFlotilla.class)), "flotilla-testkit");
   }
 
+  @Test
+  void theIdOfTheClusterReachesTheClient() {
+    fake.withPropertyValues("flotilla.cluster-id=east")
+        .run(
+            context ->
+                assertThat(context.getBean(FlotillaProperties.class).config().cluster())
+                    .isEqualTo("east"));
+  }
+
   private static void assertRefused(ApplicationContextRunner runner, String cause) {
     runner.run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(cause));
   }

@@ -91,8 +91,11 @@ public final class Calls {
     router.forget();
     sessions.forget();
     for (PendingCall call : pending.entries()) {
+      if (call.isDone()) {
+        continue;
+      }
       // SAFETY open-writes-stay-behind: the next cluster may have their effect, but not their ids
-      if (!call.isDone() && call.mayHaveHappened()) {
+      if (call.mayHaveHappened()) {
         fail(call, call.failure(reason));
       }
     }

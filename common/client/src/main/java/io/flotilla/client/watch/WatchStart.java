@@ -52,9 +52,18 @@ final class WatchStart {
     deadline.cancel();
   }
 
+  private boolean isOfPredecessor(WatchToken token) {
+    return client.routes().maps().predecessors().stream()
+        .anyMatch(former -> token.isOfClusterOf(WatchToken.of(former, 0)));
+  }
+
   private void run(int attempts) {
     if (client.routes().map().isEmpty()) {
       watcher.later(attempts, () -> run(attempts + 1));
+      return;
+    }
+    if (spec.token().filter(this::isOfPredecessor).isPresent()) {
+      watcher.fail(FlotillaException.Code.TOO_OLD, "the token is of a former primary");
       return;
     }
     shards = spec.shards(client.routes().map().get().shardCount());

@@ -108,13 +108,21 @@ final class ClusterChoiceTest {
     sites.redirects.put(ALIAS, address(a));
     FlotillaClient client = sites.client(a, ClientConfig.of(List.of(ALIAS)));
     sites.await(client.get("k"));
-    // The two clusters issue the same ids, and these writers take those that come next at b.
-    for (int writer = 0; writer < 4; writer++) {
-      sites.await(sites.client(a, at(a)).increment("k", 1));
-    }
     sites.redirects.put(ALIAS, address(b));
 
-    assertThat(sites.await(client.increment("k", 1))).isEqualTo(5);
+    assertThat(sites.await(client.increment("k", 1))).isEqualTo(1);
+    assertThat(sites.issuers).startsWith(address(b)).endsWith(address(a));
+  }
+
+  @Test
+  void aFormerPrimaryIsNotUsedEvenAtTheAddressOfItsSuccessor() {
+    sites.promote(b, sites.copy(a, b));
+    FlotillaClient client = sites.client(a, at(a, b));
+    sites.await(client.put("k", "b"));
+    sites.redirects.put(address(b), address(a));
+    machine(b).crash(false);
+
+    assertThat(sites.failure(client.get("k"))).hasMessageContaining("not to the cluster b-sim");
   }
 
   /** Each starts at a random endpoint. */

@@ -191,6 +191,8 @@ final class FollowTest {
     assertThat(sites.failure(watch.next()).code()).isEqualTo(Code.TOO_OLD);
     assertThat(sites.failure(repeat(feed::next)).code()).isEqualTo(Code.TOO_OLD);
     sites.until(() -> cache.get("k0").equals(Optional.of("new")));
+    assertThat(sites.failure(client.watch(WatchSpec.prefix("k").from(watch.token()))).code())
+        .isEqualTo(Code.TOO_OLD);
   }
 
   @Test

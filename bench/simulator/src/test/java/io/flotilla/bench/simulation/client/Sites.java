@@ -43,6 +43,9 @@ final class Sites {
   /** Where an address leads for the clients' new requests and streams, if not to its own node. */
   final Map<String, String> redirects = new TreeMap<>();
 
+  /** The nodes that the clients have asked for a session, in order. */
+  final List<String> issuers = new ArrayList<>();
+
   private boolean dropsAnswers;
   private long floor;
 
@@ -172,7 +175,11 @@ final class Sites {
     @Override
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-      rpc.ask(redirects.getOrDefault(address, address), method, request, timeoutNanos, reply);
+      String node = redirects.getOrDefault(address, address);
+      if (method.endsWith("/OpenSession")) {
+        issuers.add(node);
+      }
+      rpc.ask(node, method, request, timeoutNanos, reply);
     }
 
     @Override
