@@ -10,8 +10,10 @@ import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.message.Succession;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.v1.Operation;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
 import java.util.List;
@@ -192,6 +194,10 @@ final class Polls {
         poll.eras.reach(i, response.getPositions(i), era.getAsInt());
       }
     }
+    Operation read = Operation.newBuilder().setShard(poll.shard(0)).build();
+    replicaOf(poll)
+        .flatMap(here -> Succession.refusalOfRead(here.group.machine(), read))
+        .ifPresent(refused -> response.setHasSuccessor(refused.getRefusal().hasLineage()));
     return poll.eras.finish(response);
   }
 

@@ -95,6 +95,9 @@ final class Routes {
 
   /** Takes the hints in the response of {@code asked}, a member of {@code gid}. */
   void learn(int gid, NodeAddress asked, PollResponse response) {
+    if (response.getHasSuccessor()) {
+      maps.suspectSuccessor();
+    }
     if (response.getIsLeader()) {
       response.getAbsentList().forEach(this::hint);
       return;
