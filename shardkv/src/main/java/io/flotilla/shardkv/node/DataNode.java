@@ -74,6 +74,7 @@ public final class DataNode {
     this.scope = new Scope(seams.loop());
     this.server = new LoopServer(seams.loop(), seams.server());
     List<String> controllers = controllersOf(node);
+    String cluster = node.identity().cluster();
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
     ClientConfig clientConfig = ClientConfig.of(controllers).withoutFollowing();
     SteadyClock steady = new SteadyClock(seams.loop(), clock);
@@ -87,7 +88,7 @@ public final class DataNode {
             clocks,
             shortages(node.host().space(), stores));
     this.time = new TimeCheck(seams.meter(), steady, operations);
-    this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
+    this.watch = MapWatch.at(clientSeams, clientConfig, cluster);
     scope.onClose(watch::close);
     this.moves =
         new MoveService(
@@ -103,10 +104,7 @@ public final class DataNode {
     this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
     this.groups = new LocalGroups(node, scope, sizes, stores, operations.room(), new Replicas());
     this.memory = new MapMemory(seams, scope, groups::reconcile);
-    // A plain gRPC read promises the newest data, which a cluster with a successor does not have.
-    FlotillaClient scans =
-        FlotillaClient.over(clientSeams, clientConfig.with(ClientConfig.OnSuccessor.FAIL));
-    scope.onClose(scans::close);
+    FlotillaClient scans = plainCalls(scope, clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, scope, controllers);
     this.chains = new ChainWatch(node, scope, operations);
     Optional<DiskHistory> disk =
@@ -116,12 +114,7 @@ public final class DataNode {
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
     KvService kv =
         new KvService(
-            node.identity().cluster(),
-            seams.loop(),
-            seams.rpc(),
-            operations,
-            scans,
-            node.host()::cutOffPeers);
+            cluster, seams.loop(), seams.rpc(), operations, scans, node.host()::cutOffPeers);
     kv.bind(server);
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());
     this.localClients =
@@ -141,6 +134,13 @@ public final class DataNode {
     new PlainViews(node, scope, clientSeams, watch, operations).bind(server);
     new PinService(node, operations, pins).bind(server);
     new BackupService(node, operations, pins).bind(server);
+  }
+
+  /** A plain gRPC read promises the newest data, which a cluster with a successor does not have. */
+  private static FlotillaClient plainCalls(Scope scope, ClientSeams seams, ClientConfig config) {
+    FlotillaClient client = FlotillaClient.over(seams, config.with(ClientConfig.OnSuccessor.FAIL));
+    scope.onClose(client::close);
+    return client;
   }
 
   /** Reopens the groups on disk and starts to follow the map. */
