@@ -8,6 +8,7 @@
  * ├ Admission                  takes a call through the gates again
  * ├ WaitingRoom, WaitQueue     hold each WaitingCall, by reason and within bounds
  * ├ PausableGroup              holds proposals while a cut is taken
+ * │ └ EraOpener                logs a new era before a leader's first proposal
  * ├ LevelGate                  refuses calls above the feature level
  * ├ ShardGate                  checks ownership; holds calls during a move
  * ├ Reads, Scans               serve gets and pages

@@ -9,7 +9,7 @@
  *   <li>Polls: {@code PollConnection} receives a {@code Poll}, {@code Polls} decides what to do
  *       with it, and {@code HistoryRead} builds the response. Without a change it waits in a {@code
  *       Topic}. {@code DiskPolls} serves it from {@code shardkv/history} if memory lacks its
- *       changes.
+ *       changes. {@code PollEras} refuses a position of another history.
  *   <li>{@code WatchService} binds the methods and keeps time. {@code LeaderProbe} detects a
  *       cut-off leader, and {@code PlainWatch} and {@code PlainFeed} run the client's code for a
  *       plain gRPC caller, each on a {@code PlainStream}.
