@@ -11,6 +11,7 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
+import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
@@ -168,23 +169,23 @@ final class Commit {
 
   private void run(Map<ByteString, GetResponse> stored) {
     if (scripts.isPresent()) {
-      runScripts(stored, /* isSlow= */ false);
+      runScripts(stored, Lane.INLINE);
     } else {
       follow(
           Draft.of(jobs, () -> new Rows(stored, times, store.epochMillis().getAsLong())), stored);
     }
   }
 
-  private void runScripts(Map<ByteString, GetResponse> stored, boolean isSlow) {
+  private void runScripts(Map<ByteString, GetResponse> stored, Lane lane) {
     scripts
         .orElseThrow()
         .draft(
-            isSlow ? store.lanes().slow : store.lanes().quick,
+            lane,
             trial -> new Rows(stored, times, readMillis, trial),
-            draft -> followScripts(draft, stored, isSlow));
+            draft -> followScripts(draft, stored, lane));
   }
 
-  private void followScripts(Draft draft, Map<ByteString, GetResponse> stored, boolean isSlow) {
+  private void followScripts(Draft draft, Map<ByteString, GetResponse> stored, Lane lane) {
     Trial trial = draft.trial();
     if (!trial.uses().isEmpty()) {
       keys =
@@ -196,7 +197,9 @@ final class Commit {
       handBack();
     } else if (draft.rows().lacksRows()) {
       read(keys.stream().filter(key -> !stored.containsKey(key)).toList(), stored);
-    } else if (trial.isExceeded() && !isSlow) {
+    } else if (trial.isExceeded() && lane == Lane.INLINE) {
+      runScripts(stored, Lane.QUICK);
+    } else if (trial.isExceeded() && lane == Lane.QUICK) {
       slowDown(stored);
     } else {
       hasExceededSlowLane |= trial.isExceeded();
@@ -210,7 +213,7 @@ final class Commit {
         // Other writers must not wait for a loop that is probably endless.
         priorities.end();
       }
-      runScripts(stored, /* isSlow= */ true);
+      runScripts(stored, Lane.SLOW);
       return;
     }
     release();

@@ -107,7 +107,8 @@ final class Eval {
   private Reply run() {
     // Compiling is always charged, so that the outcome does not depend on what is cached.
     execution.charge(START_STEPS + request.word(1).size() / SOURCE_BYTES_PER_STEP);
-    Program program = trial.program(request.word(1));
+    Program program =
+        trial.program(request.word(1)).orElseThrow(() -> exceeded("the script is not compiled"));
     if (!(program instanceof Program.Compiled compiled)) {
       return ((Program.Invalid) program).error();
     }

@@ -8,7 +8,7 @@ import java.util.function.BiFunction;
 /**
  * What a command does with its keys.
  *
- * @param hasScript whether it runs a script, so that it must not run on the loop
+ * @param hasScript whether it runs a script, so that it needs {@link ScriptRuns}
  */
 record Rule(
     Command command, Needs needs, boolean hasScript, BiFunction<Request, Rows, Reply> function) {

@@ -2,43 +2,63 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.lua.runtime.Limits;
 import io.flotilla.shardkv.redis.script.Program;
 import io.flotilla.shardkv.redis.script.Programs;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * The two threads on which a node's scripts run, so that its main loop never waits for one. Every
- * script starts in the quick lane. One that exceeds its small limits starts anew in the slow lane,
- * where it delays only its like. The limits of the connections bound both queues.
+ * Where a node's scripts run, so that its main loop never waits for one. A script that exceeds the
+ * limits of a lane starts anew in the next. The limits of the connections bound the queues.
  */
 public final class ScriptLanes {
-  /** A thread, and what one job may use there. */
-  record Lane(Executor thread, Limits limits) {}
+  /** A place to run, and what one job may use there. */
+  enum Lane {
+    /** The main loop, for compiled scripts that cost it less than handing them over would. */
+    INLINE(2_000, 1 << 20),
+    /** A thread that also compiles. */
+    QUICK(20_000, 1 << 20),
+    /** A thread on which a long script delays only its like. */
+    SLOW(10_000_000, 32 << 20);
 
-  private static final Limits QUICK = new Limits(20_000, 1 << 20);
-  private static final Limits SLOW = new Limits(10_000_000, 32 << 20);
+    final long steps;
+    final long bytes;
 
-  final Lane quick;
-  final Lane slow;
+    Lane(long steps, long bytes) {
+      this.steps = steps;
+      this.bytes = bytes;
+    }
+  }
+
   final Programs programs = new Programs();
+  private final EventLoop quick;
+  private final EventLoop slow;
 
   /**
    * @param loops opens a loop with the given name
    */
   public ScriptLanes(Function<String, EventLoop> loops) {
-    this.quick = new Lane(loops.apply("scripts")::execute, QUICK);
-    this.slow = new Lane(loops.apply("slow-scripts")::execute, SLOW);
+    this.quick = loops.apply("scripts");
+    this.slow = loops.apply("slow-scripts");
+  }
+
+  /** Computes in a lane, and continues on {@code loop}, from which it is called. */
+  <T> void run(Lane lane, Supplier<T> work, EventLoop loop, Consumer<T> then) {
+    if (lane == Lane.INLINE) {
+      then.accept(work.get());
+      return;
+    }
+    EventLoop thread = lane == Lane.QUICK ? quick : slow;
+    thread.execute(
+        () -> {
+          T result = work.get();
+          loop.execute(() -> then.accept(result));
+        });
   }
 
   /** Compiles a script without running it, and continues on {@code loop}. */
   public void compile(ByteString source, EventLoop loop, Consumer<Program> then) {
-    quick.thread.execute(
-        () -> {
-          Program program = programs.of(source);
-          loop.execute(() -> then.accept(program));
-        });
+    run(Lane.QUICK, () -> programs.of(source), loop, then);
   }
 }

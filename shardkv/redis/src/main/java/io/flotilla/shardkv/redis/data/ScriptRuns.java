@@ -39,25 +39,26 @@ final class ScriptRuns {
    */
   void draft(ScriptLanes.Lane lane, Function<Trial, Rows> unchanged, Consumer<Draft> then) {
     Runnable again = () -> draft(lane, unchanged, then);
-    lane.thread()
-        .execute(
-            () -> {
-              if (store.isTooLateFor(jobs.get(0).deadlineNanos())) {
-                store
-                    .loop()
-                    .execute(() -> refuse("the script has waited too long for others or for keys"));
-              } else {
-                Draft draft = Draft.of(jobs, () -> unchanged.apply(trialIn(lane)));
-                store
-                    .loop()
-                    .execute(() -> check(draft.trial().uses(), again, () -> then.accept(draft)));
-              }
-            });
+    store
+        .lanes()
+        .run(
+            lane,
+            () -> draftInTime(lane, unchanged),
+            store.loop(),
+            made ->
+                made.ifPresentOrElse(
+                    draft -> check(draft.trial().uses(), again, () -> then.accept(draft)),
+                    () -> refuse("the script has waited too long for others or for keys")));
+  }
+
+  private Optional<Draft> draftInTime(ScriptLanes.Lane lane, Function<Trial, Rows> unchanged) {
+    return store.isTooLateFor(jobs.get(0).deadlineNanos())
+        ? Optional.empty()
+        : Optional.of(Draft.of(jobs, () -> unchanged.apply(trialIn(lane))));
   }
 
   private Trial trialIn(ScriptLanes.Lane lane) {
-    return new Trial(
-        store.lanes().programs, lane.limits(), keysMax, seed, jobs.size() > 1, refusals);
+    return new Trial(store.lanes().programs, lane, keysMax, seed, jobs.size() > 1, refusals);
   }
 
   /**

@@ -3,11 +3,13 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.lua.runtime.Limits;
+import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.script.Program;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -18,13 +20,13 @@ import java.util.SplittableRandom;
  */
 final class Trial {
   /** The steps after which no further job joins a commit. */
-  private static final long SHARED_STEPS_MAX = 200_000;
+  private static final long SHARED_STEPS_MAX = 100_000;
 
   /** A use of a key that the script has not declared. */
   record Use(ByteString key, Access.Role role) {}
 
   private final Programs programs;
-  private final Limits limits;
+  private final Lane lane;
   private final int keysMax;
   private final SplittableRandom seeds;
   private final boolean isShared;
@@ -36,28 +38,28 @@ final class Trial {
   private boolean isExceeded;
 
   /**
-   * @param limits for each job
    * @param seed the same for each run, or a script that picks a random key would never find it read
    * @param isShared whether the commit has several jobs
    * @param refusals the uses of earlier runs that the caller's rights do not allow
    */
   Trial(
       Programs programs,
-      Limits limits,
+      Lane lane,
       int keysMax,
       long seed,
       boolean isShared,
       Map<Use, Reply> refusals) {
     this.programs = programs;
-    this.limits = limits;
+    this.lane = lane;
     this.seeds = new SplittableRandom(seed);
     this.keysMax = keysMax;
     this.isShared = isShared;
     this.refusals = refusals;
   }
 
-  Program program(ByteString source) {
-    return programs.of(source);
+  /** Empty if the script must be compiled, which is too much work for the main loop. */
+  Optional<Program> program(ByteString source) {
+    return lane == Lane.INLINE ? programs.find(source) : Optional.of(programs.of(source));
   }
 
   int keysMax() {
@@ -74,7 +76,7 @@ final class Trial {
 
   /** The scripts of one EXEC share their steps. */
   Limits left() {
-    return new Limits(Math.max(0, limits.steps() - (steps - stepsBeforeJob)), limits.bytes());
+    return new Limits(Math.max(0, lane.steps - (steps - stepsBeforeJob)), lane.bytes);
   }
 
   void spend(long more) {

@@ -13,7 +13,7 @@
  * the reads of a pipeline.
  *
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
- * {@code ScriptLanes}, off the loop, and a {@code Trial} brings back what else it needs.
+ * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs.
  *
  * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}. {@code HeldValues}
  * counts what a command has read and computed against its connection's budget.

@@ -41,8 +41,13 @@ public final class Programs {
     }
   }
 
+  /** The script, if it is compiled already. */
+  public Optional<Program> find(ByteString source) {
+    return Optional.ofNullable(kept.getIfPresent(source));
+  }
+
   public Program of(ByteString source) {
-    return Optional.<Program>ofNullable(kept.getIfPresent(source)).orElseGet(() -> read(source));
+    return find(source).orElseGet(() -> read(source));
   }
 
   private Program read(ByteString source) {

@@ -99,6 +99,22 @@ class RedisScriptsTest {
   }
 
   @Test
+  void onlyATinyScriptThatIsCompiledRunsOnTheMainLoop() {
+    String longer = "EVAL `for i = 1, 3000 do end` 0";
+    ask(COUNT + "; " + longer);
+    node(1).occupyScriptLane("scripts", 1_000 * MILLI);
+    var waiting =
+        List.of(
+            redis.send(redis.connect(1), longer),
+            redis.send(redis.connect(1), "EVAL `return 'new'` 0"));
+    redis.scene.pass(200 * MILLI);
+
+    assertThat(ask(COUNT)).isEqualTo("2");
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    waiting.forEach(redis.scene::await);
+  }
+
+  @Test
   void aScriptThatHasWaitedTooLongDoesNotRun() {
     node(1).occupyScriptLane("slow-scripts", 9_000 * MILLI);
 
