@@ -53,6 +53,11 @@ final class Commit {
     default Runnable setAside(Job slow, List<Job> rest) {
       return () -> ended(rest, false);
     }
+
+    /** Takes the jobs that have arrived for the only key of a commit of {@code count} jobs. */
+    default List<Job> takeLater(int count) {
+      return List.of();
+    }
   }
 
   /**
@@ -351,8 +356,21 @@ final class Commit {
     priorities = new KeyPriorities(inTime().client(), store.random().nextLong() | 1);
     store.when(
         priorities.take(keys, store.loop().nanoTime() - readNanos, () -> false),
-        any -> read(),
+        any -> readInTurn(),
         failure -> read());
+  }
+
+  /** A turn at a key that other nodes want too is dear, so all who wait for it here share it. */
+  private void readInTurn() {
+    List<Job> later = keys.size() == 1 ? listener.takeLater(jobs.size()) : List.of();
+    if (later.isEmpty()) {
+      read();
+      return;
+    }
+    Commit larger =
+        new Commit(store, Stream.concat(jobs.stream(), later.stream()).toList(), listener);
+    larger.priorities = priorities;
+    larger.read();
   }
 
   private void answer(List<Reply> replies) {

@@ -93,12 +93,23 @@ final class KeyQueues {
     }
 
     private void start(int count) {
+      running++;
+      new Commit(store, take(count), this).start();
+    }
+
+    @Override
+    public List<Job> takeLater(int count) {
+      return mayOverlap || running > 1 || loners > 0
+          ? List.of()
+          : take(Math.min(waiting.size(), COMMIT_JOBS_MAX - count));
+    }
+
+    private List<Job> take(int count) {
       List<Job> jobs = new ArrayList<>(count);
       while (jobs.size() < count) {
         jobs.add(take());
       }
-      running++;
-      new Commit(store, jobs, this).start();
+      return jobs;
     }
 
     private Job take() {
