@@ -119,7 +119,7 @@ final class SwitchesPart {
     return Driver.secondsSince(start);
   }
 
-  /** No mirror runs, so nothing fences the first cluster until the way back begins. */
+  /** No mirror runs, so the promotion loses all that the first cluster takes here. */
   private Table wayBack() throws Exception {
     long differing = fill(application, "lost/", DIFFERING_KEYS, DIFFERING_VALUE_BYTES);
     site.run("promote", command, "ctl", "promote", "--endpoints=" + endpoints(second));

@@ -44,6 +44,10 @@ record Disasters(
     WatchToken fork = promote(old, fate);
     Check.that(
         fate != Fate.HEALTHY || old.isClosed(), "fencing: the promotion has left %s open", old);
+    if (random.nextBoolean()) {
+      // Unless it keeps its history on disk, it forgets the changes before its last checkpoint.
+      befall(old, Fate.DEAD);
+    }
     troubles.repair();
     if (operator.runningMirror().isPresent() && !old.isClosed()) {
       operator.await("the mirror fences the old primary", old::isClosed);
