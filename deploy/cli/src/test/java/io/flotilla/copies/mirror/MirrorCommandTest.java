@@ -52,6 +52,16 @@ final class MirrorCommandTest {
       assertThat(run(standby, "ctl status").out()).containsPattern("STANDBY at .*Z, .* s behind");
       assertThat(run(standby, "ctl status -o json").out()).contains("lag_seconds");
       assertNo(run(standby, "put c 3"), "is a standby");
+      String switchOver = mirror.replace("mirror --interval 200ms", "ctl switch-over");
+      assertThat(run(standby, switchOver).succeeded().err()).contains("writes paused for");
+      assertNo(run(primary, "put c 3"), "use its successor at " + standby.endpoints().get(0));
+      run(standby, "put d 4").succeeded();
+      awaitKey(primary, "d", running);
+      String back = "ctl switch-over --from " + standby.endpoints().get(0) + login;
+      run(primary, back + " --from-ca " + files(standby).ca()).succeeded();
+      run(primary, "put e 5").succeeded();
+      awaitKey(standby, "e", running);
+
       primary.kill(1);
 
       String moment = run(standby, "ctl promote").succeeded().out();
@@ -59,7 +69,38 @@ final class MirrorCommandTest {
       assertThat(Instant.parse(moment.strip())).isBefore(Instant.now());
       assertThat(run(standby, "ctl promote").succeeded().out()).isEqualTo(moment);
       run(standby, "put c 3 --user ada --password-file " + password).succeeded();
-      assertNo(run(standby, mirror), "has been promoted");
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
+  @Test
+  void theWayBackSavesTheLostWritesAndReplacesNoFile() throws Exception {
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    try (RealCluster old = start("old", 2);
+        RealCluster successor = start("successor", 2)) {
+      TlsFiles admin = files(old);
+      String from = " --from " + old.endpoints().get(0) + " --from-ca " + admin.ca() + " --from-cert " + admin.cert() + " --from-key " + admin.key();
+      run(old, "put a copied").succeeded();
+      Future<CommandResult> first = thread.submit(() -> run(successor, "mirror" + from));
+      while (!run(successor, "ctl status").out().contains("STANDBY at")) {
+        assertThat(first).isNotDone();
+      }
+      first.cancel(true);
+      thread.submit(() -> run(old, "put a lost")).get().succeeded();
+      assertThat(run(successor, "ctl promote" + from).err()).contains("takes no writes");
+      run(successor, "put b new").succeeded();
+
+      CommandResult stopped = run(successor, "mirror" + from);
+      assertThat(stopped.exit()).isOne();
+      assertThat(stopped.err()).contains("--lost-writes FILE");
+      String back = "mirror" + from + " --lost-writes ";
+      run(successor, back + temp.resolve("absent/lost")).refused("its folder is missing");
+      Path earlier = Files.writeString(temp.resolve("lost"), "an earlier list");
+      awaitKey(old, "b", thread.submit(() -> run(successor, back + earlier)));
+
+      assertThat(earlier).hasContent("an earlier list");
+      assertThat(temp.resolve("lost.2")).hasContent("{\"key\":\"a\",\"value\":\"lost\"}");
     } finally {
       thread.shutdownNow();
     }
