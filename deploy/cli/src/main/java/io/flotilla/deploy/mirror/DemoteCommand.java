@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
     name = "demote",
     description =
         "Make a primary refuse all writes, also after restarts. Its leases end, and their keys stay until their deadlines."
-            + " ctl promote undoes it, and ctl switch-over hands over to a standby.")
+            + " ctl promote --if-demoted undoes it, and ctl switch-over hands over to a standby.")
 public final class DemoteCommand extends ClientCommand {
   public DemoteCommand(Shell shell) {
     super(shell);
@@ -22,7 +22,7 @@ public final class DemoteCommand extends ClientCommand {
   protected int run(FlotillaClient client) {
     StandbyRun.toEnd(
         "demotion", "ctl demote", loop -> Demotion.run(client).thenApply(done -> true));
-    shell().say("the cluster is demoted, and takes no writes until ctl promote");
+    shell().say("the cluster is demoted, and takes no writes until ctl promote --if-demoted");
     return Exit.DONE;
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.mirror;
 
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.Promotion;
@@ -9,6 +10,7 @@ import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +42,11 @@ public final class PromoteCommand extends ClientCommand {
   private boolean detach;
 
   @Option(
+      names = "--if-demoted",
+      description = "Only undo a demotion, and refuse if the cluster has become a standby.")
+  private boolean ifDemoted;
+
+  @Option(
       names = "--from",
       paramLabel = "ENDPOINTS",
       description =
@@ -60,25 +67,28 @@ public final class PromoteCommand extends ClientCommand {
     // A mistake in the options must show before anything is promoted.
     other = from.map(named -> connect(named, timeout()));
     try {
-      StandbyRun.toEnd(
-              "promotion",
-              "ctl promote",
-              loop ->
-                  new Promotion(
-                          client,
-                          this::other,
-                          loop,
-                          System::currentTimeMillis,
-                          force,
-                          detach,
-                          new Notices(shell()))
-                      .run())
+      String command = ifDemoted ? "ctl promote --if-demoted" : "ctl promote";
+      StandbyRun.toEnd("promotion", command, loop -> promote(client, loop))
           .ifPresent(moment -> shell().out().println(moment.time()));
     } finally {
       other.ifPresent(FlotillaClient::close);
     }
     shell().out().flush();
     return Exit.DONE;
+  }
+
+  private CompletableFuture<Optional<Promotion.Reached>> promote(
+      FlotillaClient client, EventLoop loop) {
+    Promotion promotion =
+        new Promotion(
+            client,
+            this::other,
+            loop,
+            System::currentTimeMillis,
+            force,
+            detach,
+            new Notices(shell()));
+    return ifDemoted ? promotion.runIfDemoted() : promotion.run();
   }
 
   private FlotillaClient other(List<String> known) {

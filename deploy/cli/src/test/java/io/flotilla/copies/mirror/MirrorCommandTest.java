@@ -80,7 +80,15 @@ final class MirrorCommandTest {
     try (RealCluster old = start("old", 2);
         RealCluster successor = start("successor", 2)) {
       TlsFiles admin = files(old);
-      String from = " --from " + old.endpoints().get(0) + " --from-ca " + admin.ca() + " --from-cert " + admin.cert() + " --from-key " + admin.key();
+      String from =
+          " --from "
+              + old.endpoints().get(0)
+              + " --from-ca "
+              + admin.ca()
+              + " --from-cert "
+              + admin.cert()
+              + " --from-key "
+              + admin.key();
       run(old, "put a copied").succeeded();
       Future<CommandResult> first = thread.submit(() -> run(successor, "mirror" + from));
       while (!run(successor, "ctl status").out().contains("STANDBY at")) {

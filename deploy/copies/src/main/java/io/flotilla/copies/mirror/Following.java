@@ -207,7 +207,7 @@ final class Following {
       setting
           .listener()
           .warn(
-              "the primary is demoted, so neither cluster takes writes; run ctl switch-over, or ctl promote at the primary");
+              "the primary is demoted, so neither cluster takes writes; run ctl switch-over, or ctl promote --if-demoted at the primary");
     }
   }
 

@@ -55,6 +55,21 @@ public record Promotion(
                     : promote(site).thenCompose(done -> site.again()).thenCompose(this::conclude));
   }
 
+  /** Only undoes a demotion. An operator may come late, when the cluster has become a standby. */
+  public CompletableFuture<Optional<Reached>> runIfDemoted() {
+    return Site.of(client)
+        .thenCompose(
+            site ->
+                switch (site.role()) {
+                  case DEMOTED -> reopen(site);
+                  case PRIMARY -> Steps.done();
+                  default ->
+                      throw new StandbyRefusal(
+                          "the cluster is %s, and not demoted", site.role().words);
+                })
+        .thenApply(done -> Optional.empty());
+  }
+
   private CompletableFuture<Void> promote(Site site) {
     if (site.promotion().isPresent() && site.role() != Site.Role.RESTORING) {
       return site.role() == Site.Role.PROMOTING ? finish(site, true, wallMillis) : Steps.done();

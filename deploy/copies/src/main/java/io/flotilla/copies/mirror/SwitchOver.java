@@ -28,7 +28,7 @@ public final class SwitchOver {
   private static final long ROUND_NANOS_MAX = 10_000_000_000L;
 
   private static final String UNFINISHED =
-      "; if neither cluster takes writes, ctl promote opens the primary again";
+      "; if neither cluster takes writes, ctl promote --if-demoted opens the primary again";
 
   private final MirrorSetting setting;
 
@@ -96,7 +96,7 @@ public final class SwitchOver {
     // SAFETY one-successor-at-a-time: another standby of this primary may have been promoted
     if (!successor.isEmpty() && !successor.equals(to.name())) {
       throw new StandbyRefusal(
-          "the primary has handed over to %s; run ctl switch-over to that cluster, or ctl promote at the primary",
+          "the primary has handed over to %s; run ctl switch-over to that cluster, or ctl promote --if-demoted at the primary",
           successor);
     }
     if (!to.standing().isWhole()) {

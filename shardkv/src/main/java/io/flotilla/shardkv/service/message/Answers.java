@@ -46,7 +46,7 @@ public final class Answers {
               "this cluster is a standby; write to its primary, or run 'ctl promote' if that is lost");
       case DEMOTED ->
           Refusals.reserved(
-              "this cluster was demoted, and takes no writes; 'ctl promote' undoes that");
+              "this cluster was demoted, and takes no writes; 'ctl promote --if-demoted' undoes that");
       case RESTORING ->
           Refusals.reserved(
               "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped");

@@ -102,16 +102,28 @@ public final class SimStandby {
   public Job<Optional<Promotion.Reached>> promote(
       SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
     SimNode machine = machine("promoter");
-    Promotion promotion =
-        new Promotion(
-            client(machine, cluster),
-            endpoints -> client(machine, cluster == standby ? primary : standby, endpoints),
-            machine.loop("mirror"),
-            primary::trueMillis,
-            force,
-            detach,
-            listener);
-    return started(machine, promotion.run());
+    return started(machine, promotion(machine, cluster, force, detach, listener).run());
+  }
+
+  /** Starts {@code flotilla ctl promote --if-demoted}. */
+  public Job<?> undoDemotion(SimCluster cluster, MirrorListener listener) {
+    SimNode machine = machine("promoter");
+    return started(
+        machine,
+        promotion(machine, cluster, /* force= */ false, /* detach= */ false, listener)
+            .runIfDemoted());
+  }
+
+  private Promotion promotion(
+      SimNode machine, SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
+    return new Promotion(
+        client(machine, cluster),
+        endpoints -> client(machine, cluster == standby ? primary : standby, endpoints),
+        machine.loop("mirror"),
+        primary::trueMillis,
+        force,
+        detach,
+        listener);
   }
 
   /** Starts {@code flotilla ctl demote}. */

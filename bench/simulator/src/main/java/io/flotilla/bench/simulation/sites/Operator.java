@@ -57,6 +57,10 @@ final class Operator {
     return started(commands.promote(site.cluster, force, /* detach= */ false, new Lines()));
   }
 
+  Job<?> undoDemotion(Site site) {
+    return started(commands.undoDemotion(site.cluster, new Lines()));
+  }
+
   Job<?> demote(Site site) {
     return started(commands.demote(site.cluster));
   }

@@ -52,7 +52,9 @@ record Switches(
     troubles.stall(job);
     boolean undoes = from.isDemoted() && judge.other(from).isClosed() && random.nextInt(3) > 0;
     Job<?> rival =
-        undoes ? undo(from) : operator.switchOver(random.nextInt(4) > 0 ? from : judge.other(from));
+        undoes
+            ? operator.undoDemotion(from)
+            : operator.switchOver(random.nextInt(4) > 0 ? from : judge.other(from));
     reached.add(undoes ? Situation.UNDO_BESIDE_A_SWITCH_OVER : Situation.TWO_SWITCH_OVERS_AT_ONCE);
     operator.awaitEnd(rival);
     operator.awaitEnd(job);
@@ -79,27 +81,13 @@ record Switches(
     }
     Site old = judge.standby().isDemoted() ? judge.standby() : judge.primary();
     Supplier<Job<?>> on = () -> switchOver(old);
-    Supplier<Job<?>> back = () -> undo(old);
+    Supplier<Job<?>> back = () -> operator.undoDemotion(old);
     boolean goesOn = random.nextBoolean();
     if (!operator.succeeds((goesOn ? on : back).get())) {
       operator.require((goesOn ? back : on).get());
     }
     Check.that(judge.primary().isOpen(), "liveness: no command leads back to a writable cluster");
     reached.add(old.isOpen() ? Situation.DEMOTION_UNDONE : Situation.SWITCH_OVER_RESUMED);
-  }
-
-  /**
-   * At a standby the same command is the promotion of a disaster. So the other commands end once
-   * they have won the race, before they make this site a standby.
-   */
-  private Job<?> undo(Site demoted) {
-    List<Job<?>> others = operator.running();
-    Job<?> job = operator.promote(demoted, false);
-    operator.await("a site opens", () -> !job.isRunning() || judge.other(demoted).isOpen());
-    if (job.isRunning()) {
-      others.forEach(Job::kill);
-    }
-    return job;
   }
 
   private Job<?> switchOver(Site from) {

@@ -91,6 +91,16 @@ final class SwitchOverTest extends TwoSites {
   }
 
   @Test
+  void anUndoThatComesAfterTheSwitchIsRefused() {
+    follow();
+    await(commands.switchOver(east, west, this).end());
+
+    assertRefused(commands.undoDemotion(east, this), "is a standby, and not demoted");
+
+    assertThat(isOpen(east)).isFalse();
+  }
+
+  @Test
   void anUnfinishedSwitchCanBeUndone() {
     SimStandby.Job<Void> mirror = follow();
     switchUntilDemoted().kill();
