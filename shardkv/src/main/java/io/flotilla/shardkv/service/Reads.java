@@ -11,7 +11,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.ReservedCalls;
-import io.flotilla.shardkv.service.message.Succession;
+import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.store.KvStore;
@@ -88,7 +88,7 @@ final class Reads {
                   result instanceof ReadResult.Ready
                       && group.machine().shard(get.getShard()).phase().serves();
               // SAFETY followers-know-the-successor: the leader refuses the get
-              if (isServed && Succession.refusalOfRead(group.machine(), get).isPresent()) {
+              if (isServed && SuccessorRefusals.refusalOfRead(group.machine(), get).isPresent()) {
                 answer.accept(Optional.empty());
                 return;
               }
@@ -242,7 +242,7 @@ final class Reads {
   }
 
   private static boolean refuseIfSuperseded(OpenGroup group, PendingOperation read) {
-    Optional<Outcome> refusal = Succession.refusalOfRead(group.machine(), read.request());
+    Optional<Outcome> refusal = SuccessorRefusals.refusalOfRead(group.machine(), read.request());
     refusal.ifPresent(read::complete);
     return refusal.isPresent();
   }

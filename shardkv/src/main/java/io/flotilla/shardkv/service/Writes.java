@@ -14,7 +14,7 @@ import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.RangeSteps;
 import io.flotilla.shardkv.service.message.Refusals;
-import io.flotilla.shardkv.service.message.Succession;
+import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.v1.Operation;
@@ -92,7 +92,7 @@ final class Writes {
         && applied.result() instanceof KvResult.Stepped stepped) {
       locks.stepped(group, step, stepped.answer());
       Outcome outcome = RangeSteps.outcome(operation.request(), stepped.answer(), stepped.next());
-      operation.complete(Succession.named(group.machine(), operation.request(), outcome));
+      operation.complete(SuccessorRefusals.named(group.machine(), operation.request(), outcome));
     } else {
       proposed(group, operation, result);
     }
@@ -137,12 +137,12 @@ final class Writes {
       if (outcome.hasDecide()) {
         meter.count("flotilla_txn_outcomes_total", outcome.getDecide().getOutcome().name(), 1);
       }
-      operation.complete(Succession.named(group.machine(), operation.request(), outcome));
+      operation.complete(SuccessorRefusals.named(group.machine(), operation.request(), outcome));
     } else if (result instanceof KvResult.Prepared prepared) {
       Outcome vote =
           TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared);
       // SAFETY superseded-shards-give-no-vote: it is a read; the client's abort frees the lock
-      vote = Succession.refusalOfRead(group.machine(), operation.request()).orElse(vote);
+      vote = SuccessorRefusals.refusalOfRead(group.machine(), operation.request()).orElse(vote);
       operation.complete(vote);
     } else if (result instanceof KvResult.WrongOwner wrong) {
       operation.complete(Refusals.wrongOwner(wrong.forward()));

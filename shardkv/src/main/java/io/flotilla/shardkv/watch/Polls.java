@@ -10,7 +10,7 @@ import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.message.Succession;
+import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.Operation;
@@ -196,7 +196,7 @@ final class Polls {
     }
     Operation read = Operation.newBuilder().setShard(poll.shard(0)).build();
     replicaOf(poll)
-        .flatMap(here -> Succession.refusalOfRead(here.group.machine(), read))
+        .flatMap(here -> SuccessorRefusals.refusalOfRead(here.group.machine(), read))
         .ifPresent(refused -> response.setHasSuccessor(refused.getRefusal().hasLineage()));
     return poll.eras.finish(response);
   }

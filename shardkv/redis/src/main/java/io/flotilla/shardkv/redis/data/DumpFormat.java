@@ -110,7 +110,7 @@ final class DumpFormat {
       }
     }
     require(!out.hasRemaining());
-    return ByteString.copyFrom(out.array());
+    return ByteString.copyFrom(out.flip());
   }
 
   static long crc(byte[] bytes, int length) {

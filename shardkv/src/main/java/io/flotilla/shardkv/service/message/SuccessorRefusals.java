@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Refuses the calls of a cluster that has a successor, and names that one. On the group's loop. */
-public final class Succession {
-  private Succession() {}
+public final class SuccessorRefusals {
+  private SuccessorRefusals() {}
 
   /** The refusal of a read that was just evaluated; empty if it may be answered. */
   public static Optional<Outcome> refusalOfRead(KvMachine machine, Operation read) {
