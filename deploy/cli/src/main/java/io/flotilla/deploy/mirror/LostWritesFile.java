@@ -1,5 +1,7 @@
 package io.flotilla.deploy.mirror;
 
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingOutputStream;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.mirror.LostWrites;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Saves lost writes as lines of JSON. It never replaces a file, which may be their only copy. */
 final class LostWritesFile implements LostWrites, AutoCloseable {
@@ -24,6 +27,11 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
   private final Shell shell;
 
   private Optional<Part> part = Optional.empty();
+
+  /** The sum of a list's hashes, which does not depend on the order of the shards. */
+  private long digest;
+
+  private OptionalLong savedDigest = OptionalLong.empty();
 
   /** A mirror may need the file only after months, so a bad place is refused now. */
   LostWritesFile(Path file, Shell shell) {
@@ -39,6 +47,7 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
   @Override
   public void begin() {
     close();
+    digest = 0;
     try {
       // Only its owner can read a temporary file.
       Path path = Files.createTempFile(file.resolveSibling(""), ".flotilla-lost-", "");
@@ -55,8 +64,11 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
   @Override
   public void add(JsonLine.Change write) {
     try {
-      JsonLine.write(part.orElseThrow().out(), write);
-      part.orElseThrow().out().write('\n');
+      HashingOutputStream line =
+          new HashingOutputStream(Hashing.murmur3_128(), part.orElseThrow().out());
+      JsonLine.write(line, write);
+      line.write('\n');
+      digest += line.hash().asLong();
     } catch (IOException failure) {
       throw unsaved(failure);
     }
@@ -64,6 +76,11 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
 
   @Override
   public void finish(long writes) {
+    // A mirror that starts anew after a failure finds the same writes again.
+    if (savedDigest.equals(OptionalLong.of(digest))) {
+      close();
+      return;
+    }
     Part whole = part.orElseThrow();
     Path target = file;
     for (int number = 2; Files.exists(target); number++) {
@@ -78,6 +95,7 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
       throw unsaved(failure);
     }
     close();
+    savedDigest = OptionalLong.of(digest);
     shell.say("saved %d lost write%s in %s", writes, writes == 1 ? "" : "s", target);
   }
 

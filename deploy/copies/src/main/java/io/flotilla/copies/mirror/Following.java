@@ -12,6 +12,7 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import java.util.Arrays;
@@ -82,19 +83,30 @@ final class Following {
   }
 
   private CompletableFuture<Void> closeGap(FlotillaException gap) {
-    LostList lost =
-        new LostList(
-            setting,
-            "the primary has been put back or recovered by force, and may have lost writes that the standby has;"
-                + " either promote the standby, or");
     Function<View, CompletableFuture<Void>> repair =
         view -> {
           setting.listener().warn("the primary: " + gap.getMessage());
           boolean isForked = hasForked(gap, view.cut());
-          return repair(view, lost, found -> isForked && found.copy().isPresent());
+          return repair(
+              view,
+              new LostList(setting, adviceAtFork()),
+              found -> isForked && found.copy().isPresent());
         };
     // A switch-over ends the feed with a gap too, and has then fenced this writer.
-    return standby.record(standby.state()).thenCompose(held -> withView(repair));
+    return standby
+        .record(standby.state())
+        .thenCompose(held -> Primary.facts(setting))
+        .thenAccept(fresh -> facts = fresh)
+        .thenCompose(done -> withView(repair));
+  }
+
+  /** A promotion is no way out if the pair has got another primary meanwhile. */
+  private String adviceAtFork() {
+    Lineage now = facts.role().getLineage();
+    return now.getSuccessor().isEmpty()
+            && now.getPromotions() < Standby.lineageOf(standby.state()).getPromotions()
+        ? "the primary has been put back or recovered by force, and may have lost writes that the standby has; either promote the standby, or"
+        : "the primary has changed its role, and may lack writes that the standby has;";
   }
 
   /**

@@ -28,6 +28,13 @@ public record MirrorSetting(
   /** The setting for the other direction. */
   MirrorSetting turned() {
     return new MirrorSetting(
-        standby, primary, loop, wallMillis, interval, withUsers, lostWrites, listener);
+        /* primary= */ standby,
+        /* standby= */ primary,
+        loop,
+        wallMillis,
+        interval,
+        withUsers,
+        lostWrites,
+        listener);
   }
 }

@@ -110,6 +110,10 @@ public record Promotion(
     if (site.role() != Site.Role.STANDBY) {
       throw new StandbyRefusal("this cluster is not a standby");
     }
+    if (detach && !site.lineage().getSuccessor().isEmpty()) {
+      throw new StandbyRefusal(
+          "this standby has been the primary, so applications would return to it; detach a new standby instead");
+    }
     if (force) {
       return;
     }
@@ -187,6 +191,11 @@ public record Promotion(
 
   /** The standby is open by now, so its writers do not wait for a primary that is silent. */
   private CompletableFuture<Void> fence(Site promoted, StandbyState state) {
+    if (promoted.lineage().getPredecessorsCount() == 0) {
+      listener.warn(
+          "a promotion below feature level 5 cannot demote the old primary; stop that, and give the applications the new endpoints");
+      return Steps.done();
+    }
     return find(state.getPrimary(), state.getPrimaryEndpointsList())
         .thenCompose(old -> fence(promoted, old))
         .thenRun(() -> listener.tell("the old primary " + state.getPrimary() + " takes no writes"))
@@ -201,7 +210,6 @@ public record Promotion(
   }
 
   private static CompletableFuture<Void> fence(Site promoted, Site old) {
-    promoted.requireRoles();
     boolean isFenced =
         old.standing().isWhole() && old.lineage().getSuccessor().equals(promoted.name());
     if (isFenced) {
@@ -219,17 +227,25 @@ public record Promotion(
 
   private CompletableFuture<Void> reopen(Site demoted) {
     Lineage lineage = demoted.lineage();
-    CompletableFuture<Void> reopened =
-        lineage.getSuccessor().isEmpty()
-            ? Demotion.undo(demoted, Optional.empty())
-            : find(lineage.getSuccessor(), lineage.getSuccessorEndpointsList())
-                .handle(
-                    (successor, failure) ->
-                        failure == null
-                            ? Demotion.undo(demoted, Optional.of(successor))
-                            : overrule(demoted, failure))
-                .thenCompose(work -> work);
-    return reopened.thenRun(() -> listener.tell("the cluster takes writes again"));
+    if (lineage.getSuccessor().isEmpty()) {
+      listener.warn(
+          "the demotion named no successor, so no standby is asked; if one has been promoted, run ctl promote there again");
+      return Demotion.undo(demoted, Optional.empty()).thenRun(this::tellOpen);
+    }
+    CompletableFuture<Site> successor =
+        find(lineage.getSuccessor(), lineage.getSuccessorEndpointsList());
+    return successor
+        .handle((found, failure) -> Optional.ofNullable(failure))
+        .thenCompose(
+            silence ->
+                silence.isPresent()
+                    ? overrule(demoted, silence.get())
+                    : Demotion.undo(demoted, Optional.of(successor.join())))
+        .thenRun(this::tellOpen);
+  }
+
+  private void tellOpen() {
+    listener.tell("the cluster takes writes again");
   }
 
   private CompletableFuture<Void> overrule(Site demoted, Throwable silence) {
@@ -237,7 +253,7 @@ public record Promotion(
     if (!force) {
       throw new StandbyRefusal(
           "the successor %s may have been promoted, and cannot be asked (%s); give --from with its address and login, or --force if it is lost",
-          demoted.lineage().getSuccessor(), Futures.causeOf(silence).getMessage());
+          demoted.lineage().getSuccessor(), String.valueOf(Futures.causeOf(silence).getMessage()));
     }
     return Demotion.overrule(demoted, wallMillis.getAsLong());
   }

@@ -51,9 +51,10 @@ public final class SwitchOver {
   }
 
   private CompletableFuture<Void> withSites(BiFunction<Site, Site, CompletableFuture<Void>> work) {
-    return Primary.ask(Site.of(setting.primary()))
-        .thenCombine(Site.of(setting.standby()), work)
-        .thenCompose(worked -> worked);
+    CompletableFuture<Site> from = Primary.ask(Site.of(setting.primary()));
+    CompletableFuture<Site> to = Site.of(setting.standby());
+    return CompletableFuture.allOf(from, to)
+        .thenCompose(seen -> work.apply(from.join(), to.join()));
   }
 
   private CompletableFuture<Void> promote(Site from, Site to) {
@@ -142,7 +143,7 @@ public final class SwitchOver {
         .thenCompose(
             writer ->
                 whileWritersWait(from, writer, standby)
-                    .exceptionallyCompose(thrown -> giveUp(from, standby.site, thrown)));
+                    .exceptionallyCompose(thrown -> giveUp(from, writer, thrown)));
   }
 
   private CompletableFuture<Void> whileWritersWait(
@@ -164,15 +165,21 @@ public final class SwitchOver {
   }
 
   /** Opens the primary again, unless somebody else has demoted it or is at work now. */
-  private CompletableFuture<Void> giveUp(Site from, Site to, Throwable thrown) {
+  private CompletableFuture<Void> giveUp(Site from, ReservedWriter writer, Throwable thrown) {
     advice = UNFINISHED;
-    boolean isOurs =
-        from.role() == Site.Role.PRIMARY
-            && Primary.reasonOf(thrown).filter(known -> known.code() == Code.RESERVED).isEmpty();
+    boolean isFenced =
+        Primary.reasonOf(thrown).filter(known -> known.code() == Code.RESERVED).isPresent();
     CompletableFuture<Void> undone =
-        isOurs
-            ? from.again().thenCompose(now -> Demotion.undo(now, Optional.of(to)))
-            : CompletableFuture.failedFuture(thrown);
+        withSites(
+            (now, standby) -> {
+              boolean isOurs =
+                  from.role() == Site.Role.PRIMARY && now.standing().writer() == writer.id();
+              // A mirror fences a slow command too, but would not end the switch.
+              boolean hasRival = isFenced && standby.standing().hasBriefWriter();
+              return isOurs && !hasRival
+                  ? Demotion.undo(now, Optional.of(standby))
+                  : CompletableFuture.failedFuture(thrown);
+            });
     return undone
         .thenRun(() -> advice = "; the primary takes writes again")
         .exceptionally(failure -> null)
@@ -199,7 +206,7 @@ public final class SwitchOver {
       return new FlotillaException(failure.get().code(), failure.get().getMessage() + advice);
     }
     return cause instanceof StandbyRefusal
-        ? new StandbyRefusal("%s%s", cause.getMessage(), advice)
+        ? new StandbyRefusal("%s", cause.getMessage() + advice)
         : cause;
   }
 

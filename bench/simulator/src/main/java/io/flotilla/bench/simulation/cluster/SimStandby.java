@@ -20,6 +20,9 @@ import java.util.function.UnaryOperator;
 public final class SimStandby {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
+  /** The default of the command, which is enough to get past two silent nodes. */
+  private static final Duration PROMOTION_DEADLINE = Duration.ofSeconds(10);
+
   private final SimCluster primary;
   private final SimCluster standby;
   private int processes;
@@ -117,7 +120,7 @@ public final class SimStandby {
   private Promotion promotion(
       SimNode machine, SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
     return new Promotion(
-        client(machine, cluster),
+        client(machine, cluster).withDeadline(PROMOTION_DEADLINE),
         endpoints -> client(machine, cluster == standby ? primary : standby, endpoints),
         machine.loop("mirror"),
         primary::trueMillis,

@@ -91,11 +91,12 @@ final class SwitchOverTest extends TwoSites {
   }
 
   @Test
-  void anUndoThatComesAfterTheSwitchIsRefused() {
+  void neitherALateUndoNorADetachOpensTheOldPrimary() {
     follow();
     await(commands.switchOver(east, west, this).end());
 
     assertRefused(commands.undoDemotion(east, this), "is a standby, and not demoted");
+    assertRefused(commands.promote(east, false, /* detach= */ true, this), "has been the primary");
 
     assertThat(isOpen(east)).isFalse();
   }
