@@ -138,8 +138,9 @@ final class SwitchesPart {
             "keys and values that differ, MB",
             "traffic with the successor, MB",
             "traffic with the old primary, MB",
-            "all traffic for each byte that differs");
-    table.row(differing / MEGA, far / MEGA, near / MEGA, (far + near) / differing);
+            "between the sites, for each byte that differs",
+            "in all, for each byte that differs");
+    table.row(differing / MEGA, far / MEGA, near / MEGA, far / differing, (far + near) / differing);
     return table;
   }
 

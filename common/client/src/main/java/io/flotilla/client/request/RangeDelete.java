@@ -119,8 +119,7 @@ public final class RangeDelete {
 
   private void finish(DeleteRangeRequest request) {
     Throwable first = failure.get();
-    // SAFETY range-deletes-cover-the-successor: it has other shards and versions than the steps
-    // named
+    // SAFETY range-deletes-cover-the-successor: its shards and versions are other ones
     if (first == null && !isAtomic && clustersLeft.getAsInt() != clustersLeftAtStart) {
       begin(request);
       return;

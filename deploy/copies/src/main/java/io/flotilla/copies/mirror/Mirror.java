@@ -130,7 +130,7 @@ public final class Mirror {
         .thenCompose(next -> Standby.take(setting.loop(), target, next))
         .thenCompose(
             standby -> {
-              // SAFETY promoted-stays-promoted: the mirror would undo a promotion that is recorded
+              // A promotion may have been recorded since the look.
               if (standby.site.role() != Site.Role.STANDBY) {
                 return Steps.done();
               }
@@ -170,6 +170,7 @@ public final class Mirror {
           "the cluster %s is demoted, and can follow only its successor, with the login of an admin",
           target.name());
     }
+    // SAFETY promoted-stays-promoted: the mirror would undo what applications have written
     if (target.promotion().isPresent()) {
       throw promoted("");
     }

@@ -120,8 +120,8 @@ public final class SimStandby {
   private Promotion promotion(
       SimNode machine, SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
     return new Promotion(
-        client(machine, cluster).withDeadline(PROMOTION_DEADLINE),
-        endpoints -> client(machine, cluster == standby ? primary : standby, endpoints),
+        client(machine, cluster, cluster.addresses(), PROMOTION_DEADLINE),
+        endpoints -> client(machine, cluster == standby ? primary : standby, endpoints, DEADLINE),
         machine.loop("mirror"),
         primary::trueMillis,
         force,
@@ -158,12 +158,12 @@ public final class SimStandby {
   }
 
   private static FlotillaClient client(SimNode machine, SimCluster cluster) {
-    return client(machine, cluster, cluster.addresses());
+    return client(machine, cluster, cluster.addresses(), DEADLINE);
   }
 
   private static FlotillaClient client(
-      SimNode machine, SimCluster cluster, List<String> endpoints) {
-    ClientConfig config = ClientConfig.of(endpoints).withDeadline(DEADLINE).withoutFollowing();
+      SimNode machine, SimCluster cluster, List<String> endpoints, Duration deadline) {
+    ClientConfig config = ClientConfig.of(endpoints).withDeadline(deadline).withoutFollowing();
     return cluster.client(machine.name(), config, UnaryOperator.identity());
   }
 
