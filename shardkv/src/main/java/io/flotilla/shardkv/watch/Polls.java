@@ -219,8 +219,7 @@ final class Polls {
         .readIndex(
             result -> {
               if (result instanceof ReadResult.Ready) {
-                // SAFETY undone-positions-end-at-once: a cache of an idle shard would keep undone
-                // rows
+                // SAFETY undone-positions-end-at-once: an idle cache would keep undone rows
                 firstAhead(poll, group).ifPresent(poll.eras::refuse);
               }
               poll.wake();

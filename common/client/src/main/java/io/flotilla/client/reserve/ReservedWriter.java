@@ -240,7 +240,7 @@ public final class ReservedWriter {
     if (!isHeld) {
       throw new FlotillaException(
           FlotillaException.Code.RESERVED,
-          "another mirror, promotion or restore has taken the cluster over");
+          "another mirror, switch-over, promotion or restore has taken the cluster over");
     }
   }
 }

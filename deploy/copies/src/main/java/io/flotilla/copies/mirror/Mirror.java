@@ -141,7 +141,7 @@ public final class Mirror {
 
   private CompletableFuture<Void> warnUnlessAdmin() {
     return Steps.onFailure(
-        Primary.ask(setting.primary().reservations().first()).thenAccept(allowed -> {}),
+        Primary.ask(Primary.usersForAdmin(setting.primary())).thenAccept(allowed -> {}),
         FlotillaException::isDenial,
         denied -> {
           setting

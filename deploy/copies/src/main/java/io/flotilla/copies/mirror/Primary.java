@@ -79,13 +79,18 @@ final class Primary {
         : CompletableFuture.completedFuture(none);
   }
 
+  /** The users without their secrets. Unlike their export, the backup right is not enough. */
+  static CompletableFuture<UserList> usersForAdmin(FlotillaClient client) {
+    return Steps.orElse(
+        client.admin().users(), Code.INVALID_ARGUMENT, UserList.getDefaultInstance());
+  }
+
   /** Without users of its own, the standby would show all keys to everyone with a certificate. */
   private static CompletableFuture<Void> requireUsers(MirrorSetting setting, UserList ofPrimary) {
     if (ofPrimary.getUsersCount() == 0) {
       return Steps.done();
     }
-    CompletableFuture<UserList> own = setting.standby().admin().users();
-    return Steps.orElse(own, Code.INVALID_ARGUMENT, UserList.getDefaultInstance())
+    return usersForAdmin(setting.standby())
         .thenAccept(
             found -> {
               if (found.getUsersCount() == 0) {

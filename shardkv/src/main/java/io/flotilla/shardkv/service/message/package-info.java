@@ -9,7 +9,7 @@
  * └ TransactionIntake   for transactions
  * RangeSteps            converts the steps of range deletes
  * ReservedCalls         validates and answers the calls about reservations
- * SuccessorRefusals            refuses calls in the name of a successor
+ * SuccessorRefusals     refuses calls in the name of a successor
  * OperationRights       the rights that an operation needs
  * Answers, Refusals     build outcomes
  * └ TransactionAnswers  for transactions

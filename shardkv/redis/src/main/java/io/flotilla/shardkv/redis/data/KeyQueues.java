@@ -122,8 +122,7 @@ final class KeyQueues {
       ended(rest, false);
       ArrayDeque<Job> own = new ArrayDeque<>();
       behindSlow.put(slow.connection(), own);
-      // SAFETY redis-slow-scripts-keep-their-place: its connection's later commands would overtake
-      // it
+      // SAFETY redis-slow-scripts-keep-their-place: its connection's next ones would pass it
       waiting.removeIf(job -> job.connection().equals(slow.connection()) && own.add(job));
       return () -> {
         behindSlow.remove(slow.connection());
