@@ -200,6 +200,8 @@ final class Commit {
     }
     if (trial.mustBeAlone()) {
       handBack();
+    } else if (jobs.size() == 1 && keys.size() > store.keysMax()) {
+      answer(List.of(Multi.tooManyKeys(store.keysMax())));
     } else if (draft.rows().lacksRows()) {
       read(keys.stream().filter(key -> !stored.containsKey(key)).toList(), stored);
     } else if (trial.isExceeded() && lane == Lane.INLINE) {

@@ -166,6 +166,10 @@ final class Eval {
       // A false answer could lead the script to keys that it would never use.
       throw new CommandError("the script needs a row that was not read");
     }
+    if (reply.equals(Rows.TOO_LONG)) {
+      // Redis has no such limit, so no script is written to end halfway at it.
+      throw new CommandError(reply);
+    }
     execution.charge((rows.work() - workBefore) / WORK_PER_STEP);
     return reply;
   }

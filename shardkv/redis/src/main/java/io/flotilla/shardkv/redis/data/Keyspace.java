@@ -79,7 +79,13 @@ final class Keyspace {
         }
         case "dbsize" -> ifAllowed(access, prefix, done, () -> dbsize(prefix, done));
         case "randomkey" -> ifAllowed(access, prefix, done, () -> randomkey(database, done));
-        case "info" -> ifAllowed(access, ByteString.EMPTY, done, () -> info(done));
+        // INFO needs only a login, so a caller who may not read all keys gets an empty section.
+        case "info" ->
+            ifAllowed(
+                access,
+                ByteString.EMPTY,
+                refused -> done.accept(new Census(0).reply()),
+                () -> info(done));
         default -> flush(request, command.flushedPrefix(request), done);
       }
     } catch (CommandError error) {

@@ -11,6 +11,7 @@ import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,7 @@ final class Multi {
   private final List<Step> steps = new ArrayList<>();
   private final Map<Integer, Supplier<Reply>> withoutData = new TreeMap<>();
   private final Set<ByteString> keys = new TreeSet<>(KeyOrder.UNSIGNED);
+  private final Set<ByteString> sources = new LinkedHashSet<>();
   private final int keysMax;
   private long bytes;
   private boolean isSpoiled;
@@ -78,6 +80,10 @@ final class Multi {
     }
     keys.addAll(used);
     request.words().forEach(word -> bytes += WORD_BYTES + word.size());
+    // All calls of a loaded script share one copy of its source.
+    if (request.keyword(0).startsWith("evalsha") && !sources.add(request.word(1))) {
+      bytes -= request.word(1).size();
+    }
     if (keys.size() > keysMax) {
       spoil();
       return tooManyKeys(keysMax);
@@ -142,6 +148,9 @@ final class Multi {
       Reply reply = step.rule().apply(step.request(), rows);
       rows.charge(STEP_WORK + ReplyWriter.bytesMax(reply));
       replies.add(reply);
+      if (rows.trial().filter(Trial::mustRunAgain).isPresent()) {
+        break;
+      }
     }
     return new Reply.Array(replies);
   }

@@ -29,6 +29,9 @@ import java.util.function.Supplier;
  * earlier commands. It notes which rows the commands depend on. Pure.
  */
 final class Rows {
+  static final Reply TOO_LONG =
+      Reply.error("string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");
+
   /** The work after which no further command joins a commit. A unit takes about a nanosecond. */
   private static final long SHARED_WORK_MAX = 2_000_000;
 
@@ -83,8 +86,7 @@ final class Rows {
 
   static void checkLength(long valueBytes) {
     if (valueBytes > KeyLimits.VALUE_BYTES_MAX) {
-      throw new CommandError(
-          "string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");
+      throw new CommandError(TOO_LONG);
     }
   }
 

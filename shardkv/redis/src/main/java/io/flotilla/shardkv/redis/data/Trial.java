@@ -114,6 +114,11 @@ final class Trial {
     return mustBeAlone;
   }
 
+  /** Whether this draft will be dropped, so that further commands would only waste time. */
+  boolean mustRunAgain() {
+    return mustBeAlone || (isExceeded && lane != Lane.SLOW);
+  }
+
   void exceed() {
     isExceeded = true;
   }

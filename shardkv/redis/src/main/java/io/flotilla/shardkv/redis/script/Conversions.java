@@ -16,7 +16,7 @@ import java.util.Optional;
  * string many times, so each copy is charged to the run. One thread.
  */
 final class Conversions {
-  /** The stack for one table of a result. The main loop encodes it, so only 100 may be nested. */
+  /** The stack for one table of a result. The main loop encodes it, so only 90 may be nested. */
   private static final int TABLE_LEVELS = 20;
 
   private static final int DOUBLE_DIGITS = 17;

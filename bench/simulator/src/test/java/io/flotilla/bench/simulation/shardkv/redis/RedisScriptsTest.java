@@ -47,6 +47,30 @@ class RedisScriptsTest {
   }
 
   @Test
+  void aValueThatGrowsTooLongUndoesTheWholeScript() {
+    assertThat(
+            ask("EVAL `redis.call('incr', 'k') redis.call('setrange', 'v', 2e6, 'x')` 0; EXISTS k"))
+        .matches("ERR string exceeds .*; 0");
+  }
+
+  @Test
+  void theScriptsOfAnExecShareTheLimitOfKeys() {
+    String reads =
+        "EVAL `local t = {} for i = 1, 600 do t[i] = ARGV[1] .. i end redis.call('mget', unpack(t))` 0 ";
+
+    assertThat(ask("MULTI; " + reads + "a; " + reads + "b; EXEC")).endsWith("at most 1024 keys");
+  }
+
+  @Test
+  void aLoadedScriptCountsOnceInAMulti() {
+    String sha =
+        ask("SCRIPT LOAD `return redis.call('incr', KEYS[1]) --" + "x".repeat(50_000) + "`");
+    String calls = ("EVALSHA " + sha + " 1 k; ").repeat(50);
+
+    assertThat(ask("MULTI; " + calls + "EXEC")).endsWith("49 50]");
+  }
+
+  @Test
   void anErrorKeepsTheWritesAndALimitUndoesOnlyItsOwn() {
     String raises = "EVAL `redis.call('incr', KEYS[1]) error('no')` 1 k";
     String exceeds = "EVAL `redis.call('incr', KEYS[1]) string.rep('x', 1e9)` 1 k";
