@@ -15,6 +15,8 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNode;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,7 +40,11 @@ public final class FramedBatches {
   private static final FrameLimits LIMITS = new FrameLimits(5 << 20, 16 << 20, 15_000_000_000L);
   private static final ByteString SETTINGS = ByteString.fromHex("000000040000000000");
 
+  /** By docs/formats/frames.md, a client falls back after this time if no welcome arrives. */
+  private static final Duration SILENT_FALLBACK = Duration.ofSeconds(2);
+
   private final Map<String, Long> streams = new TreeMap<>();
+  private final Map<String, Port> portOfNode = new TreeMap<>();
   private Optional<Supplier<Port>> ports = Optional.empty();
 
   /** Each start of a node from now on asks {@code given} for its kind of port. */
@@ -49,6 +55,11 @@ public final class FramedBatches {
   /** How many batch streams the nodes have accepted in each way. */
   public Map<String, Long> streams() {
     return streams;
+  }
+
+  /** What a call of a new client may spend on fallbacks, if it is led from node to node. */
+  Duration fallbackTime() {
+    return SILENT_FALLBACK.multipliedBy(Collections.frequency(portOfNode.values(), Port.SILENT));
   }
 
   Rpc client(Rpc rpc, EventLoop loop, SimNode machine) {
@@ -66,6 +77,7 @@ public final class FramedBatches {
       return server;
     }
     Port port = ports.get().get();
+    portOfNode.put(machine.name(), port);
     Map<String, StreamHandler> handlers = new TreeMap<>();
     RandomGenerator random = machine.random("frames");
     SimByteStream.listen(

@@ -163,7 +163,10 @@ public final class SimStandby {
 
   private static FlotillaClient client(
       SimNode machine, SimCluster cluster, List<String> endpoints, Duration deadline) {
-    ClientConfig config = ClientConfig.of(endpoints).withDeadline(deadline).withoutFollowing();
+    ClientConfig config =
+        ClientConfig.of(endpoints)
+            .withDeadline(deadline.plus(cluster.frames().fallbackTime()))
+            .withoutFollowing();
     return cluster.client(machine.name(), config, UnaryOperator.identity());
   }
 
