@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.resp.Reply;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -46,7 +47,7 @@ class DumpFormatTest {
     }
 
     assertThat(outcomes)
-        .contains("abc", "12345", "ab".repeat(10), "Bad data format")
+        .contains("abc", "12345", "ab".repeat(10), "ERR Bad data format")
         .anyMatch(outcome -> outcome.contains("maximum allowed size"));
   }
 
@@ -54,7 +55,7 @@ class DumpFormatTest {
     try {
       return DumpFormat.decode(ByteString.copyFrom(payload), bytes -> {}).toStringUtf8();
     } catch (CommandError error) {
-      return error.getMessage();
+      return ((Reply.Failure) error.reply()).line();
     }
   }
 }
