@@ -177,6 +177,11 @@ public final class ShardReads {
         });
   }
 
+  /** See {@link KvStore#sample}. */
+  public void sample(KvStore.SampleQuery query, KvStore.SampleReader reader) {
+    store.sample(query, reader);
+  }
+
   private List<Namespace> served(List<Integer> shards) {
     return shards.stream()
         .distinct()

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.node;
 
+import io.flotilla.base.rpc.InternalApi.Keys;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Disk;
@@ -32,6 +33,7 @@ import io.flotilla.shardkv.service.endpoint.KvService;
 import io.flotilla.shardkv.settle.Settler;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.usage.UsageService;
 import io.flotilla.shardkv.view.PinService;
 import io.flotilla.shardkv.view.PlainViews;
 import io.flotilla.shardkv.view.ViewPins;
@@ -131,6 +133,8 @@ public final class DataNode {
     watches.bind(server, scans);
     cuts.bind(server);
     new DigestService(operations).bind(server);
+    server.bind(Keys.TOP, operations.stats().hotKeys()::serve);
+    server.bind(Keys.USAGE, new UsageService(scope, seams.random(), operations)::serve);
     new PlainViews(node, scope, clientSeams, watch, operations).bind(server);
     new PinService(node, operations, pins).bind(server);
     new BackupService(node, operations, pins).bind(server);

@@ -2,7 +2,9 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.Meter;
 import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -26,6 +28,7 @@ public final class OperationStats {
 
   private final LongSupplier clock;
   private final Meter meter;
+  private final HotKeys hotKeys;
   private final DoubleConsumer reads;
   private final DoubleConsumer writes;
   private final DoubleConsumer scans;
@@ -36,7 +39,8 @@ public final class OperationStats {
   private long windowStartNanos;
   private int reportsInWindow;
 
-  OperationStats(LongSupplier clock, Meter meter) {
+  OperationStats(LongSupplier clock, Meter meter, HotKeys hotKeys) {
+    this.hotKeys = hotKeys;
     this.clock = clock;
     this.meter = meter;
     this.reads = meter.histogram("flotilla_shard_read_seconds");
@@ -54,8 +58,16 @@ public final class OperationStats {
     slowLog = log;
   }
 
-  void finished(PendingOperation operation) {
+  /** The sampler of the calls. */
+  public HotKeys hotKeys() {
+    return hotKeys;
+  }
+
+  void finished(PendingOperation operation, Outcome outcome) {
     finished.add(operation);
+    if (hotKeys.isOn() && !outcome.hasRefusal() && !operation.isForwarded()) {
+      hotKeys.answered(operation.request(), outcome, operation.lockQueues() > 0);
+    }
   }
 
   /** Counts a refusal with the next flush. */

@@ -12,6 +12,7 @@ import io.flotilla.shardkv.rules.Outage;
 import io.flotilla.shardkv.service.WaitingRoom.Reason;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class Operations {
         new WriteBrake(loop, room.queue(Reason.BRAKE), shortages.pressure(), meter, admission);
     this.space = new SpaceGate(shortages, admission, meter);
     this.traffic = new Traffic(loop);
-    this.stats = new OperationStats(loop::nanoTime, meter);
+    this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
     this.expiry = new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), admission);
     this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);

@@ -16,6 +16,7 @@ public final class PendingOperation {
   private boolean needsTime;
   private boolean hasHadPriority;
   private boolean wasExecuted;
+  private boolean isForwarded;
   private short lockQueues;
   private short lockShard = -1;
   private long lockTurn;
@@ -56,7 +57,7 @@ public final class PendingOperation {
     if (outcome.hasRefusal()) {
       refusal = outcome.getRefusal().getCode();
     }
-    stats.finished(this);
+    stats.finished(this, outcome);
     boolean isNumbered = outcome.getCall() == request.getCall();
     caller.answer(isNumbered ? outcome : outcome.toBuilder().setCall(request.getCall()).build());
   }
@@ -124,6 +125,15 @@ public final class PendingOperation {
 
   boolean wasExecuted() {
     return wasExecuted;
+  }
+
+  /** Another node executes the call. */
+  public void forwarded() {
+    isForwarded = true;
+  }
+
+  boolean isForwarded() {
+    return isForwarded;
   }
 
   boolean isRefused() {

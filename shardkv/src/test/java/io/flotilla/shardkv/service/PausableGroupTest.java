@@ -7,6 +7,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.service.PausableGroup.Pause;
+import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.Operation;
@@ -65,7 +66,8 @@ final class PausableGroupTest {
         0,
         Long.MAX_VALUE,
         outcome -> {},
-        new OperationStats(() -> 0, Meter.NONE));
+        new OperationStats(
+            () -> 0, Meter.NONE, new HotKeys(new Simulation(1).node("n").loop("main"))));
   }
 
   private void propose(String command) {

@@ -24,6 +24,7 @@ enum Part {
   EXPIRY,
   SCANS,
   DELETES,
+  TOP,
   STANDBY,
   SWITCHES,
   SIZES,
@@ -54,6 +55,7 @@ enum Part {
       case EXPIRY -> EventParts.expiry(lab, section);
       case SCANS -> EventParts.scans(lab, section);
       case DELETES -> EventParts.deletes(lab, section);
+      case TOP -> TopPart.measure(lab, section);
       case STANDBY -> StandbyPart.measure(lab, section);
       case SWITCHES -> SwitchesPart.measure(lab, section);
       case SIZES -> SizeParts.data(lab, section);

@@ -68,6 +68,11 @@ final class SoloNode implements DiskStore {
     awaitService();
   }
 
+  /** Its client port. */
+  String address() {
+    return address;
+  }
+
   /** Starts the process, and does not wait for it. */
   void launch(int heapMib) throws IOException {
     ProcessBuilder command =

@@ -84,6 +84,10 @@ import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
 import io.flotilla.internal.v1.TakeCutRequest;
 import io.flotilla.internal.v1.TakeCutResponse;
+import io.flotilla.internal.v1.TopRequest;
+import io.flotilla.internal.v1.TopResponse;
+import io.flotilla.internal.v1.UsageRequest;
+import io.flotilla.internal.v1.UsageResponse;
 
 /**
  * The methods that only Flotilla's own nodes, clients and commands call. Each service is an
@@ -160,6 +164,14 @@ public final class InternalApi {
             NODE);
     Method<MoveReport, ReportResponse> REPORT =
         repeatable("Group/Report", MoveReport.parser(), ReportResponse.parser(), NODE);
+  }
+
+  /** Names the hottest keys, and the prefixes that take the space. */
+  public interface Keys {
+    Method<TopRequest, TopResponse> TOP =
+        repeatable("Keys/Top", TopRequest.parser(), TopResponse.parser(), ADMIN);
+    Method<UsageRequest, UsageResponse> USAGE =
+        repeatable("Keys/Usage", UsageRequest.parser(), UsageResponse.parser(), ADMIN);
   }
 
   /** Reports the health and the events of a node. */

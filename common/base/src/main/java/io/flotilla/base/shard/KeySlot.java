@@ -3,6 +3,7 @@ package io.flotilla.base.shard;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -36,8 +37,14 @@ public final class KeySlot {
 
   /** Whether {@code prefix} has a whole tag, so that all keys that start with it share one slot. */
   public static boolean hasTag(ByteString prefix) {
-    int open = indexOf(prefix, '{', 0);
-    return open >= 0 && indexOf(prefix, '}', open + 1) > open + 1;
+    return tag(prefix).isPresent();
+  }
+
+  /** The tag of a key or prefix, with its braces. */
+  public static Optional<ByteString> tag(ByteString key) {
+    int open = indexOf(key, '{', 0);
+    int close = open < 0 ? open : indexOf(key, '}', open + 1);
+    return close > open + 1 ? Optional.of(key.substring(open, close + 1)) : Optional.empty();
   }
 
   /** The shards that can hold a key that starts with {@code prefix}: one or all. */

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.command;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.deploy.view.KeyText;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -12,32 +12,12 @@ import java.util.Optional;
  * \xHH} is one byte.
  */
 public final class ByteEscapes {
-  private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
-  private static final int BYTE_ORDER_MARK = 0xfeff;
 
   private ByteEscapes() {}
 
   /** The text for {@code bytes}, without control characters. */
   public static String escaped(ByteString bytes) {
-    boolean isText = bytes.isValidUtf8();
-    StringBuilder text = new StringBuilder();
-    Charset charset = isText ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
-    bytes
-        .toString(charset)
-        .codePoints()
-        .forEach(
-            point -> {
-              if (point == '\\') {
-                text.append("\\\\");
-              } else if (Character.isISOControl(point)
-                  || point == BYTE_ORDER_MARK
-                  || (!isText && point > '~')) {
-                ESCAPES.formatHex(text, Character.toString(point).getBytes(charset));
-              } else {
-                text.appendCodePoint(point);
-              }
-            });
-    return text.toString();
+    return KeyText.escaped(bytes, Character::isISOControl);
   }
 
   /** The bytes that {@code text} stands for; empty if a backslash begins no escape. */

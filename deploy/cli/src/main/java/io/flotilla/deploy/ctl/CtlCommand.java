@@ -45,6 +45,8 @@ public final class CtlCommand extends FlotillaCommand {
             new DrainCommand(shell),
             new MayStopCommand(shell),
             new VerifyCommand(shell),
+            new TopCommand(shell),
+            new UsageCommand(shell),
             new CompactCommand(shell),
             new BundleCommand(shell),
             new BackupCommand(shell),

@@ -19,6 +19,7 @@ import io.flotilla.internal.v1.AuditOuterClass;
 import io.flotilla.internal.v1.BackupOuterClass;
 import io.flotilla.internal.v1.Ctrl;
 import io.flotilla.internal.v1.CutProto;
+import io.flotilla.internal.v1.KeysProto;
 import io.flotilla.internal.v1.MonitorOuterClass;
 import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
@@ -63,6 +64,7 @@ final class MethodRouter implements RpcServer {
           TransactionsOuterClass.getDescriptor(),
           CutProto.getDescriptor(),
           PinProto.getDescriptor(),
+          KeysProto.getDescriptor(),
           ViewProto.getDescriptor(),
           AuditOuterClass.getDescriptor(),
           MonitorOuterClass.getDescriptor(),

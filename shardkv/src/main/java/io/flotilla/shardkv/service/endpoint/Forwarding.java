@@ -88,6 +88,7 @@ final class Forwarding {
   }
 
   private void enqueue(PendingOperation operation, NodeAddress node) {
+    operation.forwarded();
     requestBytes += operation.sizeBytes();
     TaskLimiter queue =
         limiters.computeIfAbsent(

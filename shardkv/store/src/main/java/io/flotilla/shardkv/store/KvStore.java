@@ -164,6 +164,32 @@ public interface KvStore {
   }
 
   /**
+   * Passes on a sample of the live data rows, without blocking and without reading large values. A
+   * key that is written meanwhile may be left out.
+   */
+  void sample(SampleQuery query, SampleReader reader);
+
+  /**
+   * What to sample.
+   *
+   * @param blocks how many blocks of files to read, apart from one in each table
+   * @param chance a random number from 0 and below 1
+   */
+  record SampleQuery(Namespace namespace, KeyRange range, int blocks, double chance) {}
+
+  /** Receives a sample, on the loop. */
+  interface SampleReader {
+    /** Each row stands for {@code weight} rows. The keys are valid only during this call. */
+    void found(List<KeyHead> rows, double weight);
+
+    /** The sample is not whole if the store was checkpointed, damaged or closed meanwhile. */
+    void ended(boolean isWhole);
+
+    /** Whether the sample is no longer needed. */
+    boolean isGone();
+  }
+
+  /**
    * Runs {@code reader} over the files on the read loop, so that a later {@link #scan} of the same
    * rows does not block. {@code then} is called afterwards on the group's loop, possibly
    * immediately; the store may be closed by then.

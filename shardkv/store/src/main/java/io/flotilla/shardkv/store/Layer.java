@@ -3,9 +3,11 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.Stretch;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.walk.LayerWalk;
@@ -141,6 +143,26 @@ final class Layer {
     }
     byte[] to = start.isEmpty() ? end : at;
     return new TableWalk(tableOf(to), TableKey.of(namespace, kind, ByteString.EMPTY), to, false);
+  }
+
+  /** The blocks with the data rows of a range, for each table that has any. */
+  List<Stretch> stretches(Namespace namespace, KeyRange range) throws StoreDamage {
+    byte[] from = TableKey.of(namespace, RowKind.DATA, range.from());
+    byte[] to =
+        range.to().isEmpty()
+            ? TableKey.endOf(namespace, RowKind.DATA)
+            : TableKey.of(namespace, RowKind.DATA, range.to());
+    List<Stretch> stretches = new ArrayList<>();
+    int first = tableOf(from);
+    int last = tableOf(to);
+    for (int i = Math.max(0, first); i <= last; i++) {
+      byte[] start = i == first ? from : tables.get(i).firstKey();
+      byte[] end = i == last ? to : tables.get(i + 1).firstKey();
+      if (Arrays.compareUnsigned(start, end) < 0) {
+        stretches.add(Stretch.of(tables.get(i), start, end));
+      }
+    }
+    return stretches;
   }
 
   /** The last table whose first key is not above {@code key}; -1 if there is none. */

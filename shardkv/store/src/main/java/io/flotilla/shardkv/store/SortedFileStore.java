@@ -311,6 +311,11 @@ public final class SortedFileStore implements KvStore {
   }
 
   @Override
+  public void sample(SampleQuery query, SampleReader reader) {
+    new SampleRun(seams.loop(), recent, files, query, reader).readMemory();
+  }
+
+  @Override
   public void dropNamespace(Namespace namespace) {
     brief.passDown();
     recent.drop(namespace);

@@ -29,6 +29,7 @@
  * │ ├ Parities                             side files that mend a damaged page
  * │ └ Scrubber                             rereads files to find damage
  * ├ RangeHeads                             finds the first keys of a range for a rule
+ * ├ SampleRun, SamplePlan                  read a sample of a range
  * └ PageRun, PageCut, FiledPage            read one page of a scan
  * </pre>
  */

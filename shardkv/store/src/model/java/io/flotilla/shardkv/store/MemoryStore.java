@@ -145,6 +145,11 @@ public final class MemoryStore implements KvStore {
   }
 
   @Override
+  public void sample(SampleQuery query, SampleReader reader) {
+    throw new UnsupportedOperationException("samples are tested on files");
+  }
+
+  @Override
   public boolean readAhead(AheadReader reader, Runnable then) {
     then.run();
     return true;

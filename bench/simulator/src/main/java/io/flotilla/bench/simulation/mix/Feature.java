@@ -27,6 +27,7 @@ public enum Feature {
   TIGHT_LIMITS(30),
   QUOTA(25),
   COMPACTIONS(15),
+  SURVEYS(25),
   RANGES(35),
   LARGE_DELETES(12),
   COORDINATION(20),
@@ -86,6 +87,7 @@ public enum Feature {
       case LARGE_VALUES -> new LargeValues();
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);
+      case SURVEYS -> new KeySurveys(random);
       case COORDINATION -> new Coordinators(random);
       case STANDBY -> new Standbys(random);
       case TRANSACT_IDS -> new TransactIds(random);

@@ -20,6 +20,7 @@
  * ├ Users, UserGate                          a client with few rights; its login
  * ├ Placement, WrongClock, OldLevel          features of the nodes
  * ├ Quota, Compactions, LargeValues          features of their disks
+ * ├ KeySurveys                               asks for hot keys and usage, and judges the answers
  * ├ Frames                                   sends the batches as native frames
  * └ ShortSessions, TightLimits               other settings
  * MixedLoad                                  the calls of all features on the same keys

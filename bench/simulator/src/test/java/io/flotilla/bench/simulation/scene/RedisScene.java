@@ -19,6 +19,7 @@ import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
@@ -115,6 +116,7 @@ public final class RedisScene {
               () -> FeatureLevel.LATEST,
               scene.cluster()::trueMillis,
               random,
+              new HotKeys(loop),
               new DataCommands.Options(
                   true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)))
           .open(Optional.empty(), memory)

@@ -19,6 +19,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -377,10 +378,26 @@ final class Commit {
 
   private void answer(List<Reply> replies) {
     release();
+    if (store.hotKeys().isOn() && replies.size() > 1) {
+      reportShared(jobs.subList(0, replies.size()));
+    }
     for (int i = 0; i < replies.size(); i++) {
       jobs.get(i).done().accept(replies.get(i));
     }
     listener.ended(jobs.subList(replies.size(), jobs.size()), false);
+  }
+
+  /** The shard of a key sees only one read and one write of a commit. */
+  private void reportShared(List<Job> answered) {
+    Set<ByteString> read = new LinkedHashSet<>();
+    Set<ByteString> written = new LinkedHashSet<>();
+    for (Job job : answered) {
+      for (ByteString key : job.keys()) {
+        if (!(job.isRead() ? read : written).add(key)) {
+          store.hotKeys().shared(key, job.isRead());
+        }
+      }
+    }
   }
 
   private void handBack() {

@@ -8,6 +8,7 @@ import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.top.HotKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public final class DataCommands {
       IntSupplier level,
       LongSupplier epochMillis,
       RandomGenerator random,
+      HotKeys hotKeys,
       Options options) {
     this.store =
         new Store(
@@ -56,7 +58,8 @@ public final class DataCommands {
             level,
             epochMillis,
             random,
-            options.lanes());
+            options.lanes(),
+            hotKeys);
     this.queues = new KeyQueues(store);
     this.options = options;
   }

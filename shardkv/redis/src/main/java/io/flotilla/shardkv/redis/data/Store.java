@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.time.Duration;
@@ -31,7 +32,8 @@ record Store(
     IntSupplier level,
     LongSupplier epochMillis,
     RandomGenerator random,
-    ScriptLanes lanes) {
+    ScriptLanes lanes,
+    HotKeys hotKeys) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
 
@@ -61,7 +63,8 @@ record Store(
         level,
         epochMillis,
         random,
-        lanes);
+        lanes,
+        hotKeys);
   }
 
   /** Executes one native operation. */

@@ -147,6 +147,7 @@ public final class RedisRole implements NodeRole {
             operations::level,
             clock::millis,
             seams.random(),
+            operations.stats().hotKeys(),
             options),
         new ServerCommands(loop, clock, release, topology.isPresent(), open::size, map),
         new SiteRole(loop, operations, client),

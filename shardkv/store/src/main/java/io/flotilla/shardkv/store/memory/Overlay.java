@@ -247,7 +247,7 @@ public final class Overlay {
   }
 
   /** The table to read from, which may be an empty stand-in. */
-  private RowTable table(Namespace namespace, RowKind kind) {
+  RowTable table(Namespace namespace, RowKind kind) {
     Tables tables = namespaces.get(namespace);
     return tables == null ? new RowTable(namespace, kind, pages, index, true) : tables.of(kind);
   }

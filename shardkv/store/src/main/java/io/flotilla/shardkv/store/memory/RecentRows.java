@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.memory;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
@@ -197,6 +198,11 @@ public final class RecentRows implements TableMemory.Holder {
     List<Overlay> all = new ArrayList<>(frozen);
     all.add(0, active);
     return all;
+  }
+
+  /** Visits the data rows that files do not have, in no order. */
+  public UnwrittenRows unsorted(Namespace namespace, KeyRange range) {
+    return new UnwrittenRows(this::unwritten, namespace, range);
   }
 
   /** Walks the rows that files do not have. */

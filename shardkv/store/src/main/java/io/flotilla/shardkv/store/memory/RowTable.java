@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.memory;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.walk.LayerWalk;
@@ -80,6 +81,19 @@ final class RowTable {
   /** One record for each key, removed keys included. */
   IntStream records() {
     return Arrays.stream(records, 0, count).filter(record -> !pages.isDead(record));
+  }
+
+  /** How many records were listed, the dead ones included. */
+  int count() {
+    return count;
+  }
+
+  /** The live row of a listed record, if it has one. */
+  Optional<KeyHead> head(int number) {
+    int record = records[number];
+    return pages.isDead(record)
+        ? Optional.empty()
+        : pages.head(record).map(head -> new KeyHead(pages.key(record), head));
   }
 
   /** Estimated bytes on the heap, without the records themselves. */

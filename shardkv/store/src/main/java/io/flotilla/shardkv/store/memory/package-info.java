@@ -4,6 +4,7 @@
  * <pre>
  * BriefRows                         rows that will soon be removed, such as locks
  * RecentRows                        the overlays of one store
+ * ├ UnwrittenRows                   visits them for a sample
  * └ Overlay                         one layer in memory
  *   ├ KeyIndex, RowPages            a hash table over pages of bytes
  *   └ RowTable, RecordSort          list and order the rows of one table

@@ -102,6 +102,12 @@ final class BlockRecords implements Records {
     return direction == Direction.FORWARD ? new Forward(from, to) : new Backward(from, to);
   }
 
+  @Override
+  public TableSearch index(int page) throws StoreDamage {
+    announce(true, page * TableFile.PAGE_BYTES, INDEX_BYTES);
+    return search;
+  }
+
   private KeyFilter readFilter() throws StoreDamage {
     cache.cold.before(file, filterAt, filterBytes);
     byte[] bytes = file.copy(filterAt, filterBytes - Integer.BYTES);

@@ -67,6 +67,11 @@ final class PairRecords implements Records {
                     : backward(from, to)));
   }
 
+  @Override
+  public TableSearch index(int page) {
+    return search;
+  }
+
   /** The bounded descending iterator of MapDB 3.1.0 returns its first node twice. */
   private Iterator<Map.Entry<byte[], byte[]>> backward(byte[] from, byte[] to) {
     return Stream.iterate(

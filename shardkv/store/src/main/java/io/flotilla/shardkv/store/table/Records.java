@@ -31,6 +31,9 @@ sealed interface Records permits PairRecords, BlockRecords {
   /** Walks the pairs from {@code from} on that lie before {@code to}. */
   Pairs walk(byte[] from, byte[] to, Direction direction) throws StoreDamage;
 
+  /** The index, for a look at the keys of one page. */
+  TableSearch index(int page) throws StoreDamage;
+
   /** Brings the filter into memory, if it is not there and the budget allows it. */
   default void loadFilter(boolean isOldest) throws StoreDamage {}
 

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * An immutable sorted table and its files of large values, memory-mapped. It returns only what it
@@ -162,6 +163,12 @@ public final class TableFile {
     }
     Records.Pairs pairs = records.walk(start, to, direction);
     return () -> pairs.next().map(pair -> found(pair.key, pair.record));
+  }
+
+  /** Looks at the index of one page. */
+  <T> T inIndex(int page, Function<TableSearch, T> look) throws StoreDamage {
+    TableSearch index = records.index(page);
+    return table.guarded(() -> look.apply(index));
   }
 
   private Found found(byte[] key, TableRecord record) {

@@ -67,14 +67,27 @@ final class TableSearch {
    * touches none of the values, which may not be in memory.
    */
   Node floor(int page, byte[] key, boolean isInclusive) {
-    ByteBuffer wanted = ByteBuffer.wrap(key);
-    int bound = isInclusive ? 1 : 0;
-    int nodes = table.getInt(head(page));
-    int node = nodeOf(wanted, bound, page, nodes);
+    int nodes = nodes(page);
+    int node = floorNode(page, key, isInclusive);
     int keyAt = firstKey(page, node);
     int valuesAt = part(page, nodes + node);
     return new Node(
         content(keyAt), length(keyAt), valuesAt, part(page, nodes + node + 1) - valuesAt);
+  }
+
+  /** The number of the {@link #floor} within its page. */
+  int floorNode(int page, byte[] key, boolean isInclusive) {
+    return nodeOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0, page, nodes(page));
+  }
+
+  /** How many nodes a page has. */
+  int nodes(int page) {
+    return table.getInt(head(page));
+  }
+
+  /** A copy of a node's first key. */
+  byte[] key(int page, int node) {
+    return copy(firstKey(page, node));
   }
 
   /** A copy of the node's first value. */

@@ -9,6 +9,7 @@
  * │ ├ BlockRecords, Block, Packing        compressed blocks, verified when they are read
  * │ └ PairRecords                         one pair for each row
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
+ * ├ Stretch                               divides a run of blocks by the index
  * ├ TableCache                            bounds the filters and blocks on the heap
  * ├ ColdReads                             keeps lookups from reading around their pages
  * ├ TableKey, TableRecord, TableChecksum  its format

@@ -1,0 +1,84 @@
+package io.flotilla.deploy.view;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.flotilla.internal.v1.Heat;
+import io.flotilla.shardkv.top.Measure;
+import io.flotilla.shardkv.top.TopReport;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The hottest keys and tags, as text or JSON.
+ *
+ * @param limit how many of the greatest by each measure are shown
+ */
+public record TopTables(TopReport report, Duration time, Measure order, int limit)
+    implements JsonText {
+  /** The usual limit. */
+  public static final int LIMIT = 10;
+
+  /** Prints the tables that have rows, and a line of totals. */
+  public void print(PrintStream out) throws IOException {
+    print(out, "key", report.keys());
+    print(out, "tag", report.tags());
+    Heat total = report.total();
+    out.printf(
+        Locale.ROOT,
+        "all keys in %s s: %d reads, %d writes, %d bytes, %d conflicts%s%n",
+        seconds().toPlainString(),
+        total.getReads(),
+        total.getWrites(),
+        total.getBytes(),
+        total.getConflicts(),
+        report.isEstimate() ? " (estimated from a sample of the calls)" : "");
+  }
+
+  @Override
+  public void write(JsonGenerator json) throws IOException {
+    json.writeStartObject();
+    json.writeNumberField("seconds", time.toMillis() / 1e3);
+    json.writeBooleanField("estimated", report.isEstimate());
+    json.writeFieldName("keys");
+    table("key", report.keys()).write(json);
+    json.writeFieldName("tags");
+    table("tag", report.tags()).write(json);
+    json.writeObjectFieldStart("total");
+    for (Measure measure : Measure.values()) {
+      json.writeNumberField(measure.toString(), measure.of(report.total()));
+    }
+    json.writeEndObject();
+    JsonText.array(json, "problems", report.troubles());
+    json.writeEndObject();
+  }
+
+  private BigDecimal seconds() {
+    return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros();
+  }
+
+  private void print(PrintStream out, String kind, List<Heat> all) throws IOException {
+    if (!all.isEmpty()) {
+      table(kind, all).print(out, Table.Format.TABLE);
+      out.println();
+    }
+  }
+
+  private Table table(String kind, List<Heat> all) {
+    Table table = new Table("percent", "reads", "writes", "bytes", "conflicts", kind);
+    for (Heat heat : order.hottest(all, limit)) {
+      ByteString start = TopReport.startOf(heat);
+      table.row(
+          Math.round(1e3 * order.of(heat) / Math.max(1, order.of(report.total()))) / 10.0,
+          heat.getReads(),
+          heat.getWrites(),
+          heat.getBytes(),
+          heat.getConflicts(),
+          KeyText.of(start) + (start.size() < heat.getName().size() ? "..." : ""));
+    }
+    return table;
+  }
+}

@@ -1,0 +1,180 @@
+package io.flotilla.shardkv.usage;
+
+import com.google.common.collect.Iterables;
+import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.internal.v1.UsageRequest;
+import io.flotilla.internal.v1.UsageResponse;
+import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.Namespace;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/** Counts the shards of a local replica, one after the other. Owned by the loop. */
+public final class UsageService {
+  /** A node reads about so many blocks for all its shards, however large they are. */
+  private static final int BLOCKS = 16_384;
+
+  private static final int SHARD_BLOCKS_MIN = 16;
+  private static final int SHARD_BLOCKS_MAX = 4_096;
+
+  /** So many surveys of all local replicas may run at a time. */
+  private static final int SURVEYS_MAX = 4;
+
+  private final EventLoop loop;
+  private final RandomGenerator random;
+  private final Operations operations;
+  private int running;
+
+  public UsageService(EventLoop loop, RandomGenerator random, Operations operations) {
+    this.loop = loop;
+    this.random = random;
+    this.operations = operations;
+  }
+
+  /** Answers one request. */
+  public void serve(UsageRequest request, Reply<UsageResponse> reply) {
+    int shards = operations.map().map(ShardMap::shardCount).orElse(0);
+    Optional<OpenGroup> group =
+        operations
+            .group(new GroupId(request.getGid(), request.getIncarnation()))
+            .filter(open -> shards > 0 && (request.getAnyReplica() || open.isLedHere()));
+    if (group.isEmpty()) {
+      reply.answer(UsageResponse.newBuilder().setDeclined(true).build());
+    } else if (request.getPrefix().size() > KeyLimits.KEY_BYTES_MAX
+        || request.getShardsList().stream().anyMatch(shard -> shard < 0 || shard >= shards)) {
+      reply.fail(RpcFailure.Code.INVALID_ARGUMENT, "there is no such prefix or shard");
+    } else if (running >= SURVEYS_MAX * Iterables.size(operations.groups())) {
+      reply.fail(RpcFailure.Code.BUSY, SURVEYS_MAX + " others are counting already");
+    } else {
+      running++;
+      Count count = new Count(group.get().machine(), request, reply, shards);
+      reply.bytes().onCancelled(() -> loop.execute(() -> count.isCancelled = true));
+      count.nextShard();
+    }
+  }
+
+  private long rowsHere() {
+    long rows = 0;
+    for (OpenGroup group : operations.groups()) {
+      for (int shard : group.machine().servedShards()) {
+        rows += group.machine().shard(shard).tally().rows();
+      }
+    }
+    return rows;
+  }
+
+  private final class Count {
+    private final KvMachine machine;
+    private final UsageRequest request;
+    private final Reply<UsageResponse> reply;
+    private final int shardCount;
+    private final long rowsHere = rowsHere();
+    private final ArrayDeque<Integer> shards;
+    private final PrefixTally tally;
+    private boolean isCancelled;
+
+    Count(KvMachine machine, UsageRequest request, Reply<UsageResponse> reply, int shardCount) {
+      this.machine = machine;
+      this.request = request;
+      this.reply = reply;
+      this.shardCount = shardCount;
+      this.shards = new ArrayDeque<>(new TreeSet<>(request.getShardsList()));
+      this.tally = new PrefixTally(request);
+    }
+
+    void nextShard() {
+      if (shards.isEmpty() || isCancelled) {
+        running--;
+        reply.answer(tally.response().build());
+      } else {
+        int shard = shards.remove();
+        loop.execute(() -> sample(shard, blocksOf(shard)));
+      }
+    }
+
+    /** Half of the blocks go by size, because a tag can make one shard huge. */
+    private int blocksOf(int shard) {
+      double bySize = (double) machine.shard(shard).tally().rows() / Math.max(1, rowsHere);
+      double share = KeySlot.hasTag(request.getPrefix()) ? 1 : (1.0 / shardCount + bySize) / 2;
+      return (int) Math.min(SHARD_BLOCKS_MAX, BLOCKS * share);
+    }
+
+    private boolean serves(Namespace namespace) {
+      ShardState state = machine.shard(namespace.shard());
+      return machine.isOpen()
+          && !machine.isDamaged()
+          && state.phase().serves()
+          && state.namespace(namespace.shard()).equals(namespace);
+    }
+
+    private void sample(int shard, int blocks) {
+      Namespace namespace = machine.shard(shard).namespace(shard);
+      if (isCancelled || !serves(namespace)) {
+        nextShard();
+        return;
+      }
+      KeyRange range = KeyRange.ofPrefix(request.getPrefix());
+      machine
+          .reads()
+          .sample(
+              new KvStore.SampleQuery(
+                  namespace, range, Math.max(SHARD_BLOCKS_MIN, blocks), random.nextDouble()),
+              new ShardCount(namespace, blocks));
+    }
+
+    /** Its rows join the others only when the sample is whole. */
+    private final class ShardCount implements KvStore.SampleReader {
+      private final Namespace namespace;
+      private final int blocks;
+      private final PrefixTally own = new PrefixTally(request);
+
+      ShardCount(Namespace namespace, int blocks) {
+        this.namespace = namespace;
+        this.blocks = blocks;
+      }
+
+      @Override
+      public void found(List<KeyHead> rows, double weight) {
+        own.add(rows, weight);
+      }
+
+      @Override
+      public boolean isGone() {
+        return isCancelled || !serves(namespace);
+      }
+
+      @Override
+      public void ended(boolean isWhole) {
+        int shard = namespace.shard();
+        if (!isWhole || isGone()) {
+          // A smaller sample is more likely to fit between two checkpoints.
+          loop.execute(() -> sample(shard, blocks - blocks / 4));
+          return;
+        }
+        ShardState.Tally exact = machine.shard(shard).tally();
+        tally.add(
+            own.response()
+                .addShards(shard)
+                .setShardKeys(exact.rows())
+                .setShardBytes(exact.bytes())
+                .build());
+        nextShard();
+      }
+    }
+  }
+}
