@@ -3,10 +3,10 @@ package io.flotilla.base;
 /**
  * What the replicated logs and the stored state of a cluster may contain.
  *
- * <p>A release understands every level up to its {@link #LATEST}. A cluster uses one level: it
- * rises once every node that holds a replica has announced the next one, and never falls. A command
- * or row format that an older release cannot apply belongs to a new level: an older replica would
- * skip it and hold another state than the others.
+ * <p>A release understands every level up to its {@link #LATEST}. A cluster uses one level. It
+ * starts at the highest that its first controllers announce, rises when an operator finishes an
+ * upgrade, and never falls. A command or row format that an older release cannot apply belongs to a
+ * new level: an older replica would skip it and hold another state than the others.
  */
 public final class FeatureLevel {
   /** Release 0.1.0, whose nodes announce nothing. */
@@ -23,6 +23,9 @@ public final class FeatureLevel {
 
   /** The highest level of this release. */
   public static final int LATEST = FIFTH;
+
+  /** What to do about a refusal for a level that is too low. */
+  public static final String ADVICE = "upgrade all nodes, and run 'ctl upgrade finish'";
 
   private FeatureLevel() {}
 

@@ -18,6 +18,8 @@ import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.CancelRequest;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
+import io.flotilla.v1.FinishUpgradeRequest;
+import io.flotilla.v1.FinishUpgradeResponse;
 import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
@@ -213,6 +215,14 @@ public final class AdminClient {
   /** Removes a node that is stopped and holds no replica. An unknown node is refused. */
   public CompletableFuture<ChangeResponse> forgetNode(int node) {
     return call(Controller.FORGET_NODE, ForgetNodeRequest.newBuilder().setNode(node).build());
+  }
+
+  /**
+   * Raises the feature level to that of the newest release among the nodes, after which no node can
+   * go back. A refusal names the nodes that are in the way.
+   */
+  public CompletableFuture<FinishUpgradeResponse> finishUpgrade() {
+    return call(Controller.FINISH_UPGRADE, FinishUpgradeRequest.getDefaultInstance());
   }
 
   /** Gives all later moves an epoch above {@code epoch}. */

@@ -49,6 +49,9 @@ public final class MapWatch {
    */
   private static final long REST_NANOS = 60_000_000_000L;
 
+  /** The longest of these pauses. */
+  @Internal public static final long REST_NANOS_MAX = REST_NANOS / 2 + REST_NANOS;
+
   /** Chooses the cluster for a client that follows. */
   interface Guide {
     /** Whether the watch takes an answer of {@code cluster} from {@code address}. */

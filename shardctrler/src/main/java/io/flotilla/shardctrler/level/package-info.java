@@ -1,5 +1,5 @@
 /**
- * How the cluster's feature level rises after an upgrade: {@link
- * io.flotilla.shardctrler.level.LevelDriver} asks the nodes what they understand.
+ * Whether an upgrade can be finished: {@link io.flotilla.shardctrler.level.UpgradeCheck} names the
+ * nodes that are in the way, for the controller and for the command.
  */
 package io.flotilla.shardctrler.level;

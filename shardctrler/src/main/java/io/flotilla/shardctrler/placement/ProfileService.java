@@ -33,6 +33,7 @@ public final class ProfileService {
   private void serve(Reply<ProfileResponse> reply) {
     reply.answer(
         ProfileResponse.newBuilder()
+            .setClusterLevel(node.level().value())
             .setStore(node.identity().store())
             .setZone(node.config().zone())
             .setHost(config.host())

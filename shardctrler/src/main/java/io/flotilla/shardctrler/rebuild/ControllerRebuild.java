@@ -94,7 +94,11 @@ public final class ControllerRebuild {
                         .thenApply(
                             lost ->
                                 Optional.of(
-                                    RebuildPlan.of(found, found.incarnation() + 1, holders))));
+                                    RebuildPlan.of(
+                                        found,
+                                        found.incarnation() + 1,
+                                        holders,
+                                        RebuildPlan.orders(found)))));
   }
 
   /** A firewall may hide the controller's nodes from this machine, and not from the other nodes. */
@@ -130,7 +134,8 @@ public final class ControllerRebuild {
             settled -> {
               progress.accept("all groups are surveyed");
               GroupMembers seats = planned.seats().members();
-              RebuildPlan plan = RebuildPlan.of(settled, seats.incarnation(), seats.nodeIds());
+              RebuildPlan plan =
+                  RebuildPlan.of(settled, seats.incarnation(), seats.nodeIds(), planned.orders());
               return install(plan.state()).thenApply(installed -> plan);
             })
         .exceptionally(ControllerRebuild::unfinished);

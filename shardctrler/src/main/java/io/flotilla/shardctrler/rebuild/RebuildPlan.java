@@ -4,12 +4,14 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.internal.v1.OrdersReport;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.internal.v1.ShardReport;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.RebuiltState;
 import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.shardctrler.state.StandingOrders;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,8 +34,10 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
    * Plans this incarnation of the controller.
    *
    * @param holders the nodes that shall hold it; empty to have them chosen
+   * @param orders from a survey before the fence, which deletes the surviving replicas
    */
-  static RebuildPlan of(Inventory inventory, long incarnation, List<Integer> holders) {
+  static RebuildPlan of(
+      Inventory inventory, long incarnation, List<Integer> holders, OrdersReport orders) {
     List<NodeAddress> lost = inventory.lost();
     List<NodeAddress> known = new ArrayList<>(lost);
     inventory.nodes().forEach(node -> known.add(node.address()));
@@ -70,13 +74,26 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
                 .flatMap(group -> group.report().getShardsList().stream())
                 .mapToLong(ShardReport::getCounter)
                 .max()
-                .orElse(0));
+                .orElse(0),
+            orders);
     return new RebuildPlan(state, inventory.groups(GroupView.Health.LOST));
   }
 
   /** The ids of the nodes that did not answer, ascending. */
   public List<Integer> lostNodes() {
     return state.lost().stream().map(NodeAddress::node).toList();
+  }
+
+  /** A replica that has restarted without a majority has applied only its checkpoint. */
+  static OrdersReport orders(Inventory inventory) {
+    ShardMap newest = inventory.map();
+    return inventory.nodes().stream()
+        .map(Inventory.NodeReport::seat)
+        .filter(SeatReport::hasOrders)
+        .map(SeatReport::getOrders)
+        .filter(orders -> orders.getMapVersion() >= newest.version())
+        .max(Comparator.comparingLong(OrdersReport::getMapVersion))
+        .orElseGet(() -> StandingOrders.guess(newest));
   }
 
   private static List<ShardEvidence> evidence(Inventory inventory) {

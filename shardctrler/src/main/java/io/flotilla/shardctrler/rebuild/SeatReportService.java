@@ -9,7 +9,9 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatMessages;
+import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Messages;
+import io.flotilla.shardctrler.state.StandingOrders;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,11 +21,18 @@ public final class SeatReportService {
   private final NodeAccess node;
   private final LocalSeat seat;
   private final Supplier<Optional<UserTable>> users;
+  private final Supplier<Optional<ControllerState>> state;
 
   /**
    * @param users empty while the node reads them from its disk
+   * @param state of the local replica, if there is one
    */
-  public SeatReportService(NodeAccess node, LocalSeat seat, Supplier<Optional<UserTable>> users) {
+  public SeatReportService(
+      NodeAccess node,
+      LocalSeat seat,
+      Supplier<Optional<UserTable>> users,
+      Supplier<Optional<ControllerState>> state) {
+    this.state = state;
     this.users = users;
     this.node = node;
     this.seat = seat;
@@ -49,6 +58,7 @@ public final class SeatReportService {
             .setSelf(SeatMessages.registration(node));
     node.directory().all().forEach(peer -> report.addPeers(Messages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
+    state.get().map(StandingOrders::of).ifPresent(report::setOrders);
     reply.answer(report.build());
   }
 }

@@ -9,7 +9,6 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardctrler.level.LevelDriver;
 import io.flotilla.shardctrler.move.MoveDriver;
 import io.flotilla.shardctrler.move.SessionExpiry;
 import io.flotilla.shardctrler.replacement.OwnVoters;
@@ -33,6 +32,7 @@ final class ControllerReplica {
   private final RaftGroup<CtrlResult> group;
   private final ControllerLog log;
   private final ControllerService service;
+  private final LevelService levels;
   private final PlacementService placement;
   private long termLed;
 
@@ -67,10 +67,12 @@ final class ControllerReplica {
     String cluster = node.identity().cluster();
     this.log = new ControllerLog(loop, group);
     LeaderTransfers transfers = new LeaderTransfers(loop, rpc, group, machine::state);
-    this.placement = new PlacementService(node, config.placement(), machine::state, log, transfers);
+    this.levels = new LevelService(loop, machine::state, log, new Survey(loop, rpc));
+    this.placement =
+        new PlacementService(node, config.placement(), machine::state, log, transfers, levels);
     this.service =
         new ControllerService(
-            loop, rpc, cluster, config, node::find, machine, log, () -> drivers, placement);
+            loop, rpc, cluster, config, node::find, machine, log, () -> drivers, placement, levels);
     learnNodes();
   }
 
@@ -142,12 +144,7 @@ final class ControllerReplica {
     drivers = Optional.of(started);
     started.onApplied();
     started.expiry().start();
-    Survey survey = new Survey(term, rpc);
-    LevelDriver.Nodes levels =
-        then ->
-            survey.hellos(
-                state().nodes().values(), hellos -> then.accept(Views.featureLevels(hellos)));
-    new LevelDriver(term, this::state, log, levels, node.config().featureLevel()).start();
+    levels.start(term);
     placement.start(term);
   }
 

@@ -74,7 +74,7 @@ public final class ControllerRole implements NodeRole {
     place.start();
     sync = users.map(local -> new UserSync(node, scope, front.caller(), local));
     sync.ifPresent(UserSync::start);
-    new SeatReportService(node, place, this::knownUsers).bind();
+    new SeatReportService(node, place, this::knownUsers, this::state).bind();
     new ProfileService(node, config.placement()).bind();
   }
 

@@ -88,6 +88,7 @@ final class ControllerService implements Backend {
           changes(Controller.SET_PLACEMENT, at -> at.placement::set),
           changes(Controller.FORGET_NODE, at -> at.placement::forget),
           changes(Controller.RAISE_EPOCHS, at -> at.placement::raiseEpochs),
+          changes(Controller.FINISH_UPGRADE, at -> at.levels::finish),
           changes(Users.CHANGE, at -> at.users::change),
           changes(Node.REGISTER, at -> at::register),
           changes(Node.LEASE_BLOCK, at -> at::lease),
@@ -113,6 +114,7 @@ final class ControllerService implements Backend {
   private final Assignments assignments;
   private final Rebalancing rebalancing;
   private final PlacementService placement;
+  private final LevelService levels;
   private final UserService users;
 
   ControllerService(
@@ -124,7 +126,8 @@ final class ControllerService implements Backend {
       ControllerMachine machine,
       ControllerLog log,
       Supplier<Optional<Drivers>> drivers,
-      PlacementService placement) {
+      PlacementService placement,
+      LevelService levels) {
     this.cluster = cluster;
     this.config = config;
     this.addresses = addresses;
@@ -137,7 +140,8 @@ final class ControllerService implements Backend {
     this.assignments = new Assignments(loop, log, machine, survey, changes);
     this.rebalancing = new Rebalancing(loop, log, machine, survey);
     this.placement = placement;
-    this.users = new UserService(loop, cluster, machine::state, log, survey);
+    this.levels = levels;
+    this.users = new UserService(loop, cluster, machine::state, log, levels);
     this.watchers = new Watchers(loop, new MapFeed(cluster, state().map()));
   }
 

@@ -14,7 +14,6 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
 import io.flotilla.shardctrler.state.DrainPlan;
-import io.flotilla.shardctrler.state.LevelRules;
 import io.flotilla.shardctrler.state.PlacementCommand;
 import io.flotilla.shardctrler.state.PlacementRules;
 import io.flotilla.shardctrler.state.PlacementState;
@@ -30,7 +29,6 @@ import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,6 +42,7 @@ final class PlacementService {
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
   private final LeaderTransfers transfers;
+  private final LevelService levels;
   private final Survey survey;
   private final PlacementCalls calls;
   private final Changes changes;
@@ -55,12 +54,14 @@ final class PlacementService {
       PlacementConfig config,
       Supplier<ControllerState> state,
       ControllerLog log,
-      LeaderTransfers transfers) {
+      LeaderTransfers transfers,
+      LevelService levels) {
     this.node = node;
     this.config = config;
     this.state = state;
     this.log = log;
     this.transfers = transfers;
+    this.levels = levels;
     this.survey = new Survey(node.seams().loop(), node.seams().rpc());
     this.calls = new PlacementCalls(survey, transfers, state);
     this.changes = new Changes(log);
@@ -153,7 +154,7 @@ final class PlacementService {
                 Loads.shortage(replicas)
                     .ifPresentOrElse(
                         disk -> reply.fail(Failures.invalid(disk + ", so it takes no replica")),
-                        () -> join(join, reply)));
+                        () -> levels.afterFirstRise(reply, () -> join(join, reply))));
   }
 
   /** A script that runs {@code init} and then {@code ctl join} expects only its own groups. */
@@ -244,41 +245,12 @@ final class PlacementService {
     if (state.get().featureLevel() >= FeatureLevel.FOURTH) {
       changes.change(new CtrlCommand.RaiseEpochs(epoch), reply);
     } else {
-      reply.fail(Failures.unavailable("this needs feature level 4; upgrade all nodes first"));
+      reply.fail(Failures.unavailable("this needs feature level 4; " + FeatureLevel.ADVICE));
     }
   }
 
   /** Runs {@code then} only if every replica of the controller can apply placement commands. */
   private void atFeatureLevel(Reply<ChangeResponse> reply, Runnable then) {
-    log.read(
-        reply,
-        () -> {
-          if (state.get().featureLevel() >= PlacementState.FEATURE_LEVEL) {
-            then.run();
-          } else {
-            survey.hellos(
-                state.get().nodes().values(),
-                hellos -> raiseLevel(Views.featureLevels(hellos), reply));
-          }
-        });
-  }
-
-  /** Spares {@code init} the wait for the periodic check of the level. The caller retries. */
-  private void raiseLevel(SortedMap<Integer, Integer> announced, Reply<ChangeResponse> reply) {
-    Optional<CtrlCommand.RaiseLevel> raise = LevelRules.next(state.get(), announced);
-    raise.ifPresent(command -> log.propose(command, isApplied -> {}));
-    Optional<Integer> old =
-        announced.entrySet().stream()
-            .filter(each -> each.getValue() < PlacementState.FEATURE_LEVEL)
-            .map(Map.Entry::getKey)
-            .findFirst();
-    reply.fail(
-        raise.isEmpty() && old.isPresent()
-            ? Failures.invalid(
-                "node "
-                    + old.get()
-                    + " announces feature level 1; upgrade it, or remove its upgrade.feature-level")
-            : Failures.unavailable(
-                "this needs feature level 2, which waits for every node that has a replica"));
+    levels.require(PlacementState.FEATURE_LEVEL, "this needs", reply, then);
   }
 }

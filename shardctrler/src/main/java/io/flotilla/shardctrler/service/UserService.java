@@ -9,7 +9,6 @@ import io.flotilla.internal.v1.SyncUsersResponse;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
-import io.flotilla.shardctrler.state.LevelRules;
 import io.flotilla.shardctrler.users.UserRules;
 import io.flotilla.shardctrler.users.UserTable;
 import io.flotilla.shardctrler.users.Witnesses;
@@ -19,7 +18,6 @@ import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -37,7 +35,7 @@ final class UserService {
   private final String cluster;
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
-  private final Survey survey;
+  private final LevelService levels;
 
   /** The version of the users on each node's disk, from its polls. */
   private final TreeMap<Integer, Long> stored = new TreeMap<>();
@@ -60,18 +58,27 @@ final class UserService {
       String cluster,
       Supplier<ControllerState> state,
       ControllerLog log,
-      Survey survey) {
+      LevelService levels) {
     this.loop = loop;
     this.cluster = cluster;
     this.state = state;
     this.log = log;
-    this.survey = survey;
+    this.levels = levels;
     this.relistNanos = loop.nanoTime();
   }
 
   void change(UserChange change, Reply<ChangeResponse> reply) {
     long nowNanos = loop.nanoTime();
-    log.read(reply, () -> change(change, waitOf(change, nowNanos, reply.call()), reply));
+    Runnable then = () -> change(change, waitOf(change, nowNanos, reply.call()), reply);
+    if (UserRules.needsFourthLevel(change)) {
+      levels.require(
+          FeatureLevel.FOURTH,
+          "the backup right, more rounds, restoring users and changing one's own password need",
+          reply,
+          then);
+    } else {
+      levels.require(FeatureLevel.THIRD, "users need", reply, then);
+    }
   }
 
   void list(ListUsersRequest request, Reply<UserList> reply) {
@@ -128,14 +135,6 @@ final class UserService {
     int bytesMax = change.hasRestore() ? RESTORE_BYTES_MAX : CHANGE_BYTES_MAX;
     if (change.getSerializedSize() > bytesMax) {
       reply.fail(Failures.invalid("the change is above " + (bytesMax >> 10) + " KiB"));
-    } else if (state.get().featureLevel() < FeatureLevel.THIRD) {
-      survey.hellos(
-          state.get().nodes().values(), hellos -> raiseLevel(Views.featureLevels(hellos), reply));
-    } else if (isFourth && state.get().featureLevel() < FeatureLevel.FOURTH) {
-      reply.fail(
-          Failures.invalid(
-              "the backup right, more rounds, restoring users and changing one's own password"
-                  + " need feature level 4; upgrade all nodes"));
     } else if (state.get().users().isEmpty() && !outdated.isEmpty()) {
       // An old node forwards any request under its own certificate. A current node that missed the
       // survey of the level registers again soon, so the caller retries.
@@ -148,29 +147,12 @@ final class UserService {
       log.change(
           new CtrlCommand.ChangeUser(change, isFourth),
           reply::fail,
-          result -> awaitNodes(((CtrlResult.Changed) result).version(), wait, reply));
+          result -> awaitNodes((CtrlResult.Changed) result, wait, reply));
     }
   }
 
-  /** Spares {@code init} the wait for the periodic check of the level. The caller retries. */
-  private void raiseLevel(SortedMap<Integer, Integer> announced, Reply<ChangeResponse> reply) {
-    LevelRules.next(state.get(), announced).ifPresent(raise -> log.propose(raise, isApplied -> {}));
-    reply.fail(
-        announced.entrySet().stream()
-            .filter(node -> node.getValue() < FeatureLevel.THIRD)
-            .findFirst()
-            .map(
-                old ->
-                    Failures.invalid(
-                        "users need feature level 3; upgrade node "
-                            + old.getKey()
-                            + ", or remove its upgrade.feature-level"))
-            .orElse(
-                Failures.unavailable(
-                    "users need feature level 3, which waits for every node that has a replica")));
-  }
-
-  private void awaitNodes(long version, Wait wait, Reply<ChangeResponse> reply) {
+  private void awaitNodes(CtrlResult.Changed made, Wait wait, Reply<ChangeResponse> reply) {
+    long version = made.version();
     List<Integer> behind =
         state.get().nodes().keySet().stream()
             .filter(node -> stored.getOrDefault(node, 0L) < version)
@@ -180,7 +162,7 @@ final class UserService {
         wait.forMajorityNanos().isPresent() && 2 * behind.size() >= state.get().nodes().size();
     long untilNanos = lacksMajority ? wait.forMajorityNanos().orElseThrow() : wait.forAllNanos();
     if (!behind.isEmpty() && loop.nanoTime() - untilNanos < 0) {
-      loop.schedule(RECHECK_NANOS, () -> awaitNodes(version, wait, reply));
+      loop.schedule(RECHECK_NANOS, () -> awaitNodes(made, wait, reply));
       return;
     }
     if (lacksMajority) {
@@ -191,7 +173,8 @@ final class UserService {
                   + " may go on with the old rights until they reach a node that has it"));
       return;
     }
-    ChangeResponse.Builder response = ChangeResponse.newBuilder().setVersion(version);
+    ChangeResponse.Builder response =
+        ChangeResponse.newBuilder().setVersion(version).addAllWarnings(made.warnings());
     if (!behind.isEmpty()) {
       response.addWarnings(
           "nodes "

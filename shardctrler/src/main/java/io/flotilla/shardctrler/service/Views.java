@@ -71,6 +71,7 @@ final class Views {
               .setZone(state.zoneOf(node.node()))
               .setProcess(process == node.node() ? 0 : process)
               .setDrained(state.replacements().drained().contains(node.node()))
+              .setLastKnown(state.isLastKnown(node.node()))
               .setController(holdsController(node, state))
               .setReachable(hellos.containsKey(node.node()))
               .setFeatureLevel(announced.getOrDefault(node.node(), 0))

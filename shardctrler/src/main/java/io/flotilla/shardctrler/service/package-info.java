@@ -17,6 +17,7 @@
  *       ├ LeaderTransfers                    makes a named node lead a group
  *       ├ PlacementService                   calls about placement; runs its driver
  *       │ └ PlacementCalls, PlacementView    its calls to nodes; the dry run
+ *       ├ LevelService                       raises the feature level
  *       ├ EvacuateCall                       moves shards out of lost groups
  *       ├ DuplicateNodeCheck                 detects two nodes with one id
  *       ├ Watchers                           long polls for a newer map

@@ -36,6 +36,12 @@ public final class ControllerState {
   /** Nodes that have not announced the level of the cluster; they can hold nothing. */
   final TreeSet<Integer> outdated = new TreeSet<>();
 
+  /**
+   * The levels in the registrations that this replica has applied. It is not stored, so no rule may
+   * read it.
+   */
+  final TreeMap<Integer, Integer> registeredLevels = new TreeMap<>();
+
   final TreeMap<Integer, Long> incarnations = new TreeMap<>();
   final TreeSet<Integer> leaving = new TreeSet<>();
   final TreeSet<Integer> pinned = new TreeSet<>();
@@ -81,6 +87,13 @@ public final class ControllerState {
   /** The oldest version that is kept, apart from 0. */
   public long oldestVersion() {
     return history.oldest().version();
+  }
+
+  /**
+   * Whether the node is drained, and a client with an earlier map may know no node that is left.
+   */
+  public boolean isLastKnown(int node) {
+    return replacements.drained.contains(node) && history.hadOnlyFormerNodesWith(node);
   }
 
   /** Every node that has ever registered, by id. */

@@ -55,6 +55,7 @@ final class GroupRules {
     }
     registerProcess(node.node(), register.process());
     state.outdated.remove(node.node());
+    state.registeredLevels.put(node.node(), register.featureLevel());
     if (register.holdsData()) {
       state.withoutData.remove(node.node());
     } else {

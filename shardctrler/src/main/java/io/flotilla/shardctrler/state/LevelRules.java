@@ -8,6 +8,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Rules about the {@link FeatureLevel} that the cluster uses. */
@@ -18,6 +20,24 @@ public final class LevelRules {
   LevelRules(ControllerState state, ShardRules shards) {
     this.state = state;
     this.shards = shards;
+  }
+
+  /**
+   * Whether the cluster has neither a level nor ever had a group. Only such a cluster rises by
+   * itself, because it holds nothing that an older release could want back.
+   */
+  public static boolean isNew(ControllerState state) {
+    return state.featureLevel() == FeatureLevel.FIRST && state.incarnations.isEmpty();
+  }
+
+  /**
+   * Adds what the silent nodes of a new cluster have registered, so that it need not wait for them.
+   */
+  public static SortedMap<Integer, Integer> withRegistered(
+      ControllerState state, Map<Integer, Integer> announced) {
+    TreeMap<Integer, Integer> levels = new TreeMap<>(state.registeredLevels);
+    levels.putAll(announced);
+    return levels;
   }
 
   /**
@@ -63,7 +83,8 @@ public final class LevelRules {
     return "node " + node + " runs a release that is too old for this cluster";
   }
 
-  private static Collection<Integer> holders(ControllerState state) {
+  /** The nodes that have a replica of any group, or of the controller. */
+  public static Collection<Integer> holders(ControllerState state) {
     TreeSet<Integer> holders = new TreeSet<>();
     for (GroupMembers group : state.groups()) {
       holders.addAll(group.nodeIds());

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The retained versions of the shard map: the oldest in full, then one delta per version. */
 final class MapVersions {
@@ -52,6 +53,37 @@ final class MapVersions {
       MapDelta first = deltas.removeFirst();
       weight -= first.weight();
       oldest = first.applyTo(oldest);
+    }
+  }
+
+  /** Whether some kept version has {@code node}, and none of the nodes of the latest version. */
+  boolean hadOnlyFormerNodesWith(int node) {
+    TreeSet<Integer> present = new TreeSet<>();
+    latest.groups().values().forEach(group -> present.addAll(group.nodeIds()));
+    TreeSet<Integer> withNode = new TreeSet<>();
+    TreeSet<Integer> withPresent = new TreeSet<>();
+    List<MapDelta> steps = new ArrayList<>();
+    steps.add(new MapDelta(new TreeMap<>(), List.copyOf(oldest.groups().values()), List.of()));
+    steps.addAll(deltas);
+    for (MapDelta step : steps) {
+      step.removed().forEach(withNode::remove);
+      step.removed().forEach(withPresent::remove);
+      for (GroupMembers group : step.groups()) {
+        mark(withNode, group.gid(), group.isOn(node));
+        mark(withPresent, group.gid(), group.nodeIds().stream().anyMatch(present::contains));
+      }
+      if (!withNode.isEmpty() && withPresent.isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void mark(TreeSet<Integer> gids, int gid, boolean isMember) {
+    if (isMember) {
+      gids.add(gid);
+    } else {
+      gids.remove(gid);
     }
   }
 

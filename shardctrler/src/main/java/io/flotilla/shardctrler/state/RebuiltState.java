@@ -5,6 +5,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.internal.v1.OrdersReport;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
  * @param featureLevel the highest level that a node knew the cluster to use
  * @param users the newest table of any node
  * @param highestVersion the highest counter of any shard
+ * @param orders see {@link StandingOrders}
  */
 public record RebuiltState(
     String cluster,
@@ -35,7 +37,8 @@ public record RebuiltState(
     long expireBefore,
     int featureLevel,
     UserTable users,
-    long highestVersion) {
+    long highestVersion,
+    OrdersReport orders) {
   /** Older releases know only one incarnation of the controller. */
   public static final int FEATURE_LEVEL = 2;
 
@@ -80,6 +83,7 @@ public record RebuiltState(
     ShardRules shards = new ShardRules(state);
     GroupRules groups = new GroupRules(state, shards, new ReplicaRules(state, shards));
     reached.forEach(groups::register);
+    StandingOrders.restore(orders, state);
     return StateCodec.encode(state);
   }
 }

@@ -9,6 +9,7 @@
  * ├ ReplicaTargets, DrainPlan                  where a replica goes; a drain around full disks
  * └ LevelRules, Evacuation                     the feature level; lost groups
  * ControllerState, RebuiltState                the state; its start after a rebuild
+ * ├ StandingOrders                             what a rebuild keeps of the operators' orders
  * ├ MapDraft, MapVersions, MapDelta            the shard map and its versions
  * ├ Move, MoveTally                            a move and its cost
  * ├ Replacements, Replacement, Seats           changes of replicas; the controller's own

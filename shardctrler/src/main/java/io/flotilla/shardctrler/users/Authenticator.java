@@ -10,6 +10,7 @@ import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.client.Secrets;
+import io.flotilla.shardctrler.users.Login.Credential;
 import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserRecord;
 import io.flotilla.v1.UserToken;
@@ -18,7 +19,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * Finds the user of a certificate, password or token. A header takes precedence over a certificate.
@@ -81,7 +81,7 @@ public final class Authenticator implements Logins {
       } else if (CertificateNames.isNode(origin.certificate())) {
         accepted.accept(new Access.Unrestricted(origin.certificate()));
       } else {
-        accept(origin.certificate(), user -> true, Optional.empty());
+        accept(origin.certificate(), Credential.CERTIFICATE, Optional.empty());
       }
     }
 
@@ -103,7 +103,7 @@ public final class Authenticator implements Logins {
               owner ->
                   accept(
                       CertificateNames.user(owner.getName()),
-                      user -> hasToken(user, hash),
+                      Credential.secret(user -> hasToken(user, hash)),
                       Optional.empty()),
               () -> refuse("the token is unknown, expired or revoked"));
     }
@@ -132,7 +132,7 @@ public final class Authenticator implements Logins {
             if (isRight) {
               accept(
                   CertificateNames.user(name),
-                  user -> user.getPassword().equals(stored),
+                  Credential.secret(user -> user.getPassword().equals(stored)),
                   Optional.of(stored.getSalt()));
             } else {
               refuse("the user name or password is wrong");
@@ -146,8 +146,8 @@ public final class Authenticator implements Logins {
     }
 
     /** Stale users refuse no login here, because {@code init} and probes must work without them. */
-    private void accept(String name, Predicate<UserRecord> isValid, Optional<ByteString> salt) {
-      Login login = new Login(name, isValid, salt, users, rates, meter);
+    private void accept(String name, Credential credential, Optional<ByteString> salt) {
+      Login login = new Login(name, credential, salt, users, rates, meter);
       login
           .checkLogin()
           .filter(RpcFailure::isDenial)

@@ -14,6 +14,7 @@ import io.flotilla.v1.UserRecord;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** A caller's rights, read from the node's current users at every check. Owned by the loop. */
 public final class Login implements Access, BackupAccess {
@@ -21,7 +22,7 @@ public final class Login implements Access, BackupAccess {
 
   private final String name;
   private final String userName;
-  private final Predicate<UserRecord> isValid;
+  private final Credential credential;
   private final Optional<ByteString> passwordSalt;
   private final LocalUsers users;
   private final RequestRates rates;
@@ -30,19 +31,36 @@ public final class Login implements Access, BackupAccess {
   private Optional<UserRecord> user = Optional.empty();
 
   /**
+   * What the caller has presented.
+   *
+   * @param isValid whether the user still takes it
+   * @param refusal why it does not, for the user's name
+   */
+  record Credential(Predicate<UserRecord> isValid, UnaryOperator<String> refusal) {
+    static final Credential CERTIFICATE =
+        new Credential(
+            user -> !user.getBarsCertificates(),
+            user -> "user " + user + " takes no certificate, because a removed user had this name");
+
+    static Credential secret(Predicate<UserRecord> isValid) {
+      return new Credential(
+          isValid, user -> "the password or token of user " + user + " has expired or was revoked");
+    }
+  }
+
+  /**
    * @param name in the form of a certificate's common name
-   * @param isValid whether the presented credentials are still those of the user
    */
   Login(
       String name,
-      Predicate<UserRecord> isValid,
+      Credential credential,
       Optional<ByteString> passwordSalt,
       LocalUsers users,
       RequestRates rates,
       Meter meter) {
     this.name = name;
     this.userName = CertificateNames.userOf(name).orElse("");
-    this.isValid = isValid;
+    this.credential = credential;
     this.passwordSalt = passwordSalt;
     this.users = users;
     this.rates = rates;
@@ -62,14 +80,16 @@ public final class Login implements Access, BackupAccess {
   @Override
   public Optional<RpcFailure> checkLogin() {
     Optional<RpcFailure> stale = users.checkCurrent();
-    if (stale.isPresent() || users.table().isEmpty() || user().filter(isValid).isPresent()) {
+    if (stale.isPresent()
+        || users.table().isEmpty()
+        || user().filter(credential.isValid()).isPresent()) {
       return stale;
     }
     return Optional.of(
         new RpcFailure(
             Code.UNAUTHENTICATED,
             user().isPresent()
-                ? "the password or token of user " + userName + " has expired or was revoked"
+                ? credential.refusal().apply(userName)
                 : userName.isEmpty()
                     ? "the certificate's common name is not user:NAME"
                     : "the cluster has no user " + userName));

@@ -2,7 +2,8 @@
  * Users and their rights, from the controller's log to the check of a call.
  *
  * <ul>
- *   <li>State: {@code UserRules} turns one {@code UserTable} into the next.
+ *   <li>State: {@code UserRules} turns one {@code UserTable} into the next, and {@code
+ *       RemovedNames} keeps old certificates out.
  *   <li>Distribution: {@code UserSync} polls the controller's leader and keeps a node's {@code
  *       LocalUsers} current. Without the controller, a {@code WitnessRound} asks the {@code
  *       Witnesses}.

@@ -9,14 +9,18 @@ import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.v1.FinishUpgradeRequest;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.UserChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** During a rolling upgrade, the cluster uses the level that all its replicas support. */
+/** The level of a new cluster rises by itself, and any other when the upgrade is finished. */
 final class FeatureLevelTest {
   private final SimControllers cluster =
       new SimControllers(33, ControllerConfig.DEFAULT, RaftConfig.DEFAULT, FeatureLevel.FIRST);
@@ -57,33 +61,69 @@ final class FeatureLevelTest {
         .contains("feature level 4");
 
     upgrade(cluster.servers);
+    assertThat(finish()).isEmpty();
     assertThat(cluster.ask(1, PublicApi.Users.CHANGE, right, SECOND).failure()).isEmpty();
   }
 
   @Test
-  void levelRisesWhenTheLastNodeWithAReplicaIsUpgraded() {
+  void anUpgradeCanBeUndoneUntilItIsFinished() {
     cluster.join(1);
-    for (SimServer server : cluster.servers) {
-      assertThat(levels()).containsOnly(FeatureLevel.FIRST);
-      server.install(FeatureLevel.LATEST);
-      cluster.simulation.runFor(20 * SECOND);
-      assertThat(server.failures()).isEmpty();
-    }
-    assertThat(levels()).containsOnly(FeatureLevel.LATEST);
+    upgrade(cluster.servers);
+    assertThat(
+            cluster
+                .ask(1, Controller.SET_PLACEMENT, SetPlacementRequest.getDefaultInstance(), SECOND)
+                .failure()
+                .orElseThrow()
+                .message())
+        .contains("ctl upgrade finish");
+    assertThat(levels()).containsOnly(FeatureLevel.FIRST);
+
+    cluster.servers.forEach(server -> server.install(FeatureLevel.FIRST));
+    cluster.simulation.runFor(20 * SECOND);
+    assertThat(cluster.servers).allMatch(server -> server.failures().isEmpty());
+
+    upgrade(cluster.servers);
+    assertThat(finish()).isEmpty();
     assertThat(cluster.groups.nodes.values())
         .allMatch(node -> node.level().value() == FeatureLevel.LATEST);
+    cluster.servers.get(3).process().crash(false);
+    assertThat(finish()).as("a repetition").isEmpty();
   }
 
   @Test
-  void offlineNodeWithAReplicaHoldsTheLevelBack() {
+  void finishingNamesTheNodesThatAreInTheWay() {
     cluster.join(1);
     cluster.servers.get(3).process().crash(false);
-    upgrade(cluster.servers.subList(0, 3));
+    upgrade(cluster.servers.subList(0, 1));
+    assertThat(finish())
+        .contains("nodes 2,3 do not support feature level 5", "node 4 does not answer");
+
+    upgrade(cluster.servers.subList(1, 3));
+    assertThat(finish()).isEqualTo("node 4 does not answer (start or drain it)");
     assertThat(levels()).containsOnly(FeatureLevel.FIRST);
 
-    cluster.servers.get(3).install(FeatureLevel.LATEST);
-    cluster.simulation.runFor(20 * SECOND);
+    upgrade(cluster.servers.subList(3, 4));
+    assertThat(finish()).isEmpty();
     assertThat(levels()).containsOnly(FeatureLevel.LATEST);
+  }
+
+  @Test
+  void aNewClusterGetsItsLevelAndItsFirstGroupWithoutAControllerThatHasCrashed() {
+    SimControllers young = new SimControllers(1);
+    young.servers.get(2).process().crash(false);
+    young.join(1);
+    assertThat(levelOf(young)).isEqualTo(FeatureLevel.LATEST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 20, 50, 100, 200})
+  void aNewClusterThatCrashesAtOnceGetsTheNewestLevel(int millis) {
+    SimControllers young = new SimControllers(millis);
+    young.send(1, Controller.JOIN, young.joinRequest(1));
+    young.simulation.runFor(millis * SECOND / 1_000);
+    young.servers.forEach(server -> server.install(FeatureLevel.LATEST));
+    young.join(1);
+    assertThat(levelOf(young)).isEqualTo(FeatureLevel.LATEST);
   }
 
   @Test
@@ -133,6 +173,24 @@ final class FeatureLevelTest {
         .containsExactly(
             "the cluster uses feature level 5, and this release understands 1: install a newer"
                 + " one");
+  }
+
+  /** Returns the refusal, if there is one. */
+  private String finish() {
+    return cluster
+        .ask(1, Controller.FINISH_UPGRADE, FinishUpgradeRequest.getDefaultInstance(), 10 * SECOND)
+        .failure()
+        .map(RpcFailure::message)
+        .orElse("");
+  }
+
+  private static int levelOf(SimControllers controllers) {
+    return controllers
+        .leader()
+        .flatMap(SimServer::controller)
+        .flatMap(ControllerRole::state)
+        .orElseThrow()
+        .featureLevel();
   }
 
   private void upgrade(List<SimServer> servers) {

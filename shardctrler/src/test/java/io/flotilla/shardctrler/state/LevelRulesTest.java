@@ -3,6 +3,8 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.v1.Grant;
+import io.flotilla.v1.UserChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,5 +18,30 @@ final class LevelRulesTest {
 
     assertThat(controller.refused(raise)).contains("node 4 runs a release that is too old");
     assertThat(controller.state().featureLevel()).isEqualTo(FeatureLevel.FIRST);
+  }
+
+  @Test
+  void removedNamesAreStoredOnlyAtTheFifthLevel() {
+    Controller controller = new Controller();
+    List<Integer> nodes = List.copyOf(controller.state().nodes().keySet());
+    UserChange.Builder add = UserChange.newBuilder().setName("root");
+    add.getAddBuilder().addGrantsBuilder().setRole(Grant.Role.ADMIN);
+    UserChange.Builder remove = UserChange.newBuilder().setName("ada").setRemove(true);
+    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.FOURTH, nodes));
+    warnings(controller, add);
+    warnings(controller, add.setName("ada"));
+
+    assertThat(warnings(controller, remove)).contains("log in again");
+    assertThat(controller.state().users().listing().getRemovedNamesList()).isEmpty();
+    assertThat(warnings(controller, add)).isEmpty();
+
+    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.FIFTH, nodes));
+    assertThat(warnings(controller, remove)).isEmpty();
+    assertThat(warnings(controller, add)).contains("are refused", "--allow-certificates");
+  }
+
+  private static String warnings(Controller controller, UserChange.Builder change) {
+    CtrlResult result = controller.apply(new CtrlCommand.ChangeUser(change.build(), false));
+    return String.join("\n", ((CtrlResult.Changed) result).warnings());
   }
 }

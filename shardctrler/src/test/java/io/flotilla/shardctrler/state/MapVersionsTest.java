@@ -30,6 +30,24 @@ final class MapVersionsTest {
   }
 
   @Test
+  void aClientMayBeStrandedOnlyWhenAllNodesOfAnEarlierMapHaveLeft() {
+    MapVersions history = new MapVersions(ShardMap.empty(2));
+    place(history, 1, 2);
+    place(history, 2, 3);
+    assertThat(history.hadOnlyFormerNodesWith(1)).isFalse();
+    place(history, 3, 4);
+    assertThat(List.of(1, 2, 3, 4, 9))
+        .filteredOn(history::hadOnlyFormerNodesWith)
+        .containsExactly(1, 2);
+  }
+
+  private static void place(MapVersions history, int first, int second) {
+    GroupMembers group =
+        new GroupMembers(1, 1, List.of(Controller.address(first), Controller.address(second)));
+    history.append(new MapDelta(new TreeMap<>(), List.of(group), List.of()));
+  }
+
+  @Test
   void keepsFewerVersionsIfTheyChangeMuch() {
     int shardCount = 4_096;
     MapVersions history = new MapVersions(ShardMap.empty(shardCount));

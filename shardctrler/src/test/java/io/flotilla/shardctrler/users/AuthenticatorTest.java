@@ -16,6 +16,7 @@ import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserRecord;
 import io.flotilla.v1.UserToken;
 import java.time.Duration;
 import java.time.Instant;
@@ -233,6 +234,51 @@ final class AuthenticatorTest {
   }
 
   @Test
+  void theCertificatesOfARemovedUserDoNotLogInAsItsNamesake() throws UserRules.Refused {
+    UserChange.Builder add =
+        UserChange.newBuilder().setName("bob").setAdd(admin().setPassword(hash("0")));
+    UserChange.Builder remove = UserChange.newBuilder().setName("bob").setRemove(true);
+    change(add);
+    logIn("a:1", "user:bob", "");
+    change(remove);
+    change(add);
+    change(UserChange.newBuilder().setName("bob").setMayBackUp(true));
+
+    assertThat(accepted.get(0).checkLogin()).as("a connection that has stayed open").isPresent();
+    logIn("a:2", "user:bob", "");
+    assertThat(refused)
+        .singleElement()
+        .extracting(RpcFailure::message)
+        .asString()
+        .contains("takes no certificate");
+    logIn("a:3", "", Secrets.basic("bob", ByteString.copyFromUtf8("right")));
+    assertThat(accepted).hasSize(2);
+
+    change(remove);
+    add.getAddBuilder().setAllowCertificates(true);
+    change(add);
+    logIn("a:4", "user:bob", "");
+    assertThat(accepted).hasSize(3);
+  }
+
+  @Test
+  void aRestoreKeepsOldCertificatesOut() throws UserRules.Refused {
+    for (String name : List.of("bob", "eve")) {
+      change(UserChange.newBuilder().setName(name).setAdd(admin()));
+      change(UserChange.newBuilder().setName(name).setRemove(true));
+    }
+    change(UserChange.newBuilder().setName("bob").setAdd(admin()));
+
+    UserTable restored =
+        apply(UserTable.EMPTY, UserChange.newBuilder().setRestore(users.table().list()));
+    restored = apply(restored, UserChange.newBuilder().setName("eve").setAdd(admin()));
+    assertThat(restored.list().getUsersList())
+        .filteredOn(UserRecord::getBarsCertificates)
+        .extracting(UserRecord::getName)
+        .containsExactly("bob", "eve");
+  }
+
+  @Test
   void theLastAdminStays() {
     for (UserChange.Builder loss :
         List.of(
@@ -288,7 +334,12 @@ final class AuthenticatorTest {
   }
 
   private void change(UserChange.Builder change) throws UserRules.Refused {
-    users.confirm(UserRules.apply(users.table(), change.build()), loop.nanoTime());
+    users.confirm(apply(users.table(), change), loop.nanoTime());
+  }
+
+  private static UserTable apply(UserTable table, UserChange.Builder change)
+      throws UserRules.Refused {
+    return RemovedNames.apply(table, change.build(), UserRules.apply(table, change.build()));
   }
 
   private static UserChange.Builder ada() {

@@ -145,7 +145,8 @@ public final class CutService {
       String reason =
           "cuts need feature level 4, and the cluster is at level "
               + operations.level()
-              + ": upgrade all nodes";
+              + "; "
+              + FeatureLevel.ADVICE;
       return Optional.of(Coordinator.failure(Outcome.UNSUPPORTED, reason));
     }
     ShardMap map = operations.map().get();

@@ -2,9 +2,11 @@ package io.flotilla.bench.drill;
 
 import io.flotilla.base.FeatureLevel;
 import java.io.IOException;
-import java.util.List;
 
-/** Upgrades every node, with one downgrade on the way. Shards move in every mix of releases. */
+/**
+ * Upgrades all nodes, takes them all back, upgrades them again, and finishes the upgrade. Shards
+ * move in every mix of releases.
+ */
 public final class RollingUpgrade {
   private static final long REST_MILLIS = 1_500;
 
@@ -29,19 +31,27 @@ public final class RollingUpgrade {
 
   void play() throws IOException {
     int oldLevel = level();
-    List<Integer> nodes = stage.site().nodes();
-    int tried = nodes.get(stage.random().nextInt(nodes.size()));
-    restart(tried, Release.NEW);
-    restart(tried, Release.OLD);
-    for (int node : nodes) {
-      if (level() != oldLevel) {
-        stage.problem("the feature level rose while node " + node + " ran the old release");
-      }
-      restart(node, Release.NEW);
-    }
+    restartAll(Release.NEW, oldLevel);
+    restartAll(Release.OLD, oldLevel);
+    restartAll(Release.NEW, oldLevel);
+    RecordedLoad.Fault finish = stage.fault("end of the upgrade");
     stage.until(
-        "the feature level is " + FeatureLevel.LATEST, () -> level() == FeatureLevel.LATEST);
+        "the feature level is " + FeatureLevel.LATEST,
+        () -> {
+          stage.attempt(stage.admin()::finishUpgrade);
+          return level() == FeatureLevel.LATEST;
+        });
+    finish.over();
     ConfigChanges.moveSome(stage);
+  }
+
+  private void restartAll(Release release, int oldLevel) throws IOException {
+    for (int node : stage.site().nodes()) {
+      restart(node, release);
+      if (level() != oldLevel) {
+        stage.problem("the feature level rose by itself after the restart of node " + node);
+      }
+    }
   }
 
   private void restart(int node, Release release) throws IOException {

@@ -30,6 +30,8 @@ import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.internal.v1.ControllerCall;
 import io.flotilla.internal.v1.CutRoundRequest;
 import io.flotilla.internal.v1.CutRoundResponse;
+import io.flotilla.internal.v1.DescribeNodeRequest;
+import io.flotilla.internal.v1.DescribeNodeResponse;
 import io.flotilla.internal.v1.DigestRequest;
 import io.flotilla.internal.v1.DigestResponse;
 import io.flotilla.internal.v1.DigestsRequest;
@@ -72,6 +74,8 @@ import io.flotilla.internal.v1.RelayedFrame;
 import io.flotilla.internal.v1.ReplicasRequest;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ReportResponse;
+import io.flotilla.internal.v1.ReserveStopRequest;
+import io.flotilla.internal.v1.ReserveStopResponse;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.internal.v1.SeatReportRequest;
 import io.flotilla.internal.v1.SeatsRequest;
@@ -261,6 +265,16 @@ public final class InternalApi {
         once("Relay/Call", RelayRequest.parser(), RelayedFrame.parser(), NODE);
     Method<RelayedFrame, RelayedFrame> STREAM =
         once("Relay/Stream", RelayedFrame.parser(), RelayedFrame.parser(), NODE);
+  }
+
+  /** Prepares the stop of a node. */
+  public interface Stops {
+    Method<ReserveStopRequest, ReserveStopResponse> RESERVE =
+        repeatable(
+            "Stops/Reserve", ReserveStopRequest.parser(), ReserveStopResponse.parser(), ADMIN);
+    Method<DescribeNodeRequest, DescribeNodeResponse> DESCRIBE =
+        repeatable(
+            "Stops/Describe", DescribeNodeRequest.parser(), DescribeNodeResponse.parser(), ADMIN);
   }
 
   /** Ends the locks of transactions. */

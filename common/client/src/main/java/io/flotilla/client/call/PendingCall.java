@@ -1,5 +1,6 @@
 package io.flotilla.client.call;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
@@ -283,7 +284,8 @@ public final class PendingCall extends DueHeap.Entry {
     return switch (lastRefusal) {
       case BUSY ->
           ": " + (limit.isEmpty() ? "a limit of the cluster or the session is reached" : limit);
-      case UNSUPPORTED -> ": the cluster's feature level is too low for this call";
+      case UNSUPPORTED ->
+          ": the cluster's feature level is too low for this call; " + FeatureLevel.ADVICE;
       case SESSION_EXPIRED -> ": the session has expired";
       default -> cause.isEmpty() ? "" : ": " + cause;
     };

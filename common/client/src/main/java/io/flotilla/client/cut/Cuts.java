@@ -1,5 +1,6 @@
 package io.flotilla.client.cut;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Retry;
@@ -39,7 +40,7 @@ public final class Cuts {
   private static final long UNSUPPORTED_NANOS = 3_000_000_000L;
 
   private static final String OLDER_RELEASE =
-      "cuts need feature level 4, and a node runs an older release: upgrade all nodes";
+      "cuts need feature level 4, and a node runs an older release; " + FeatureLevel.ADVICE;
 
   private static final int PENDING_MAX = 1_024;
 

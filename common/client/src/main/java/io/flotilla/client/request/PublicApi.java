@@ -31,6 +31,8 @@ import io.flotilla.v1.DeleteResponse;
 import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.FeedRequest;
 import io.flotilla.v1.FeedResponse;
+import io.flotilla.v1.FinishUpgradeRequest;
+import io.flotilla.v1.FinishUpgradeResponse;
 import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
@@ -150,6 +152,12 @@ public final class PublicApi {
     Method<RaiseEpochsRequest, ChangeResponse> RAISE_EPOCHS =
         repeatable(
             "Controller/RaiseEpochs", RaiseEpochsRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<FinishUpgradeRequest, FinishUpgradeResponse> FINISH_UPGRADE =
+        once(
+            "Controller/FinishUpgrade",
+            FinishUpgradeRequest.parser(),
+            FinishUpgradeResponse.parser(),
+            ADMIN);
   }
 
   /** Reads and writes keys. Batches check the rights for each of their operations. */

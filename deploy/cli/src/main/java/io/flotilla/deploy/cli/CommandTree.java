@@ -1,5 +1,6 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
@@ -362,6 +363,9 @@ public final class CommandTree implements Commands {
   static String withAdvice(FlotillaException refused) {
     String reason = Reasons.of(refused).replace("; it may have taken effect", "");
     String advice = advice(refused.code());
+    if (reason.endsWith(FeatureLevel.ADVICE)) {
+      return reason;
+    }
     return reason
         + "; "
         + (reason.contains("nothing was changed")
@@ -379,7 +383,7 @@ public final class CommandTree implements Commands {
       case FUTURE_VERSION -> "use a version or token that this cluster has returned";
       case BUSY -> "nothing was changed: try again later";
       case NO_SPACE -> "delete data, add a node, or free space on that disk";
-      case UNSUPPORTED -> "upgrade all nodes first";
+      case UNSUPPORTED -> FeatureLevel.ADVICE;
       case LEASE_EXPIRED -> "nothing was changed: grant a new lease";
       case SESSION_EXPIRED -> "nothing was changed: try again";
       case UNKNOWN_OUTCOME -> "it may have taken effect: read before trying again";

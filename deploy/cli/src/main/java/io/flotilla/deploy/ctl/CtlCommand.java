@@ -44,6 +44,7 @@ public final class CtlCommand extends FlotillaCommand {
             new ReplaceCommand(shell),
             new DrainCommand(shell),
             new MayStopCommand(shell),
+            UpgradeCommand.line(shell),
             new VerifyCommand(shell),
             new TopCommand(shell),
             new UsageCommand(shell),

@@ -23,7 +23,10 @@ final class LeaveCommand extends WaitingCommand {
       description = "Even if it is the last group. All keys of the cluster are then lost.")
   private boolean discardsData;
 
-  @Option(names = "--force", description = "Deprecated. It means --discard-all-data.")
+  @Option(
+      names = "--force",
+      description =
+          "Deprecated. Like --discard-all-data, it loses all keys if this is the last group.")
   private boolean force;
 
   @Parameters(paramLabel = "GID")

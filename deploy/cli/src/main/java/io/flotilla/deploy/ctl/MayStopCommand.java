@@ -2,6 +2,8 @@ package io.flotilla.deploy.ctl;
 
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
@@ -12,6 +14,9 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.StopCheck;
+import io.flotilla.internal.v1.ReserveStopResponse;
+import java.security.SecureRandom;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,15 +26,27 @@ import picocli.CommandLine.Parameters;
     name = "may-stop",
     description =
         "Exit with 0 if every group keeps a majority of ready, caught-up voters without the process"
-            + " of NODE, and with 1 if not. Changes nothing.")
+            + " of NODE, and with 1 if not. Only --wait reserves the stop.")
 final class MayStopCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = 500;
+
+  private final SecureRandom random = new SecureRandom();
+  private final long holder = random.nextLong() | 1;
 
   @Parameters(paramLabel = "NODE")
   private int node;
 
-  @Option(names = "--wait", description = "Return when the answer is yes; there is no time limit.")
+  @Option(
+      names = "--wait",
+      description =
+          "Return when the answer is yes; there is no time limit. Other callers then count NODE as"
+              + " stopped, until it restarts or 60 s have passed.")
   private boolean wait;
+
+  @Option(
+      names = "--cancel",
+      description = "End the reservation of NODE, because it will not stop.")
+  private boolean cancel;
 
   MayStopCommand(Shell shell) {
     super(shell);
@@ -37,11 +54,18 @@ final class MayStopCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
+    if (wait && cancel) {
+      throw CommandFailure.usage("give --wait or --cancel, not both");
+    }
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       MonitorClient monitor = new MonitorClient(rpc, timeout());
+      StopCalls stops = new StopCalls(rpc, timeout());
+      if (cancel) {
+        return cancel(reports(monitor), stops, client);
+      }
       String said = "";
       while (true) {
-        String obstacle = obstacle(monitor, client);
+        String obstacle = obstacle(monitor, stops, client);
         if (obstacle.isEmpty()) {
           shell().out().println("node " + node + " may stop");
           return Exit.DONE;
@@ -57,28 +81,92 @@ final class MayStopCommand extends ClientCommand {
     }
   }
 
-  private String obstacle(MonitorClient monitor, FlotillaClient client) {
+  private String obstacle(MonitorClient monitor, StopCalls stops, FlotillaClient client) {
     NodeReports earlier = reports(monitor);
     Await.pause(PAUSE_MILLIS);
     NodeReports now = earlier.byAddress().isEmpty() ? earlier : reports(monitor);
     if (now.byAddress().isEmpty()) {
-      String silence = "no node answers at " + String.join(",", endpoints());
       if (!wait) {
-        throw CommandFailure.of(Exit.UNAVAILABLE, "%s", silence);
+        throw CommandFailure.of(Exit.UNAVAILABLE, "%s", silence());
       }
-      return silence;
+      return silence();
     }
     String obstacle = StopCheck.obstacle(node, earlier, now);
-    if (obstacle.isEmpty() && !now.addresses().containsKey(node) && !isRegistered(client)) {
-      throw CommandFailure.usage("there is no node %d; see 'ctl nodes'", node);
+    if (!obstacle.isEmpty()) {
+      return obstacle;
+    }
+    requireKnown(now, client);
+    return wait ? keeper(now).map(address -> reserve(address, now, monitor, stops)).orElse("") : "";
+  }
+
+  /**
+   * Reserves first and checks again afterwards. Of two callers at once, at least one then sees the
+   * reservation of the other.
+   */
+  private String reserve(
+      String address, NodeReports earlier, MonitorClient monitor, StopCalls stops) {
+    Caller.Result<ReserveStopResponse> answer = stops.reserve(address, holder);
+    if (StopCalls.isOutdated(answer)) {
+      shell()
+          .say(
+              "warning: the release of node %d cannot reserve its stop; restart no other node meanwhile",
+              node);
+      return "";
+    }
+    if (answer.failure().isPresent()) {
+      return "node " + node + " has not reserved its stop: " + answer.failure().get().message();
+    }
+    if (!answer.response().orElseThrow().getHeld()) {
+      return StopCheck.reservedFor(node);
+    }
+    String obstacle = StopCheck.obstacle(node, earlier, reports(monitor));
+    if (!obstacle.isEmpty()) {
+      var unused = stops.cancel(address, holder);
+      // Both callers may have given way, and must not meet again.
+      Await.pause(random.nextLong(2 * PAUSE_MILLIS));
     }
     return obstacle;
   }
 
+  private int cancel(NodeReports reports, StopCalls stops, FlotillaClient client) {
+    if (reports.byAddress().isEmpty()) {
+      throw CommandFailure.of(Exit.UNAVAILABLE, "%s", silence());
+    }
+    requireKnown(reports, client);
+    Optional<RpcFailure> failure =
+        keeper(reports)
+            .map(address -> stops.cancel(address, 0))
+            .filter(answer -> !StopCalls.isOutdated(answer))
+            .flatMap(Caller.Result::failure);
+    if (failure.isPresent()) {
+      throw CommandFailure.of(Exit.UNKNOWN, "node %d: %s", node, failure.get().message());
+    }
+    shell().out().println("the stop of node " + node + " is not reserved");
+    return Exit.DONE;
+  }
+
+  /**
+   * The address of the node that keeps the reservation for the whole process. It is empty if the
+   * process is down, because every caller then counts it as stopped anyway.
+   */
+  private Optional<String> keeper(NodeReports reports) {
+    return reports.processOf(node).stream()
+        .filter(reports.byNode()::containsKey)
+        .min(Integer::compare)
+        .map(reports.addresses()::get);
+  }
+
   /** Reports leave out drained nodes. A mistyped id must not get a yes. */
-  private boolean isRegistered(FlotillaClient client) {
-    return await(client.admin().nodes()).getNodesList().stream()
-        .anyMatch(each -> each.getNode().getNode() == node);
+  private void requireKnown(NodeReports reports, FlotillaClient client) {
+    if (!reports.addresses().containsKey(node)
+        && await(client.admin().nodes()).getNodesList().stream()
+            .noneMatch(each -> each.getNode().getNode() == node)) {
+      throw CommandFailure.usage("there is no node %d; see 'ctl nodes'", node);
+    }
+  }
+
+  private String silence() {
+    return "no node answers at " + String.join(",", endpoints());
   }
 
   private NodeReports reports(MonitorClient monitor) {

@@ -20,6 +20,8 @@ import io.flotilla.shardkv.recovery.RecoveryException;
 import io.flotilla.shardkv.recovery.RecoveryListener;
 import io.flotilla.shardkv.recovery.RecoveryOrder;
 import io.flotilla.shardkv.recovery.RecoverySeams;
+import io.flotilla.v1.NodeStatus;
+import io.flotilla.v1.NodesResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,7 +86,9 @@ final class RecoverCommand extends ListingCommand {
               new ClientSeams(loop, rpc, new SplittableRandom()),
               call -> Await.end(call.handle((result, failure) -> true)));
       Recovery recovery = new Recovery(seams, new Output());
-      return force.isEmpty() ? list(recovery.prospects()) : finish(order, recovery.run(order));
+      return force.isEmpty()
+          ? list(recovery.prospects())
+          : finish(client, order, recovery.run(order));
     } catch (RecoveryException failure) {
       throw CommandFailure.of(exitOf(failure.kind()), "%s", Reasons.of(failure));
     }
@@ -118,8 +122,9 @@ final class RecoverCommand extends ListingCommand {
     }
   }
 
-  private int finish(RecoveryOrder order, List<Integer> stillLost) {
+  private int finish(FlotillaClient client, RecoveryOrder order, List<Integer> stillLost) {
     if (stillLost.isEmpty()) {
+      warnOfDeadNodes(client);
       return Exit.DONE;
     }
     shell()
@@ -127,6 +132,22 @@ final class RecoverCommand extends ListingCommand {
             "groups %s still have no majority; --force all with a new directory recovers them",
             stillLost);
     return order.gids().isEmpty() ? Exit.NO : Exit.DONE;
+  }
+
+  /** The groups that had kept their majority still lack their replicas on these nodes. */
+  private void warnOfDeadNodes(FlotillaClient client) {
+    // The recovery has succeeded, also if this question fails.
+    NodesResponse nodes =
+        await(client.admin().nodes().exceptionally(failure -> NodesResponse.getDefaultInstance()));
+    for (NodeStatus node : nodes.getNodesList()) {
+      if (!node.getReachable() && (node.getGroupsCount() > 0 || node.getController())) {
+        int id = node.getNode().getNode();
+        shell()
+            .say(
+                "warning: node %d is silent and still has replicas; 'ctl drain %d --wait' replaces them",
+                id, id);
+      }
+    }
   }
 
   private static int exitOf(RecoveryException.Kind kind) {

@@ -16,6 +16,7 @@ import io.flotilla.deploy.command.EndpointsCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.internal.v1.OrdersReport;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.rebuild.RebuildFailure;
 import io.flotilla.shardctrler.rebuild.RebuildPlan;
@@ -80,8 +81,17 @@ final class RecoverControllerCommand extends EndpointsCommand {
     }
     List<String> addresses = seats.stream().map(NodeAddress::client).toList();
     awaitLeader(addresses);
-    out.println("the controller runs " + where + "; set 'controllers' to " + list(addresses));
-    out.println("repeat any pin, drain, leave, replace or rebalance that was in effect");
+    List<String> named = seats.stream().map(seat -> seat.node() + "=" + seat.client()).toList();
+    out.println("the controller runs " + where + "; set 'controllers' to " + list(named));
+    OrdersReport orders = plan.state().orders();
+    out.println(
+        orders.getPlacement().getEnabled()
+            ? "placement is on"
+            : "placement is off; 'ctl placement enable' turns it on");
+    out.println(
+        orders.getMapVersion() > 0
+            ? "pins and drains are kept; repeat any leave, replace or rebalance that was under way"
+            : "repeat any pin, drain, leave, replace or rebalance that was in effect");
     if (!plan.lostGroups().isEmpty()) {
       out.println(
           "groups " + list(plan.lostGroups()) + " have no majority: run flotilla ctl recover");

@@ -104,6 +104,12 @@ final class UserCommand extends FlotillaCommand {
     private boolean isAdmin;
 
     @Option(
+        names = "--allow-certificates",
+        description =
+            "If a removed user had this name: take certificates, also those of that user.")
+    private boolean allowsCertificates;
+
+    @Option(
         names = NEW_PASSWORD,
         converter = SecretInput.Source.class,
         paramLabel = "FILE",
@@ -116,7 +122,7 @@ final class UserCommand extends FlotillaCommand {
 
     @Override
     String prepare(UserChange.Builder change) {
-      UserChange.Add.Builder add = change.getAddBuilder();
+      UserChange.Add.Builder add = change.getAddBuilder().setAllowCertificates(allowsCertificates);
       if (isAdmin) {
         add.addGrantsBuilder().setRole(Grant.Role.ADMIN);
       }

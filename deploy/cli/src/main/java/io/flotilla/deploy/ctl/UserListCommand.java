@@ -27,6 +27,14 @@ final class UserListCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     List<UserRecord> users = await(client.admin().users()).getUsersList();
     print(table(users));
+    users.stream()
+        .filter(UserRecord::getBarsCertificates)
+        .forEach(
+            user ->
+                shell()
+                    .say(
+                        "user %s takes no certificate, because a removed user had this name",
+                        user.getName()));
     if (users.isEmpty()) {
       shell().warn("there are no users, so every caller that a node accepts has full access");
     }

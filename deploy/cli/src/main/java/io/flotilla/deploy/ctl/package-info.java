@@ -5,11 +5,12 @@
  * CtlCommand                                  lists the subcommands
  * ├ ListingCommand                            base of those that print a table
  * ├ WaitingCommand, StallReporter             base of changes with --wait; reports a stalled one
- * ├ NestedCommand                             base of nodes forget, placement enable and disable
+ * ├ NestedCommand                             base of changes below a listing, such as nodes forget
  * ├ RebalanceCommand, LoadShift               spread the shards; the effect on the load
  * ├ VerifyCommand, Comparison                 compare the replicas
  * ├ WaitOption                                --wait, and its polling
  * ├ CompactCommand, Compaction                free space now; one node's part of that
+ * ├ StopCalls                                 asks a node before or after its stop
  * ├ BundleCommand, Bundle                     collect diagnostics
  * └ RecoverCommand, RecoverControllerCommand  after a lost majority
  * ShardNumber                                 a shard as an argument

@@ -33,6 +33,7 @@ final class ClusterSetup {
   private final Tls tls;
   private final StartWait wait;
   private int controllersLevel;
+  private boolean isNew;
 
   ClusterSetup(Layout layout, Tls tls, StartWait wait) {
     this.tls = tls;
@@ -54,10 +55,12 @@ final class ClusterSetup {
       wait.until(
           "all nodes are known", () -> admin.nodes().join().getNodesCount() >= layout.nodes());
       wait.until("the groups exist", () -> joined(admin));
-      // Plain gRPC callers do not retry a call that needs a higher level.
+      // The servers of an older release may raise the level only after the first groups.
       wait.until(
           "the feature level has risen",
-          () -> FeatureLevel.of(admin.status().join().getFeatureLevel()) >= controllersLevel);
+          () ->
+              !isNew
+                  || FeatureLevel.of(admin.status().join().getFeatureLevel()) >= controllersLevel);
       wait.until("every shard has an owner", () -> owned(admin.query(-1).join()));
       wait.until("every shard is served", () -> served(client, admin.query(-1).join()));
       last.accept(admin);
@@ -85,6 +88,7 @@ final class ClusterSetup {
 
   private boolean joined(AdminClient admin) {
     if (admin.query(-1).join().groups().isEmpty()) {
+      isNew = true;
       if (tls.isEnabled()) {
         FirstAdmin.create(admin, PlaygroundCertificates.ADMIN);
       }

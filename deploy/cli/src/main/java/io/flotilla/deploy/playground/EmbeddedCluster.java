@@ -92,7 +92,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     MoreFiles.deleteRecursively(layout.dir(), RecursiveDeleteOption.ALLOW_INSECURE);
   }
 
-  /** Only the test moves replicas. This call also raises the feature level without a delay. */
+  /** Only the test moves replicas. */
   private static boolean disablePlacement(AdminClient admin) {
     admin.setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build()).join();
     return true;

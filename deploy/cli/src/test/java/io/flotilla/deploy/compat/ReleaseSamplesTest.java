@@ -3,6 +3,7 @@ package io.flotilla.deploy.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
@@ -75,6 +76,10 @@ final class ReleaseSamplesTest {
       node.run("ctl", "verify").succeeded();
       node.run("ctl", "leave", "2", "--wait").succeeded();
       node.run("put", "later", "write").succeeded();
+      assertThat(node.run("ctl", "upgrade").succeeded().out())
+          .contains("uses feature level " + sample.getFileName());
+      assertThat(node.run("ctl", "upgrade", "finish").succeeded().out())
+          .contains("uses feature level " + FeatureLevel.LATEST);
     }
     try (SingleNode node = new SingleNode(temp)) {
       node.run("delete", "later").succeeded();

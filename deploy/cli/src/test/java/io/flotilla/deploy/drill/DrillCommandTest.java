@@ -31,7 +31,7 @@ final class DrillCommandTest {
             """
             #!/bin/sh
             echo started >>"$0.log"
-            export FLOTILLA_UPGRADE_FEATURE_LEVEL=1
+            export FLOTILLA_UPGRADE_FEATURE_LEVEL=4
             exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' io.flotilla.deploy.cli.Flotilla "$@"
             """,
             System.getProperty("java.home"),
@@ -49,7 +49,7 @@ final class DrillCommandTest {
             "--base-port=" + Ports.base(4));
 
     assertThat(result.succeeded().out()).contains("upgrade: linearizable", "lost 0, duplicated 0");
-    assertThat(Files.readAllLines(Path.of(launcher + ".log"))).hasSize(4);
+    assertThat(Files.readAllLines(Path.of(launcher + ".log"))).hasSize(6);
   }
 
   @Test

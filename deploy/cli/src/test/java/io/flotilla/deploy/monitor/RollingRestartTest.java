@@ -12,6 +12,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +54,7 @@ final class RollingRestartTest {
   @Test
   void aNodeWithANewDiskIsReadyOnlyWhenAnotherMayStop() throws Exception {
     run("put", "key", "value").succeeded();
+    assertThatOneOfTwoCallersWaits();
     run("ctl", "may-stop", "3", "--wait").succeeded();
     run("ctl", "may-stop", "7").refused("there is no node 7");
     nodes.get(3).close();
@@ -64,6 +70,23 @@ final class RollingRestartTest {
     // A count needs every group, and the list of nodes needs the controller.
     assertThat(run("count").succeeded().out()).isEqualToIgnoringWhitespace("1");
     run("ctl", "nodes").succeeded();
+  }
+
+  private void assertThatOneOfTwoCallersWaits() throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(2);
+    try {
+      CompletionService<String> yes = new ExecutorCompletionService<>(threads);
+      for (String node : List.of("1", "2")) {
+        yes.submit(() -> run("ctl", "may-stop", node, "--wait").succeeded().out().split(" ")[1]);
+      }
+      String first = yes.take().get();
+      assertThat(run("ctl", "may-stop", "3").exit()).isOne();
+      assertThat(yes.poll(1, TimeUnit.SECONDS)).isNull();
+      run("ctl", "may-stop", first, "--cancel").succeeded();
+      run("ctl", "may-stop", yes.take().get(), "--cancel").succeeded();
+    } finally {
+      threads.shutdownNow();
+    }
   }
 
   private void awaitReady(int node) throws InterruptedException {

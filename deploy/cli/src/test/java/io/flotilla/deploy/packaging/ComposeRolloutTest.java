@@ -19,7 +19,11 @@ final class ComposeRolloutTest {
       #!/usr/bin/env bash
       case "$*" in
         *"config --services") printf '%s\\n' node1 node2 node3 ;;
-        *may-stop*--wait*) echo "wait" >>calls ;;
+        *may-stop*--wait*) echo "reserve" >>calls ;;
+        *may-stop*--cancel*) echo "cancel" >>calls ;;
+        *"ctl upgrade --endpoints"*) echo "the upgrade can still be undone" ;;
+        *"ps --quiet node2") echo unchanged ;;
+        *"ps --quiet"*) wc -l calls ;;
         *may-stop*)
           [[ ! -e refusal ]] || { echo "flotilla: no login"; exit 2; }
           [[ ! -e down || "$*" == *"may-stop $(<down) "* ]] ;;
@@ -38,12 +42,14 @@ final class ComposeRolloutTest {
 
     assertThat(Files.readAllLines(dir.resolve("calls")))
         .containsExactly(
+            "reserve",
             "-f x.yaml up -d --no-deps node3",
+            "reserve",
             "-f x.yaml up -d --no-deps node1",
+            "reserve",
             "-f x.yaml up -d --no-deps node2",
-            "wait",
-            "wait",
-            "wait");
+            "cancel");
+    assertThat(dir.resolve("output")).content().contains("can still be undone");
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -49,12 +50,13 @@ final class PlacementCommandTest {
     assertThat(init().err()).contains("fewer than 3 replicas; add a node");
     run("put k v").succeeded();
     run("ctl drain 1").refused("add a node");
+    run("ctl placement --node 2").refused("needs --wait");
+    CompletableFuture<CommandResult> grown =
+        CompletableFuture.supplyAsync(() -> run("ctl placement --wait --node 2,3,4 -o json"));
     for (int node = 2; node <= 4; node++) {
       start(node);
     }
-    awaitNodes(4);
-
-    JsonNode placement = json("ctl placement --wait");
+    JsonNode placement = new ObjectMapper().readTree(grown.get().succeeded().out());
     assertThat(placement.get("nodes").findValuesAsText("replicas")).containsOnly("3");
     assertThat(placement.get("warnings")).isEmpty();
     assertThat(json("ctl status").get("controllers")).hasSize(3);
@@ -64,6 +66,8 @@ final class PlacementCommandTest {
     run("ctl nodes --timeout 1s forget 4").refused("after it");
     run("ctl placement enable --replicas 16").refused("1 to 15");
     run("ctl drain 4 --wait").succeeded();
+    assertThat(cluster.nodeDir(4).resolve("groups")).isEmptyDirectory();
+    assertThat(run("ctl placement --wait --node 4").err()).contains("node 4 is drained");
     assertThat(run("ctl status").err()).contains("ctl drain 4 --undo");
     running.remove(4).close();
     run("ctl nodes forget 4").succeeded();
@@ -88,13 +92,13 @@ final class PlacementCommandTest {
   }
 
   @Test
-  void recoveryWorksOnAutomaticGroupsAndPlacementResumesWhenEnabled() throws Exception {
+  void recoveryWorksOnAutomaticGroupsAndPlacementStaysOn() throws Exception {
     for (int node = 1; node <= 5; node++) {
       start(node);
     }
     init();
-    awaitNodes(5);
-    run("ctl placement --wait").succeeded();
+    run("ctl placement --wait --node 2,3,4,5").succeeded();
+    run("ctl pin 7").succeeded();
     IntStream.range(0, 20).forEach(key -> run("put k" + key + " v").succeeded());
     run("ctl verify --wait").succeeded();
     String before = run("export").succeeded().out();
@@ -103,16 +107,22 @@ final class PlacementCommandTest {
     lost.remove(0);
     lost.forEach(node -> running.remove(node).close());
 
-    run("ctl recover-controller --force --lost " + lost.get(0) + "," + lost.get(1)).succeeded();
-    assertThat(json("ctl placement").get("enabled").asBoolean()).isFalse();
-    run("ctl placement enable").succeeded();
+    assertThat(
+            run("ctl recover-controller --force --lost " + lost.get(0) + "," + lost.get(1))
+                .succeeded()
+                .out())
+        .contains("placement is on", "pins and drains are kept");
+    assertThat(json("ctl placement").get("enabled").asBoolean()).isTrue();
     run("ctl recover --force all --save", temp.resolve("save").toString()).succeeded();
     for (int node : lost) {
       run("ctl drain --wait " + node).succeeded();
       run("ctl nodes forget " + node).succeeded();
     }
 
-    assertThat(json("ctl placement --wait").get("warnings")).isEmpty();
+    assertThat(
+            json("ctl placement --wait --node " + running.keySet().iterator().next())
+                .get("warnings"))
+        .isEmpty();
     assertThat(run("export").out()).isEqualTo(before);
   }
 
@@ -136,12 +146,6 @@ final class PlacementCommandTest {
     running.put(
         node, new ServerNode(ConfigReader.read(file, Map.of(), List.of(settings)), reason -> {}));
     running.get(node).start();
-  }
-
-  private void awaitNodes(int count) throws IOException {
-    while (json("ctl nodes").size() < count) {
-      Await.pause(100);
-    }
   }
 
   private CommandResult init() {

@@ -79,7 +79,11 @@ final class RecoverCommandTest {
 
       assertThat(expect(1, "ctl", "recover-controller")).contains("--force --lost 1,2");
       assertThat(expect(0, "ctl", "recover-controller", "--force", "--lost", "1,2"))
-          .contains("runs on nodes 3,4,5", "run flotilla ctl recover");
+          .contains(
+              "runs on nodes 3,4,5",
+              "to 3=127.0.0.1:",
+              "placement is off",
+              "run flotilla ctl recover");
       expect(0, "ctl", "recover", "--force", "all", "--save", temp.resolve("save").toString());
 
       assertThat(expect(0, "export")).isEqualTo(before);

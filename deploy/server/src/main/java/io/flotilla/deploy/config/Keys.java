@@ -220,8 +220,8 @@ public enum Keys {
       "upgrade.feature-level",
       Kind.NUMBER,
       Integer.toString(FeatureLevel.LATEST),
-      "The highest feature level that the node announces. The previous release's level keeps"
-          + " a downgrade possible."),
+      "The highest feature level that the node announces. A lower one holds back a new cluster and"
+          + " `ctl upgrade finish`."),
   TLS_CERT(
       "tls.cert",
       Kind.TEXT,

@@ -2,8 +2,10 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.deploy.events.Event;
 import io.flotilla.internal.v1.NodeHealth;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -17,15 +19,43 @@ import java.util.TreeSet;
  * caught up if it holds in the second round what was committed in the first.
  */
 public final class StopCheck {
+  /** How long a node counts as stopped after its stop was reserved, unless it restarts. */
+  public static final Duration RESERVATION = Duration.ofSeconds(60);
+
   private StopCheck() {}
 
   /** Why {@code node} must not stop, in one line; empty if it may. */
   public static String obstacle(int node, NodeReports earlier, NodeReports now) {
+    Set<Integer> own = now.processOf(node);
+    String alone = obstacle(own, earlier, now);
+    List<Integer> reserved =
+        now.byNode().values().stream()
+            .filter(report -> report.getStopReserved() && !own.contains(report.getNode()))
+            .map(NodeHealth::getNode)
+            .toList();
+    if (!alone.isEmpty() || reserved.isEmpty()) {
+      return alone;
+    }
+    Set<Integer> all = new TreeSet<>(own);
+    reserved.forEach(other -> all.addAll(now.processOf(other)));
+    return obstacle(all, earlier, now).isEmpty() ? "" : reservedFor(reserved.get(0));
+  }
+
+  /** The obstacle that a reservation is. */
+  public static String reservedFor(int node) {
+    return String.format(
+        Locale.ROOT,
+        "the stop of node %1$d is reserved until it restarts, for at most %2$d s;"
+            + " 'ctl may-stop %1$d --cancel' ends that",
+        node,
+        RESERVATION.toSeconds());
+  }
+
+  private static String obstacle(Set<Integer> stopping, NodeReports earlier, NodeReports now) {
     Map<Integer, Long> committed = new TreeMap<>();
     new ClusterHealth(earlier)
         .groups()
         .forEach(group -> committed.put(group.gid(), group.commit()));
-    Set<Integer> stopping = now.processOf(node);
     List<GroupHealth> needing = new ArrayList<>();
     SortedSet<Integer> absent = new TreeSet<>();
     for (GroupHealth group : new ClusterHealth(now).groups()) {

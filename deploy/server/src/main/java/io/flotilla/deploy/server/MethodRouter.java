@@ -26,6 +26,7 @@ import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.PinProto;
 import io.flotilla.internal.v1.RebuildOuterClass;
 import io.flotilla.internal.v1.RedisProto;
+import io.flotilla.internal.v1.Stop;
 import io.flotilla.internal.v1.TimeProto;
 import io.flotilla.internal.v1.TransactionsOuterClass;
 import io.flotilla.shardctrler.access.AccessGuard;
@@ -68,6 +69,7 @@ final class MethodRouter implements RpcServer {
           ViewProto.getDescriptor(),
           AuditOuterClass.getDescriptor(),
           MonitorOuterClass.getDescriptor(),
+          Stop.getDescriptor(),
           BackupOuterClass.getDescriptor(),
           RebuildOuterClass.getDescriptor());
 

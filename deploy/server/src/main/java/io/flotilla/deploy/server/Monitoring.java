@@ -66,10 +66,12 @@ final class Monitoring implements AutoCloseable {
   /** Registers the metrics of the process and binds the Monitor service. */
   void expose(Seams seams, PrometheusRegistry registry) {
     SystemMetrics.register(registry, config, seams.disk(), () -> notReady().isEmpty());
+    StopService stops = new StopService(seams.loop());
+    stops.bind(seams, config.controllers().keySet());
     service.bind(
         seams.server(),
         seams.loop(),
-        this::report,
+        version -> report(version).toBuilder().setStopReserved(stops.isReserved()).build(),
         events,
         new BundleFiles(logs, ConfigReference.effective(config), registry),
         seams.meter());

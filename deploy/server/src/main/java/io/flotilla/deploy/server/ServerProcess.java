@@ -1,5 +1,6 @@
 package io.flotilla.deploy.server;
 
+import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.config.ProcessConfig;
@@ -144,7 +145,7 @@ public final class ServerProcess implements AutoCloseable {
     for (String name :
         Files.isDirectory(siblings) ? FileDisk.open(siblings).list("") : List.<String>of()) {
       Path dir = siblings.resolve(name);
-      if (name.matches("[0-9]+") && !isInUse(dir) && hasReplicas(dir)) {
+      if (name.matches("[0-9]+") && !isInUse(dir) && hasReplicas(FileDisk.open(dir))) {
         throw new IOException(
             String.format(
                 Locale.ROOT,
@@ -160,8 +161,7 @@ public final class ServerProcess implements AutoCloseable {
     return config.nodes().stream().anyMatch(node -> node.dir().normalize().equals(dir.normalize()));
   }
 
-  private static boolean hasReplicas(Path dir) throws IOException {
-    FileDisk disk = FileDisk.open(dir);
+  static boolean hasReplicas(Disk disk) throws IOException {
     return !DataNode.groupsOn(disk).isEmpty() || !SeatFiles.groupsOn(disk).isEmpty();
   }
 }

@@ -6,6 +6,7 @@
  * Redis ports of a node, with their logins and rights.
  *
  * <p>{@code Monitoring} connects {@code deploy.monitor} to the log files and ports. A new metric
- * needs a line in the resource {@code metrics.txt}.
+ * needs a line in the resource {@code metrics.txt}. {@code StopService} answers {@code ctl
+ * may-stop} and {@code ctl drain}.
  */
 package io.flotilla.deploy.server;

@@ -45,6 +45,20 @@ final class StopCheckTest {
   }
 
   @Test
+  void aNodeWhoseStopIsReservedCountsAsStopped() {
+    group(3);
+    nodes.get(3).setStopReserved(true);
+    assertThat(StopCheck.obstacle(3, reports(), reports())).isEmpty();
+    assertThat(StopCheck.obstacle(2, reports(), reports())).contains("node 3 is reserved");
+
+    group(5);
+    nodes.get(3).setStopReserved(true);
+    assertThat(mayStop()).contains(2);
+    nodes.get(4).setStopReserved(true);
+    assertThat(mayStop()).doesNotContain(2);
+  }
+
+  @Test
   void theNodesOfAProcessStopTogether() {
     group(3);
     nodes.get(3).setProcess(2);

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.KvResult;
@@ -67,7 +68,12 @@ public final class Refusals {
   public static Outcome unsupported(int needed, int level) {
     return of(
         Refusal.Code.UNSUPPORTED,
-        "the call needs feature level " + needed + ", and the cluster uses " + level);
+        "the call needs feature level "
+            + needed
+            + ", and the cluster uses "
+            + level
+            + "; "
+            + FeatureLevel.ADVICE);
   }
 
   static Outcome leaseExpired() {

@@ -165,6 +165,18 @@ public final class SimCluster {
     awaitLevel(FeatureLevel.LATEST);
   }
 
+  /** Does what an operator does when all nodes run the new release. */
+  public void finishUpgrade() {
+    long endNanos = simulation.now() + BOOTSTRAP_NANOS_MAX;
+    CompletableFuture<?> finished;
+    do {
+      Check.that(simulation.now() < endNanos, "feature levels: the upgrade cannot be finished");
+      finished = operator.admin().finishUpgrade();
+      await("the end of the upgrade", finished::isDone);
+    } while (finished.isCompletedExceptionally());
+    awaitLatestLevel();
+  }
+
   public void awaitLevel(int level) {
     await(
         "feature level " + level,

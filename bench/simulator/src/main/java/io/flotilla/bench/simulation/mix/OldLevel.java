@@ -14,12 +14,18 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** One node announces an older feature level, until it is upgraded in the middle of the faults. */
+/**
+ * One node announces an older feature level, until it is upgraded in the middle of the faults. From
+ * another moment on, which may be too early, an operator tries to finish the upgrade.
+ */
 final class OldLevel implements Activity {
+  private static final long RETRY_NANOS = 500_000_000L;
+
   private final RandomGenerator random;
   private int node;
   private int level;
   private Optional<Moment> upgrade = Optional.empty();
+  private Optional<Moment> firstFinish = Optional.empty();
 
   OldLevel(RandomGenerator random) {
     this.random = random;
@@ -42,10 +48,14 @@ final class OldLevel implements Activity {
   @Override
   public void start(Run run, long nanos) {
     run.simulation.at(random.nextLong(nanos), "upgrade", () -> upgrade(run));
+    run.simulation.at(random.nextLong(nanos), "finish the upgrade", () -> askToFinish(run));
     run.truth.listen(
         new Truth.Listener() {
           @Override
           public void decided(ControllerState state) {
+            Check.that(
+                firstFinish.isPresent() || state.featureLevel() <= level,
+                "feature levels: the level has risen by itself");
             if (upgrade.isEmpty() && state.featureLevel() > level) {
               requireNoReplica(state);
               upgrade(run);
@@ -73,6 +83,17 @@ final class OldLevel implements Activity {
     }
   }
 
+  private void askToFinish(Run run) {
+    if (firstFinish.isEmpty()) {
+      firstFinish = Optional.of(run.applied.ledger().now());
+    }
+    if (!run.cluster.hasReachedLatestLevel()) {
+      run.then(
+          run.cluster.operator().admin().finishUpgrade(),
+          done -> run.simulation.at(RETRY_NANOS, "finish the upgrade", () -> askToFinish(run)));
+    }
+  }
+
   @Override
   public void finish(Run run) {
     run.cluster.awaitLatestLevel();
@@ -80,7 +101,7 @@ final class OldLevel implements Activity {
 
   @Override
   public void judge(Run run, ReferenceModel model) {
-    long millis = upgrade.orElseThrow().millis();
+    long millis = Math.max(upgrade.orElseThrow().millis(), firstFinish.orElseThrow().millis());
     for (Exchange call : run.load.history()) {
       Check.that(
           levelOf(call) <= level || !call.isAnswered() || call.end().millis() >= millis,

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
@@ -52,7 +53,10 @@ final class Multi {
   }
 
   static Reply tooManyKeys(int keysMax) {
-    String until = keysMax < TransactionLimits.KEYS_MAX ? " below feature level 5" : "";
+    String until =
+        keysMax < TransactionLimits.KEYS_MAX
+            ? " below feature level 5; " + FeatureLevel.ADVICE
+            : "";
     return Reply.error(
         "an atomic command or a transaction has at most " + keysMax + " keys" + until);
   }

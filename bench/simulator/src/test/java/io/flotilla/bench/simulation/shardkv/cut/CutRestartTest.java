@@ -23,10 +23,11 @@ final class CutRestartTest {
     restartAt(FeatureLevel.THIRD);
     scene.begin();
     scene.cluster().awaitLevel(FeatureLevel.THIRD);
-    requireRefusal("cuts need feature level 4, and the cluster is at level 3: upgrade all nodes");
+    requireRefusal(
+        "cuts need feature level 4, and the cluster is at level 3; " + FeatureLevel.ADVICE);
     restartAt(FeatureLevel.LATEST);
     scene.settle();
-    scene.cluster().awaitLatestLevel();
+    scene.cluster().finishUpgrade();
     assertThat(scene.await(scene.operator().cut()).shardCount()).isEqualTo(scene.shards());
   }
 
@@ -35,7 +36,7 @@ final class CutRestartTest {
     restartWithout(".Cuts/");
     scene.begin();
     requireRefusal(
-        "cuts need feature level 4, and a node runs an older release: upgrade all nodes");
+        "cuts need feature level 4, and a node runs an older release; " + FeatureLevel.ADVICE);
   }
 
   @Test

@@ -54,7 +54,7 @@ final class WatchUpgradeTest {
     assertThat(scene.cluster().nodes().get(0).operations().orElseThrow().level()).isEqualTo(level);
 
     restartAt(FeatureLevel.LATEST);
-    scene.cluster().awaitLatestLevel();
+    scene.cluster().finishUpgrade();
     scene.settle();
     scene.await(client.increment("k", 1));
     scene.pass(5 * SECOND);
@@ -77,7 +77,7 @@ final class WatchUpgradeTest {
     assertThat(holds(Transaction.unchanged(range, page))).isTrue();
 
     restartAt(FeatureLevel.LATEST);
-    scene.cluster().awaitLatestLevel();
+    scene.cluster().finishUpgrade();
     scene.settle();
     assertThat(holds(Transaction.empty(range))).isTrue();
     assertThat(scene.await(client.deleteRange(range))).isZero();

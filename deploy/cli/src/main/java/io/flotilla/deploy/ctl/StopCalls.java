@@ -1,0 +1,47 @@
+package io.flotilla.deploy.ctl;
+
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Stops;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.internal.v1.DescribeNodeRequest;
+import io.flotilla.internal.v1.DescribeNodeResponse;
+import io.flotilla.internal.v1.ReserveStopRequest;
+import io.flotilla.internal.v1.ReserveStopResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Calls the Stops service of single nodes. */
+record StopCalls(Rpc rpc, Duration timeout) {
+  /** Whether the node runs a release without this service. */
+  static boolean isOutdated(Caller.Result<?> result) {
+    return result
+        .failure()
+        .filter(failure -> failure.code() == RpcFailure.Code.UNIMPLEMENTED)
+        .isPresent();
+  }
+
+  Caller.Result<ReserveStopResponse> reserve(String address, long holder) {
+    return ask(address, ReserveStopRequest.newBuilder().setHolder(holder));
+  }
+
+  /** The holder 0 cancels the reservation of anyone. */
+  Caller.Result<ReserveStopResponse> cancel(String address, long holder) {
+    return ask(address, ReserveStopRequest.newBuilder().setHolder(holder).setCancel(true));
+  }
+
+  CompletableFuture<Caller.Result<DescribeNodeResponse>> describe(String address) {
+    return caller()
+        .ask(address, Stops.DESCRIBE, DescribeNodeRequest.getDefaultInstance(), timeout.toNanos());
+  }
+
+  private Caller.Result<ReserveStopResponse> ask(
+      String address, ReserveStopRequest.Builder request) {
+    return Await.end(caller().ask(address, Stops.RESERVE, request.build(), timeout.toNanos()));
+  }
+
+  private Caller caller() {
+    return Caller.direct(rpc).whenConnected();
+  }
+}

@@ -1,0 +1,187 @@
+package io.flotilla.shardctrler.service;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Scope;
+import io.flotilla.internal.v1.HelloResponse;
+import io.flotilla.internal.v1.ProfileResponse;
+import io.flotilla.shardctrler.level.UpgradeCheck;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.CtrlCommand;
+import io.flotilla.shardctrler.state.LevelRules;
+import io.flotilla.v1.FinishUpgradeRequest;
+import io.flotilla.v1.FinishUpgradeResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Raises the feature level: that of a new cluster by itself, and any other only when an operator
+ * finishes an upgrade. Owned by the loop.
+ */
+final class LevelService {
+  /**
+   * A new cluster can be raised as soon as its nodes have registered, so the pauses start short.
+   */
+  private static final long ASK_NANOS_MIN = 100_000_000L;
+
+  private static final long ASK_NANOS_MAX = 5_000_000_000L;
+  private static final long SPREAD_NANOS_MAX = 2_000_000_000L;
+  private static final long RECHECK_NANOS = 50_000_000L;
+
+  private final EventLoop loop;
+  private final Supplier<ControllerState> state;
+  private final ControllerLog log;
+  private final Survey survey;
+
+  LevelService(EventLoop loop, Supplier<ControllerState> state, ControllerLog log, Survey survey) {
+    this.loop = loop;
+    this.state = state;
+    this.log = log;
+    this.survey = survey;
+  }
+
+  /** This node leads, and has applied all earlier entries. */
+  void start(Scope leadership) {
+    raiseWhileNew(leadership, ASK_NANOS_MIN);
+  }
+
+  /**
+   * Runs {@code then} when a new cluster has got its level. Its first group must wait for that,
+   * because the cluster would afterwards look like one that awaits the end of an upgrade.
+   */
+  void afterFirstRise(Reply<?> reply, Runnable then) {
+    if (!LevelRules.isNew(state.get())) {
+      then.run();
+      return;
+    }
+    // Without the read index, a leader that has yet to apply its log takes any cluster for new.
+    log.read(
+        reply,
+        () ->
+            raiseIfNew(
+                survey.before(reply.call()),
+                awaited ->
+                    awaited.ifPresentOrElse(why -> reply.fail(Failures.unavailable(why)), then)));
+  }
+
+  /**
+   * Runs {@code then} after a read index if the cluster has {@code level}, and refuses otherwise.
+   */
+  void require(int level, String feature, Reply<?> reply, Runnable then) {
+    Runnable check =
+        () -> {
+          if (state.get().featureLevel() >= level) {
+            then.run();
+          } else {
+            reply.fail(
+                Failures.invalid(feature + " feature level " + level + "; " + FeatureLevel.ADVICE));
+          }
+        };
+    afterFirstRise(reply, () -> log.read(reply, check));
+  }
+
+  void finish(FinishUpgradeRequest request, Reply<FinishUpgradeResponse> reply) {
+    long untilNanos =
+        loop.nanoTime() + Math.min(SPREAD_NANOS_MAX, reply.call().remainingNanos() / 2);
+    log.read(
+        reply,
+        () ->
+            survey.hellos(
+                state.get().nodes().values(), hellos -> finish(hellos, untilNanos, reply)));
+  }
+
+  private void raiseWhileNew(Scope leadership, long pauseNanos) {
+    if (LevelRules.isNew(state.get())) {
+      raiseIfNew(survey, awaited -> {});
+      leadership.schedule(
+          pauseNanos, () -> raiseWhileNew(leadership, Math.min(2 * pauseNanos, ASK_NANOS_MAX)));
+    }
+  }
+
+  /** {@code then} gets what the level still waits for, if anything. */
+  private void raiseIfNew(Survey asking, Consumer<Optional<String>> then) {
+    asking.hellos(
+        state.get().nodes().values(),
+        hellos -> {
+          SortedMap<Integer, Integer> announced =
+              LevelRules.withRegistered(state.get(), Views.featureLevels(hellos));
+          Optional<CtrlCommand.RaiseLevel> raise = LevelRules.next(state.get(), announced);
+          if (!LevelRules.isNew(state.get())) {
+            then.accept(Optional.empty());
+          } else if (raise.isPresent()) {
+            log.propose(
+                raise.get(),
+                isApplied ->
+                    then.accept(
+                        Optional.of("the new cluster has no feature level yet")
+                            .filter(any -> LevelRules.isNew(state.get()))));
+          } else {
+            then.accept(awaited(announced));
+          }
+        });
+  }
+
+  /** Empty if a controller announces the first level, which the cluster then keeps. */
+  private Optional<String> awaited(SortedMap<Integer, Integer> announced) {
+    if (state.get().seats().isEmpty()) {
+      return Optional.of("the new cluster has not recorded its controllers yet");
+    }
+    return LevelRules.holders(state.get()).stream()
+        .filter(node -> !announced.containsKey(node))
+        .findFirst()
+        .map(node -> "the new cluster waits for node " + node + " to announce its feature level");
+  }
+
+  private void finish(
+      SortedMap<Integer, HelloResponse> hellos,
+      long untilNanos,
+      Reply<FinishUpgradeResponse> reply) {
+    UpgradeCheck check =
+        new UpgradeCheck(Views.nodes(state.get(), hellos, new DownLinks(new TreeMap<>())));
+    Optional<CtrlCommand.RaiseLevel> raise =
+        LevelRules.next(state.get(), Views.featureLevels(hellos));
+    if (state.get().featureLevel() >= check.target()) {
+      awaitNodes(untilNanos, reply);
+    } else if (!check.obstacle().isEmpty()) {
+      reply.fail(Failures.invalid(check.obstacle()));
+    } else if (raise.isEmpty()) {
+      reply.fail(Failures.unavailable("not all controllers have registered yet"));
+    } else {
+      log.change(raise.get(), reply::fail, raised -> awaitNodes(untilNanos, reply));
+    }
+  }
+
+  /** A node refuses the new features until the level has reached it. */
+  private void awaitNodes(long untilNanos, Reply<FinishUpgradeResponse> reply) {
+    Survey.Round round = survey.before(reply.call()).of(state.get().nodes().values());
+    SortedMap<Integer, ProfileResponse> profiles = round.profiles();
+    round.then(
+        () -> {
+          int level = state.get().featureLevel();
+          profiles.values().removeIf(profile -> profile.getClusterLevel() < level);
+          List<Integer> behind =
+              state.get().nodes().keySet().stream()
+                  .filter(node -> !profiles.containsKey(node))
+                  .toList();
+          if (!behind.isEmpty() && loop.nanoTime() - untilNanos < 0) {
+            loop.schedule(RECHECK_NANOS, () -> awaitNodes(untilNanos, reply));
+            return;
+          }
+          FinishUpgradeResponse.Builder response =
+              FinishUpgradeResponse.newBuilder().setFeatureLevel(level);
+          if (!behind.isEmpty()) {
+            response.addWarnings(
+                "nodes "
+                    + behind
+                    + " have not confirmed the level; they need the new release,"
+                    + " or 'ctl nodes forget' if they are gone for good");
+          }
+          reply.answer(response.build());
+        });
+  }
+}
