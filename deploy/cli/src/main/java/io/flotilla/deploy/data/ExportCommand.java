@@ -8,6 +8,7 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Destination;
+import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
@@ -15,15 +16,11 @@ import io.flotilla.deploy.command.TypedPath;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -80,17 +77,10 @@ public final class ExportCommand extends ClientCommand {
       throw CommandFailure.usage("%s: is not a regular file; leave --file out for a pipe", named);
     }
     Path target = Files.exists(named) ? named.toRealPath() : named.toAbsolutePath();
-    // Only its owner can read a temporary file.
-    Path part = Files.createTempFile(target.resolveSibling(""), ".flotilla-export-", "");
-    part.toFile().deleteOnExit();
-    try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-      long records =
-          write(client, new BufferedOutputStream(Channels.newOutputStream(channel)), progress);
-      channel.force(true);
-      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+    try (DraftFile draft = new DraftFile(target, ".flotilla-export-")) {
+      long records = write(client, draft.out(), progress);
+      draft.saveAs(target, StandardCopyOption.ATOMIC_MOVE);
       return records;
-    } finally {
-      Files.deleteIfExists(part);
     }
   }
 

@@ -6,27 +6,22 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Saves lost writes as lines of JSON. It never replaces a file, which may be their only copy. */
 final class LostWritesFile implements LostWrites, AutoCloseable {
-  private record Part(Path path, FileChannel channel, OutputStream out) {}
-
   private final Path file;
   private final Shell shell;
 
-  private Optional<Part> part = Optional.empty();
+  private Optional<DraftFile> part = Optional.empty();
 
   /** The sum of a list's hashes, which does not depend on the order of the shards. */
   private long digest;
@@ -49,13 +44,7 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
     close();
     digest = 0;
     try {
-      // Only its owner can read a temporary file.
-      Path path = Files.createTempFile(file.resolveSibling(""), ".flotilla-lost-", "");
-      path.toFile().deleteOnExit();
-      FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE);
-      part =
-          Optional.of(
-              new Part(path, channel, new BufferedOutputStream(Channels.newOutputStream(channel))));
+      part = Optional.of(new DraftFile(file, ".flotilla-lost-"));
     } catch (IOException failure) {
       throw CommandFailure.usage("%s: its folder is missing, or takes no new file", file);
     }
@@ -81,15 +70,12 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
       close();
       return;
     }
-    Part whole = part.orElseThrow();
     Path target = file;
     for (int number = 2; Files.exists(target); number++) {
       target = file.resolveSibling(file.getFileName() + "." + number);
     }
     try (FileChannel folder = FileChannel.open(file.resolveSibling(""))) {
-      whole.out().flush();
-      whole.channel().force(true);
-      Files.move(whole.path(), target);
+      part.orElseThrow().saveAs(target);
       folder.force(true);
     } catch (IOException failure) {
       throw unsaved(failure);
@@ -104,8 +90,7 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
   public void close() {
     try {
       if (part.isPresent()) {
-        part.get().channel().close();
-        Files.deleteIfExists(part.get().path());
+        part.get().close();
       }
       part = Optional.empty();
     } catch (IOException failure) {
