@@ -13,7 +13,6 @@ import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Row;
-import io.flotilla.v1.Operation;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
 import java.util.List;
@@ -194,10 +193,10 @@ final class Polls {
         poll.eras.reach(i, response.getPositions(i), era.getAsInt());
       }
     }
-    Operation read = Operation.newBuilder().setShard(poll.shard(0)).build();
-    replicaOf(poll)
-        .flatMap(here -> SuccessorRefusals.refusalOfRead(here.group.machine(), read))
-        .ifPresent(refused -> response.setHasSuccessor(refused.getRefusal().hasLineage()));
+    response.setHasSuccessor(
+        replicaOf(poll)
+            .filter(here -> SuccessorRefusals.hasSuccessor(here.group.machine(), poll.shard(0)))
+            .isPresent());
     return poll.eras.finish(response);
   }
 

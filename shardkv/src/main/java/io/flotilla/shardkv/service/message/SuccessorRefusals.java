@@ -27,6 +27,11 @@ public final class SuccessorRefusals {
         : refusal(machine, read.getShard());
   }
 
+  /** Whether this replica knows that the cluster has a successor. */
+  public static boolean hasSuccessor(KvMachine machine, int shard) {
+    return refusal(machine, shard).filter(refused -> refused.getRefusal().hasLineage()).isPresent();
+  }
+
   /** Adds the successor to the refusal of a write, whose recorded answer has no room for it. */
   public static Outcome named(KvMachine machine, Operation write, Outcome outcome) {
     if (!outcome.getRefusal().getReserved()) {
