@@ -57,8 +57,8 @@ public final class Recovery {
   public List<Integer> run(RecoveryOrder order) throws IOException {
     StatusResponse status = calls.controller(AdminClient::status);
     List<Integer> stillLost = giveUp(order, status);
+    // SAFETY a-recovery-keeps-the-demotion: some shards would take writes beside the successor
     if (stillLost.isEmpty() && status.getFeatureLevel() >= FeatureLevel.FIFTH) {
-      // SAFETY a-recovery-keeps-the-demotion: some shards would take writes beside the successor
       calls.await(KeptDemotion.renew(seams.client().reservations())).ifPresent(listener::say);
     }
     return stillLost;

@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -20,6 +21,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +40,7 @@ public final class RecoveryTool implements SaveDirectory, RecoveryListener {
   private final Simulation simulation;
   private BooleanSupplier isKilled = () -> false;
   private int waits;
+  private boolean sendsOperations = true;
 
   private static final class Killed extends Error {
     private static final long serialVersionUID = 1;
@@ -54,6 +57,27 @@ public final class RecoveryTool implements SaveDirectory, RecoveryListener {
     return waits;
   }
 
+  /** From now on its streams lead nowhere, so that only its unary calls are answered. */
+  public void sendNoOperations() {
+    sendsOperations = false;
+  }
+
+  private Rpc rpc() {
+    Rpc real = simulation.network().rpc(machine);
+    return sendsOperations
+        ? real
+        : (Rpc)
+            Proxy.newProxyInstance(
+                Rpc.class.getClassLoader(),
+                new Class<?>[] {Rpc.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("open")) {
+                    arguments[0] = "nowhere:1";
+                  }
+                  return method.invoke(real, arguments);
+                });
+  }
+
   /** Recovers the named groups, or all; returns those that are still lost. */
   public List<Integer> run(Integer... gids) {
     return run(false, gids);
@@ -64,9 +88,7 @@ public final class RecoveryTool implements SaveDirectory, RecoveryListener {
       machine.restart(() -> {});
     }
     waits = 0;
-    ClientSeams network =
-        new ClientSeams(
-            machine.loop("client"), simulation.network().rpc(machine), machine.random("client"));
+    ClientSeams network = new ClientSeams(machine.loop("client"), rpc(), machine.random("client"));
     RecoverySeams seams =
         new RecoverySeams(
             FlotillaClient.over(network, ClientConfig.of(cluster.addresses())),

@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.copies.backup;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.PutOptions;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
@@ -90,9 +91,22 @@ final class LiveRestoreTest {
         .isBetween(Duration.ofMinutes(59), Duration.ofHours(1));
   }
 
+  @Test
+  void copyBesideTheLiveKeysBorrowsNoDeadline() {
+    ByteString key = copyFromUtf8("p/sliding");
+    scene.await(scene.client.put(key, copyFromUtf8("later"), PutOptions.ttl(Duration.ofHours(1))));
+
+    restore(
+        Restore.Mode.BESIDE,
+        sink -> sink.write(new JsonLine.Change(key, Optional.of(copyFromUtf8("expired")), 1)));
+
+    assertThat(get("q/changed")).contains("saved");
+    assertThat(get("q/sliding")).isEmpty();
+  }
+
   private void restore(Restore.Mode mode, Restore.Sequel sequel) {
-    Restore.Options options =
-        new Restore.Options(mode, copyFromUtf8("p/"), copyFromUtf8("p/"), Set.of(), false);
+    ByteString into = copyFromUtf8(mode == Restore.Mode.BESIDE ? "q/" : "p/");
+    Restore.Options options = new Restore.Options(mode, copyFromUtf8("p/"), into, Set.of(), false);
     scene.run(
         (job, series) ->
             new Restore(job.client(), job.seams(), options)

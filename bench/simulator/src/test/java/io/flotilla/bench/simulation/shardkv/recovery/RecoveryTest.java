@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.fault.MoveStep;
 import io.flotilla.bench.simulation.scene.Outage;
 import io.flotilla.bench.simulation.scene.RecoveryTool;
@@ -24,6 +26,7 @@ import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
@@ -104,6 +107,34 @@ final class RecoveryTest {
     assertThat(outage.await(reservations.look()).shards())
         .allMatch(
             shard -> shard.getPurpose() == Purpose.DEMOTED && shard.getLineage().equals(lineage));
+  }
+
+  @Test
+  void asksForNoDemotionWhileAGroupCannotAnswer() {
+    outage.cluster.awaitLatestLevel();
+    outage.strike();
+
+    assertThat(tool.run(3)).containsExactly(4);
+
+    assertThat(tool.lines).noneMatch(line -> line.contains("demote"));
+  }
+
+  @Test
+  void asksNodesOfAnOlderReleaseForNoDemotion() {
+    SimCluster old = new SimCluster(new Simulation(1), ClusterConfig.smallest());
+    ClusterNode node = old.nodes().get(0);
+    node.configure(config -> config.withFeatureLevel(FeatureLevel.THIRD));
+    node.process().crash(false);
+    node.restart();
+    old.bootstrap();
+    old.awaitLevel(FeatureLevel.THIRD);
+    RecoveryTool ofOld = new RecoveryTool(old, "tool");
+    // The question is an operation, and such nodes would not answer it.
+    ofOld.sendNoOperations();
+
+    assertThat(ofOld.run()).isEmpty();
+
+    assertThat(ofOld.lines).noneMatch(line -> line.contains("demote"));
   }
 
   @Test
