@@ -25,6 +25,7 @@ public final class SimStandby {
 
   private final SimCluster primary;
   private final SimCluster standby;
+  private final String site;
   private int processes;
   private boolean withUsers;
 
@@ -53,6 +54,7 @@ public final class SimStandby {
   /** The names of the standby's machines begin with {@code site}. */
   public SimStandby(SimCluster primary, ClusterConfig config, String site) {
     this.primary = primary;
+    this.site = site;
     this.standby = new SimCluster(primary.simulation(), config, site);
     standby.bootstrap();
     standby.awaitLatestLevel();
@@ -136,7 +138,7 @@ public final class SimStandby {
   }
 
   private SimNode machine(String kind) {
-    return primary.simulation().node(kind + ++processes);
+    return primary.simulation().node(site + kind + ++processes);
   }
 
   private MirrorSetting setting(

@@ -6,19 +6,21 @@ import io.flotilla.sim.Simulation;
 import java.util.random.RandomGenerator;
 
 /** Disk faults that lose no stored data. */
-final class DiskFaults {
+public final class DiskFaults {
   private static final long MILLI = 1_000_000L;
   private static final long ENDLESS = 1L << 40;
 
   private final Simulation simulation;
 
-  DiskFaults(Simulation simulation) {
+  public DiskFaults(Simulation simulation) {
     this.simulation = simulation;
   }
 
   /** Injects {@code kind} into {@code disk}, and schedules the end of a temporary fault. */
-  void strike(FaultKind kind, SimDisk disk, RandomGenerator random) {
+  public void strike(FaultKind kind, SimDisk disk, RandomGenerator random) {
     switch (kind) {
+      case KILL_AT_DISK -> disk.crashBefore(1 + random.nextInt(60), false);
+      case POWER_LOSS_AT_DISK -> disk.crashBefore(1 + random.nextInt(60), true);
       case SLOW_DISK -> {
         disk.slow(1L << random.nextInt(1, 9));
         simulation.at(random.nextLong(3_000 * MILLI), "disk recovers", () -> disk.slow(1));
@@ -41,7 +43,7 @@ final class DiskFaults {
   }
 
   /** Ends the current faults and cancels the pending ones. */
-  void repair(SimDisk disk) {
+  public void repair(SimDisk disk) {
     disk.slow(1);
     disk.capacity(ENDLESS);
     for (IoKind kind : IoKind.values()) {

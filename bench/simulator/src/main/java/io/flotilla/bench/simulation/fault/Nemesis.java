@@ -172,8 +172,6 @@ public final class Nemesis {
     switch (kind) {
       case KILL -> process.crash(false);
       case POWER_LOSS -> process.crash(true);
-      case KILL_AT_DISK -> process.disk().crashBefore(1 + own.nextInt(60), false);
-      case POWER_LOSS_AT_DISK -> process.disk().crashBefore(1 + own.nextInt(60), true);
       case BLACKOUT -> cluster.nodes().forEach(each -> each.process().crash(true));
       case WIPE -> {
         hasWiped = true;

@@ -38,7 +38,8 @@ public enum Feature {
   REDIS(25),
   LARGE_VALUES(20),
   FRAMES(60),
-  ARCHIVE(20);
+  ARCHIVE(20),
+  PROMOTION(15);
 
   private final int percent;
 
@@ -90,6 +91,7 @@ public enum Feature {
       case SURVEYS -> new KeySurveys(random);
       case COORDINATION -> new Coordinators(random);
       case STANDBY -> new Standbys(random);
+      case PROMOTION -> new Promotions(random);
       case TRANSACT_IDS -> new TransactIds(random);
       case INTERRUPTED_COPIES -> new InterruptedCopies(random);
       case TIGHT_LIMITS -> new TightLimits(random);

@@ -14,6 +14,7 @@
  * ├ Repairs                                  judges dry runs, and restores that only add keys
  * ├ CopiedRows                               judges the rows of a restored cluster
  * ├ Standbys                                 sets up a second site, with its users and clients
+ * ├ Promotions                               another standby, which is promoted during the faults
  * ├ ListTransactions, TransactIds            transactions on keys of their own
  * ├ RedisClients                             clients of the Redis port, on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds

@@ -57,6 +57,11 @@ final class Operator {
     return started(commands.promote(site.cluster, force, /* detach= */ false, new Lines()));
   }
 
+  Job<Optional<Promotion.Reached>> detach(Site site) {
+    return started(
+        commands.promote(site.cluster, /* force= */ false, /* detach= */ true, new Lines()));
+  }
+
   Job<?> undoDemotion(Site site) {
     return started(commands.undoDemotion(site.cluster, new Lines()));
   }

@@ -78,7 +78,7 @@ final class Site {
     OpenedMachines.report(cluster, (node, machine) -> watch(machine));
   }
 
-  /** Reservations are read from now on. They are rows, so disks must not fail any more. */
+  /** Reservations are read from now on. */
   void listen(Listener given) {
     listener = Optional.of(given);
   }
@@ -107,15 +107,17 @@ final class Site {
     long epoch = machine.shard(number).epoch();
     long index = machine.applied().index();
     if (epoch > shard.epoch || (epoch == shard.epoch && index > shard.index)) {
-      shard.epoch = epoch;
-      shard.index = index;
-      if (listener.isPresent()) {
-        reserved(number, reservationOf(machine, number).orElse(shard.reservation));
+      Optional<Reservation> seen =
+          listener.isPresent() ? reservationOf(machine, number) : Optional.of(shard.reservation);
+      if (seen.isPresent()) {
+        shard.epoch = epoch;
+        shard.index = index;
+        reserved(number, seen.get());
       }
     }
   }
 
-  /** A replica may still have damage from the faults before. Another one then shows the row. */
+  /** A replica may have damage, or a disk that fails. Another one then shows the row. */
   private static Optional<Reservation> reservationOf(KvMachine machine, int shard) {
     try {
       return Optional.of(machine.reservation(shard));

@@ -1,14 +1,18 @@
 package io.flotilla.bench.simulation.sites;
 
+import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.cluster.SimStandby.Job;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 
@@ -19,12 +23,16 @@ public final class SitePair {
 
   private static final int EPISODES = 3;
 
+  /** About twice the time of a promotion without faults. */
+  private static final long PROMOTION_NANOS = 60_000_000;
+
   private final Simulation simulation;
   private final RandomGenerator random;
   private final Site home;
   private final SitesJudge judge;
   private final Operator operator;
   private final Troubles troubles;
+  private long endedPromotions;
 
   /** Neither cluster may have had a write yet. */
   public SitePair(SimCluster primary, SimStandby standby, RandomGenerator random) {
@@ -47,7 +55,43 @@ public final class SitePair {
       troubles.crashNode(judge.standby());
     } else if (choice <= 4) {
       troubles.moveShard(judge.standby());
+    } else if (choice == 5) {
+      troubles.failDisks(judge.standby());
     }
+  }
+
+  /** Starts a promotion that leaves the primary alone, and kills it soon. */
+  public void beginToDetach() {
+    Job<?> job = operator.detach(judge.standby());
+    simulation.at(random.nextLong(PROMOTION_NANOS), "kill a promotion", job::kill);
+    var unused = job.end().thenRun(() -> endedPromotions++);
+  }
+
+  /** How many of these promotions have come to their end. */
+  public long endedPromotions() {
+    return endedPromotions;
+  }
+
+  /** Repairs the standby and promotes it, and requires that it is the primary at one cut. */
+  public void detach() {
+    Site copy = judge.standby();
+    rest();
+    troubles.revive(copy);
+    Job<Optional<Promotion.Reached>> job = operator.detach(copy);
+    // Only a standby that lacks its first copy is refused.
+    if (!operator.succeeds(job)) {
+      Check.that(judge.cutsOf(home).isEmpty(), "promotion: a standby at a cut was refused");
+      operator.awaitCut(operator.keepMirror());
+      job = operator.detach(copy);
+      operator.require(job);
+    }
+    Optional<Promotion.Reached> reached = job.end().join();
+    Check.that(reached.isPresent(), "promotion: the standby was at no cut");
+    judge.requireDetachedAt(reached.orElseThrow().token());
+    CompletableFuture<?> put = copy.cluster.operator().put(PREFIX, "");
+    operator.await("the promoted standby answers", put::isDone);
+    Check.that(!put.isCompletedExceptionally(), "promotion: the standby refuses a write: %s", put);
+    rest();
   }
 
   /** At how many cuts the keys of the two sites were compared. */
@@ -91,6 +135,7 @@ public final class SitePair {
       switches.calm();
     }
     applications.finish();
+    troubles.repair();
     rest();
     judge.standby().machines().forEach(machine -> machine.crash(false));
     for (Situation situation : Situation.values()) {

@@ -129,10 +129,27 @@ final class SitesJudge implements Site.Listener {
 
   /** The primary must have begun with its predecessor's history up to {@code fork}. */
   void requirePrefix(WatchToken fork) {
-    for (Cut cut : cutsOf(standby)) {
+    requirePrefix(standby, inherited, fork);
+  }
+
+  /** The same for a standby that was detached, whose versions must be above all of the primary. */
+  void requireDetachedAt(WatchToken fork) {
+    Contents copy = new Contents(standby.changes());
+    requirePrefix(primary, copy, fork);
+    long highest = primary.changes().stream().mapToLong(Change::version).max().orElse(0);
+    copy.forEach(
+        (key, row) ->
+            Check.that(
+                row.counter() > highest,
+                "promotion: the primary has issued the version of %s",
+                row));
+  }
+
+  private void requirePrefix(Site source, Contents copy, WatchToken fork) {
+    for (Cut cut : cutsOf(source)) {
       Check.that(fork.hasReached(cut.token()), "promotion: the standby has lost the %s", cut);
     }
-    inherited.requireCopyOf(new Contents(standby.upTo(fork)), nowMillis(), "promotion");
+    copy.requireCopyOf(new Contents(source.upTo(fork)), nowMillis(), "promotion");
   }
 
   private long nowMillis() {

@@ -3,6 +3,8 @@ package io.flotilla.bench.simulation.sites;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import io.flotilla.bench.simulation.fault.DiskFaults;
+import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -21,7 +23,19 @@ final class Troubles {
   /** Longer than the deadline of a command's calls. */
   private static final long OUTAGE_NANOS_MAX = 4_000 * MILLI;
 
+  private static final List<FaultKind> DISK_FAULTS =
+      List.of(
+          FaultKind.KILL_AT_DISK,
+          FaultKind.POWER_LOSS_AT_DISK,
+          FaultKind.SLOW_DISK,
+          FaultKind.FULL_DISK,
+          FaultKind.SYNC_ERROR,
+          FaultKind.WRITE_ERROR,
+          FaultKind.READ_ERROR,
+          FaultKind.NAME_ERROR);
+
   private final Simulation simulation;
+  private final DiskFaults disks;
   private final RandomGenerator random;
   private final SitesJudge judge;
   private final Operator operator;
@@ -31,6 +45,7 @@ final class Troubles {
 
   Troubles(Simulation simulation, RandomGenerator random, SitesJudge judge, Operator operator) {
     this.simulation = simulation;
+    this.disks = new DiskFaults(simulation);
     this.random = random;
     this.judge = judge;
     this.operator = operator;
@@ -56,7 +71,7 @@ final class Troubles {
 
   /** Kills or pauses a command, or harms a site that it needs. */
   void strike(Job<?> job, Site site) {
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(13)) {
       case 0 -> operator.killAll();
       case 1 -> crashNode(site);
       case 2 -> crash(site, site.machines());
@@ -66,6 +81,7 @@ final class Troubles {
       }
       case 4 -> stall(job);
       case 5 -> moveShard(site);
+      case 6, 7, 8 -> failDisks(site);
       default -> job.kill();
     }
   }
@@ -78,6 +94,17 @@ final class Troubles {
   /** Crashes a node, which returns by itself. */
   void crashNode(Site site) {
     crash(site, List.of(anyOf(site.machines())));
+  }
+
+  /** Gives one node's disk a fault, or every disk of a site. They are repaired by themselves. */
+  void failDisks(Site site) {
+    for (SimNode machine :
+        random.nextBoolean() ? site.machines() : List.of(anyOf(site.machines()))) {
+      if (machine.isAlive()) {
+        disks.strike(anyOf(DISK_FAULTS), machine.disk(), random);
+      }
+    }
+    later(() -> restart(site));
   }
 
   private void crash(Site site, List<SimNode> machines) {
@@ -115,27 +142,43 @@ final class Troubles {
   void repair() {
     repairs++;
     simulation.network().heal();
-    judge.sites().forEach(Troubles::restart);
+    judge.sites().forEach(this::restart);
     judge.sites().forEach(this::revive);
   }
 
   /** Starts the dead nodes of a site, and runs until its controller and all its shards answer. */
   void revive(Site site) {
     restart(site);
-    operator.await(
-        site + " has started",
-        () -> site.cluster.nodes().stream().allMatch(ClusterNode::isStarted));
+    awaitAt(
+        site, "has started", () -> site.cluster.nodes().stream().allMatch(ClusterNode::isStarted));
     FlotillaClient client = site.cluster.operator();
     CompletableFuture<?> answered =
         client.admin().status().thenCompose(status -> client.reservations().look());
-    operator.await(site + " answers", answered::isDone);
+    awaitAt(site, "answers", answered::isDone);
     Check.that(!answered.isCompletedExceptionally(), "liveness: %s fails: %s", site, answered);
   }
 
-  private static void restart(Site site) {
-    site.cluster.nodes().stream()
-        .filter(node -> !node.process().isAlive())
-        .forEach(ClusterNode::restart);
+  private void restart(Site site) {
+    for (ClusterNode node : site.cluster.nodes()) {
+      disks.repair(node.process().disk());
+      if (node.isLatched() && node.process().isAlive()) {
+        node.process().crash(false);
+      }
+      if (!node.process().isAlive()) {
+        node.restart();
+      }
+    }
+  }
+
+  /** A disk may report an error only after its repair. */
+  private void awaitAt(Site site, String what, BooleanSupplier condition) {
+    BooleanSupplier hasFailed =
+        () -> site.cluster.nodes().stream().anyMatch(ClusterNode::isLatched);
+    operator.await(site + " " + what, () -> hasFailed.getAsBoolean() || condition.getAsBoolean());
+    if (hasFailed.getAsBoolean()) {
+      restart(site);
+      awaitAt(site, what, condition);
+    }
   }
 
   private void later(Runnable end) {
