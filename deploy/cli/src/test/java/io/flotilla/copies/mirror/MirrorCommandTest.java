@@ -1,6 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.cli.CommandResult;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +28,7 @@ final class MirrorCommandTest {
 
   @Test
   void thePromotedStandbyHasTheKeysAndUsersOfItsPrimary() throws Exception {
-    ExecutorService thread = Executors.newSingleThreadExecutor();
+    ExecutorService thread = Executors.newCachedThreadPool();
     try (RealCluster primary = start("primary", 4);
         RealCluster standby = start("standby", 2)) {
       Path password = Files.writeString(temp.resolve("password"), "a long secret");
@@ -41,12 +44,16 @@ final class MirrorCommandTest {
       run(primary, mirror).refused("name the same cluster");
       run(primary, "ctl user add job --new-password-file " + password).succeeded();
       run(primary, "ctl user backup-right job").succeeded();
-      run(standby, mirror.replace("--from-user ada", "--from-user job"))
-          .refused("the primary: ", "role read");
+      String asJob = mirror.replace("--from-user ada", "--from-user job");
+      run(standby, asJob).refused("the primary: ", "role read");
       assertNo(run(standby, "ctl promote"), "is not a standby");
 
+      // The last argument is the empty prefix.
+      run(primary, "ctl user grant job read ").succeeded();
+      Future<CommandResult> first = thread.submit(() -> run(standby, asJob));
+      awaitKey(standby, "a", first);
       Future<CommandResult> running = thread.submit(() -> run(standby, mirror));
-      awaitKey(standby, "a", running);
+      assertThat(first.get().err()).contains("is no admin of the primary", "another mirror");
       run(primary, "put b 2").succeeded();
       awaitKey(standby, "b", running);
       assertThat(run(standby, "ctl status").out()).containsPattern("STANDBY at .*Z, .* s behind");
@@ -63,12 +70,17 @@ final class MirrorCommandTest {
       awaitKey(standby, "e", running);
 
       primary.kill(1);
+      running.cancel(true);
+      assertThat(run(standby, mirror, "1s").exit()).isEqualTo(3);
 
       String moment = run(standby, "ctl promote").succeeded().out();
 
       assertThat(Instant.parse(moment.strip())).isBefore(Instant.now());
       assertThat(run(standby, "ctl promote").succeeded().out()).isEqualTo(moment);
       run(standby, "put c 3 --user ada --password-file " + password).succeeded();
+      Future<CommandResult> waiting = thread.submit(() -> run(standby, mirror, "500ms"));
+      assertThatThrownBy(() -> waiting.get(3, TimeUnit.SECONDS))
+          .isInstanceOf(TimeoutException.class);
     } finally {
       thread.shutdownNow();
     }
@@ -138,6 +150,10 @@ final class MirrorCommandTest {
   }
 
   private static CommandResult run(RealCluster cluster, String command) {
+    return run(cluster, command, "60s");
+  }
+
+  private static CommandResult run(RealCluster cluster, String command, String timeout) {
     TlsFiles admin = files(cluster);
     Map<String, String> env =
         Map.of(
@@ -145,6 +161,6 @@ final class MirrorCommandTest {
             "FLOTILLA_CA", admin.ca().toString(),
             "FLOTILLA_CERT", admin.cert().toString(),
             "FLOTILLA_KEY", admin.key().toString());
-    return CommandResult.run(env, new byte[0], (command + " --timeout 60s").split(" "));
+    return CommandResult.run(env, new byte[0], (command + " --timeout " + timeout).split(" "));
   }
 }

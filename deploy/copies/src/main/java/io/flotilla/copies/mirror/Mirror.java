@@ -1,6 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.Futures;
@@ -29,6 +30,10 @@ public final class Mirror {
   private long writer;
 
   private boolean hasStarted;
+
+  /** Whether one cluster has replaced the other, which this mirror must fence when it returns. */
+  private boolean hasSeenSuccessor;
+
   private ReservationResponse commandsState = ReservationResponse.getDefaultInstance();
   private long commandsStateNanos;
 
@@ -38,7 +43,7 @@ public final class Mirror {
 
   /**
    * Runs until it fails, with a {@link StandbyRefusal} or a {@link FlotillaException}. Once both
-   * clusters have answered, it outlasts their outages.
+   * clusters have answered, or one that has replaced a primary, it outlasts their outages.
    */
   public CompletableFuture<Void> run() {
     return Steps.repeat(
@@ -223,11 +228,29 @@ public final class Mirror {
     if (failure.code() == Code.RESERVED) {
       return pause();
     }
-    if (!hasStarted || failure.isDenial() || failure.code() == Code.INVALID_ARGUMENT) {
+    if (failure.isDenial() || failure.code() == Code.INVALID_ARGUMENT) {
       throw failure;
     }
-    setting.listener().warn(String.valueOf(failure.getMessage()));
-    return pause();
+    boolean isOfPrimary = Futures.causeOf(thrown) instanceof Primary.Failure;
+    return (hasStarted || hasSeenSuccessor
+            ? Steps.done()
+            : lookForSuccessor(isOfPrimary ? setting.standby() : setting.primary()))
+        .thenCompose(
+            looked -> {
+              if (!hasStarted && !hasSeenSuccessor) {
+                throw failure;
+              }
+              setting.listener().warn(String.valueOf(failure.getMessage()));
+              return pause();
+            });
+  }
+
+  private CompletableFuture<Void> lookForSuccessor(FlotillaClient other) {
+    return Site.of(other)
+        .thenApply(
+            site -> site.role() == Site.Role.PRIMARY && site.lineage().getPredecessorsCount() > 0)
+        .exceptionally(silent -> false)
+        .thenAccept(isSuccessor -> hasSeenSuccessor = isSuccessor);
   }
 
   private CompletableFuture<Void> pause() {

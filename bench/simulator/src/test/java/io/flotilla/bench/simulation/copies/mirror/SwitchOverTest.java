@@ -12,10 +12,8 @@ import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.raft.host.DiskQuota;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.v1.Purpose;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -118,6 +116,23 @@ final class SwitchOverTest extends TwoSites {
   }
 
   @Test
+  void aSwitchThatTheMirrorHasFencedOpensThePrimaryAgain() {
+    follow().kill();
+    SimStandby.Job<Void> slow = switchUntilDemoted();
+    slow.machine().pause(SECOND);
+    // A mirror does this when it takes a slow command for dead.
+    Reservations reservations = west.operator().reservations();
+    await(reservations.reserve(await(reservations.look()), Purpose.STANDBY, 0));
+
+    assertThatThrownBy(() -> await(slow.end()))
+        .hasMessageContaining("RESERVED")
+        .hasMessageContaining("the primary takes writes again");
+
+    put(east, "a", "east");
+    assertThat(isOpen(west)).isFalse();
+  }
+
+  @Test
   void aDemotedClusterStaysClosedBesideItsPromotedSuccessor() {
     follow().kill();
     await(promote(west, false).end());
@@ -171,6 +186,7 @@ final class SwitchOverTest extends TwoSites {
     assertRefused(commands.demote(west), "is a standby");
 
     await(promote(east, false).end());
+    assertThat(warnings).anyMatch(line -> line.contains("no standby is asked"));
     put(east, "a", "east");
     await(commands.demote(east).end());
     await(commands.switchOver(east, west, this).end());
@@ -218,15 +234,5 @@ final class SwitchOverTest extends TwoSites {
       assertThat(change.isRunning()).isTrue();
     }
     return change;
-  }
-
-  private long entries() {
-    long entries = 0;
-    for (SimCluster cluster : List.of(east, west)) {
-      for (OpenGroup group : cluster.nodes().get(0).operations().orElseThrow().groups()) {
-        entries += group.machine().applied().index();
-      }
-    }
-    return entries;
   }
 }

@@ -14,6 +14,7 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.StandbyRefusal;
+import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Purpose;
 import java.time.Duration;
@@ -138,6 +139,17 @@ abstract class TwoSites implements MirrorListener, LostWrites {
   void restart(SimCluster cluster) {
     cluster.nodes().forEach(ClusterNode::restart);
     simulation.runFor(5 * SECOND);
+  }
+
+  /** Grows with each step of a command. */
+  long entries() {
+    long entries = 0;
+    for (SimCluster cluster : List.of(east, west)) {
+      for (OpenGroup group : cluster.nodes().get(0).operations().orElseThrow().groups()) {
+        entries += group.machine().applied().index();
+      }
+    }
+    return entries;
   }
 
   void assertRefused(SimStandby.Job<?> process, String why) {
