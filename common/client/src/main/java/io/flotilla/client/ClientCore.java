@@ -112,6 +112,7 @@ final class ClientCore {
             runs);
     this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox, clustersLeft::get);
     watch.onClusterChanged(this::forgetCluster);
+    watch.onUndone(router::forget);
     watch.onMap(this::take);
     calls.readCopies(config.onSuccessor() == OnSuccessor.READ_COPY);
     this.follower =

@@ -56,6 +56,7 @@ public final class FlotillaException extends RuntimeException {
 
   private final Code code;
   private boolean isOfClosed;
+  private boolean isOfOtherHistory;
 
   /** Public for other client implementations and for test fakes. */
   public FlotillaException(Code code, String message) {
@@ -81,6 +82,20 @@ public final class FlotillaException extends RuntimeException {
     FlotillaException failure = new FlotillaException(code, message);
     failure.isOfClosed = true;
     return failure;
+  }
+
+  /** TOO_OLD at a position that the cluster has lost, because all its disks went back. */
+  @Internal
+  public static FlotillaException otherHistory(String message) {
+    FlotillaException gap = new FlotillaException(Code.TOO_OLD, message);
+    gap.isOfOtherHistory = true;
+    return gap;
+  }
+
+  /** Whether a watch or feed has ended with that gap, and not just because changes are gone. */
+  @Internal
+  public boolean isOfOtherHistory() {
+    return isOfOtherHistory;
   }
 
   /** The failure for a {@link RpcFailure#isDenial denial} by a node. */

@@ -73,6 +73,7 @@ public final class MapWatch {
   private final Alarm rest;
   private Consumer<ShardMap> onMap = map -> {};
   private Runnable onClusterChanged = () -> {};
+  private Runnable onUndone = () -> {};
   private Guide guide = (address, answering) -> true;
   private String cluster;
   private BooleanSupplier isFollowing = () -> false;
@@ -81,6 +82,7 @@ public final class MapWatch {
   private boolean needsWholeMap;
   private int failures;
   private boolean isQuerying;
+  private boolean isDoubting;
   private boolean isClosed;
 
   MapWatch(ClientSeams seams, Endpoints endpoints) {
@@ -109,6 +111,11 @@ public final class MapWatch {
   /** Sets the listener that runs when a different cluster responds, before its first map. */
   void onClusterChanged(Runnable listener) {
     onClusterChanged = listener;
+  }
+
+  /** Sets the listener that runs before a map that is not newer, because all disks went back. */
+  void onUndone(Runnable listener) {
+    onUndone = listener;
   }
 
   void guideBy(Guide given) {
@@ -280,11 +287,43 @@ public final class MapWatch {
             .flatMap(known -> known.apply(response.getChanges()))
             .ifPresentOrElse(this::adopt, () -> needsWholeMap = true);
       }
+      if (response.getDigest() != 0) {
+        newest.filter(known -> known.digest() != response.getDigest()).ifPresent(this::doubt);
+      }
       return response.hasMap() || response.hasChanges();
     } catch (InvalidProtocolBufferException malformed) {
       endpoints.leave(address);
       return false;
     }
+  }
+
+  /**
+   * A node has nothing newer than {@code known}, but another map. Either it lags, or all disks went
+   * back and the versions repeat. The controller's leader never lags, so its map is right.
+   */
+  private void doubt(KnownMap known) {
+    if (isBound || isDoubting) {
+      return;
+    }
+    isDoubting = true;
+    seams.loop().schedule(QUERY_NANOS, () -> isDoubting = false);
+    ask(
+        Controller.QUERY,
+        QueryRequest.newBuilder().setVersion(-1).build(),
+        POLL_NANOS,
+        (address, answer) -> answer.ifPresent(whole -> settleDoubt(known, address, whole)));
+  }
+
+  private void settleDoubt(KnownMap known, String address, QueryResponse whole) {
+    if (isClosed || !whole.getCluster().equals(cluster) || !newest.equals(Optional.of(known))) {
+      return;
+    }
+    if (!isNewer(whole.getMap().getVersion())
+        && !whole.getMap().equals(ShardMaps.encode(known.map()))) {
+      newest = Optional.empty();
+      onUndone.run();
+    }
+    take(address, whole);
   }
 
   private boolean isNewer(long version) {

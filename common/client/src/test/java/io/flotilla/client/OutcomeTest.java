@@ -162,18 +162,21 @@ final class OutcomeTest {
   @Test
   void firstIncompleteFollowsTheLowestCallWithoutAnAnswer() {
     assertThat(append()).isCompleted();
+    long first = last().getSeq();
     cluster.script =
         (node, operation) ->
-            operation.getOp().getSeq() == 2 ? Optional.empty() : cluster.serve(node, operation);
+            operation.getOp().getSeq() == first + 1
+                ? Optional.empty()
+                : cluster.serve(node, operation);
     CompletableFuture<Void> stuck = client.append(KEY, VALUE);
     for (int i = 0; i < 5; i++) {
       assertThat(append()).isCompleted();
     }
-    assertThat(last().getSeq()).isEqualTo(7);
-    assertThat(last().getFirstIncomplete()).isEqualTo(2);
+    assertThat(last().getSeq()).isEqualTo(first + 6);
+    assertThat(last().getFirstIncomplete()).isEqualTo(first + 1);
     assertThat(codeOf(cluster.await(stuck))).isEqualTo(Code.UNKNOWN_OUTCOME);
     assertThat(append()).isCompleted();
-    assertThat(last().getFirstIncomplete()).isEqualTo(8);
+    assertThat(last().getFirstIncomplete()).isEqualTo(first + 7);
   }
 
   @Test
@@ -238,7 +241,7 @@ final class OutcomeTest {
     cluster.simulation.runFor(SECOND);
     assertThat(append()).isCompleted();
     assertThat(last().getSession()).isEqualTo(2);
-    assertThat(last().getSeq()).isEqualTo(1);
+    assertThat(last().getSeq()).isEqualTo(last().getFirstIncomplete());
   }
 
   @Test // every operation rewrites the whole session row

@@ -82,7 +82,11 @@ final class MapFeed {
   }
 
   ByteString nothingNew() {
-    return QueryResponse.newBuilder().setCluster(cluster).build().toByteString();
+    return QueryResponse.newBuilder()
+        .setCluster(cluster)
+        .setDigest(newest.digest())
+        .build()
+        .toByteString();
   }
 
   private ByteString encode(long base) {

@@ -62,7 +62,12 @@ final class MapFeedTest {
         List.of(since("", 1), since("other", 1), since("c", 0), since("c", -7))) {
       assertThat(ShardMaps.decode(response.getMap())).isEqualTo(first);
     }
-    assertThat(since("c", 1)).isEqualTo(QueryResponse.newBuilder().setCluster("c").build());
+    assertThat(since("c", 1))
+        .isEqualTo(
+            QueryResponse.newBuilder()
+                .setCluster("c")
+                .setDigest(KnownMap.of(first).digest())
+                .build());
   }
 
   @Test

@@ -159,12 +159,13 @@ final class WatchRelayTest {
   }
 
   @Test
-  void timedOutPollGetsNoMap() {
+  void timedOutPollGetsNoMap() throws Exception {
     known(1);
     poll(1, 3);
     simulation.runFor(6 * SECOND);
-    ByteString nothingNew = QueryResponse.newBuilder().setCluster("c").build().toByteString();
-    assertThat(answers).hasSize(3).containsOnly(nothingNew);
+    assertThat(answers).hasSize(3).containsOnly(answers.get(0));
+    assertThat(QueryResponse.parseFrom(answers.get(0)).toBuilder().clearDigest().build())
+        .isEqualTo(QueryResponse.newBuilder().setCluster("c").build());
   }
 
   @Test

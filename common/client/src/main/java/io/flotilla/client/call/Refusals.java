@@ -37,6 +37,8 @@ final class Refusals {
       case STALE -> {
         // STALE means that the operation's record may be pruned, so its outcome is unknown.
         call.unanswered();
+        // Another client has the same session, because all disks went back.
+        call.id().ifPresent(id -> sessions.expired(id.session()));
         calls.fail(call, call.failure("the cluster stopped tracking the operation id"));
       }
       case LEASE_EXPIRED ->

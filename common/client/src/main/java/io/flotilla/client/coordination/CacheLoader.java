@@ -9,6 +9,7 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Fills a {@link PrefixCache} page by page, and then watches from the moment of the first page. It
@@ -46,6 +48,9 @@ final class CacheLoader {
   private Optional<Watch> watch = Optional.empty();
   private boolean hasLoaded;
   private long bytes;
+
+  /** The first failure ends a load, so that its other calls no longer count. */
+  private int failures;
 
   CacheLoader(KeyValueStore store, Tasks tasks, ByteString prefix) {
     this.store = store;
@@ -110,13 +115,47 @@ final class CacheLoader {
           if (cache.ended.isDone()) {
             opened.close();
           } else {
-            hasLoaded = true;
-            catchUps.follow(opened);
-            loaded.complete(cache);
             awaitChanges(opened);
+            confirm(opened, pagesOfNewEras());
           }
         },
         this::failed);
+  }
+
+  /** A page with the eras of the one before it is undone only together with that one. */
+  private List<WatchToken> pagesOfNewEras() {
+    List<WatchToken> read = List.copyOf(pages.values());
+    return IntStream.range(1, read.size())
+        .filter(page -> !read.get(page).hasErasOf(read.get(page - 1)))
+        .mapToObj(read::get)
+        .toList();
+  }
+
+  /**
+   * All disks may go back to a moment between two pages. The watch ends at that only if it has
+   * passed the later page, so until then the start of another watch checks that page's history.
+   */
+  private void confirm(Watch opened, List<WatchToken> later) {
+    boolean hasPassed = later.stream().allMatch(opened.token()::hasReached);
+    later.forEach(page -> tasks.then(opened.hurry(page), received -> {}, never -> {}));
+    whileOpen(
+        Futures.all(
+            later.stream()
+                .map(
+                    page ->
+                        store.watch(WatchSpec.prefix(prefix).from(page)).thenAccept(Watch::close))
+                .toList()),
+        checked -> {
+          if (hasPassed) {
+            hasLoaded = true;
+            catchUps.follow(opened);
+            loaded.complete(cache);
+          } else {
+            CompletableFuture<Void> paused = tasks.loop.newFuture();
+            tasks.loop.schedule(Tasks.RETRY_NANOS, () -> paused.complete(null));
+            whileOpen(paused, done -> confirm(opened, later));
+          }
+        });
   }
 
   private void awaitChanges(Watch opened) {
@@ -158,18 +197,25 @@ final class CacheLoader {
   }
 
   private <T> void whileOpen(CompletableFuture<T> call, Consumer<T> next) {
+    int known = failures;
     tasks.then(
         call,
         answer -> {
-          if (!cache.ended.isDone()) {
+          if (failures == known && !cache.ended.isDone()) {
             next.accept(answer);
           }
         },
-        this::failed);
+        failure -> {
+          if (failures == known) {
+            failed(failure);
+          }
+        });
   }
 
   /** A cluster that was never reached fails the call. Later outages are waited out. */
   private void failed(FlotillaException failure) {
+    failures++;
+    watch.ifPresent(Watch::close);
     if (hasLoaded ? Tasks.passes(failure) : failure.code() == Code.TOO_OLD) {
       tasks.loop.schedule(Tasks.RETRY_NANOS, this::load);
     } else {

@@ -194,7 +194,7 @@ public final class FeedRun {
     earlier
         .undoneBy(cut.token())
         .filter(any -> !isOver)
-        .ifPresent(why -> fail(new FlotillaException(FlotillaException.Code.TOO_OLD, why)));
+        .ifPresent(why -> fail(FlotillaException.otherHistory(why)));
   }
 
   private void delay(String reason) {

@@ -39,7 +39,7 @@ public final class ShardRouter {
     return map;
   }
 
-  /** Clears all state, because the next map belongs to a different cluster. */
+  /** Clears all state, because the next map belongs to a different cluster or history. */
   public void forget() {
     map = Optional.empty();
     owners.clear();
@@ -56,6 +56,7 @@ public final class ShardRouter {
     owners
         .entrySet()
         .removeIf(hint -> hint.getValue().epoch() <= newer.shard(hint.getKey()).epoch());
+    owners.values().removeIf(hint -> members(hint.gid()).isEmpty());
     // A cached leader that has left its group would stop the rotation through the members.
     leaders.entrySet().removeIf(known -> !isMember(known.getKey(), known.getValue()));
     search.keepOnly(newer.groups().keySet());

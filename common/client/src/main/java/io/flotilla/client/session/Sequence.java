@@ -7,8 +7,13 @@ final class Sequence {
   /** One bit for each number from the first incomplete to the last, at the number modulo 64. */
   private long incomplete;
 
-  private long first = 1;
+  private long first;
   private long last;
+
+  Sequence(long first) {
+    this.first = first;
+    this.last = first - 1;
+  }
 
   /** The count of numbers from the first incomplete one to the newest, inclusive. */
   int outstanding() {

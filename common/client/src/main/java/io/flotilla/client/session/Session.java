@@ -17,6 +17,7 @@ public final class Session {
   public static final int OUTSTANDING_MAX = 32;
 
   private final long id;
+  private final long firstSeq;
   private final long renewAtNanos;
   private final long retireAtNanos;
 
@@ -24,11 +25,13 @@ public final class Session {
   private Sequence[] sequences = new Sequence[0];
 
   /**
+   * @param firstSeq the number of the first operation in each shard
    * @param renewAtNanos when the client should open a new session
    * @param retireAtNanos when new calls must stop using this session
    */
-  Session(long id, long renewAtNanos, long retireAtNanos) {
+  Session(long id, long firstSeq, long renewAtNanos, long retireAtNanos) {
     this.id = id;
+    this.firstSeq = firstSeq;
     this.renewAtNanos = renewAtNanos;
     this.retireAtNanos = retireAtNanos;
   }
@@ -66,7 +69,7 @@ public final class Session {
       sequences = Arrays.copyOf(sequences, Math.max(1, 2 * Integer.highestOneBit(shard)));
     }
     if (sequences[shard] == null) {
-      sequences[shard] = new Sequence();
+      sequences[shard] = new Sequence(firstSeq);
     }
     return sequences[shard];
   }

@@ -29,6 +29,13 @@ public final class Sessions {
   private static final long OPEN_NANOS = 1_000_000_000L;
   private static final long SPAN_NANOS_MAX = 24 * 3_600_000_000_000L;
 
+  /**
+   * After all disks went back, the cluster issues the ids of undone sessions again. Two clients
+   * with one id would get each other's recorded answers, unless their numbers are far apart. Then
+   * the lower ones are refused as STALE. Numbers up to this bound take three bytes.
+   */
+  private static final int FIRST_SEQ_MAX = 1 << 20;
+
   /** Allows 4,096 outstanding operations in one shard. */
   public static final int SESSIONS_MAX = 128;
 
@@ -157,7 +164,9 @@ public final class Sessions {
     endpoints.answered();
     long now = seams.loop().nanoTime();
     sessions.removeIf(old -> old.needsRenewal(now));
-    sessions.add(new Session(session.getSession(), asked + span / 2, asked + span / 4 * 3));
+    long firstSeq = 1 + seams.random().nextInt(FIRST_SEQ_MAX);
+    sessions.add(
+        new Session(session.getSession(), firstSeq, asked + span / 2, asked + span / 4 * 3));
     onOpened.run();
   }
 

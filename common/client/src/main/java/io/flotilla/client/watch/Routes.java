@@ -22,10 +22,15 @@ final class Routes {
   /** A node that has left the map may still hold history that watchers have not read. */
   private static final long DEPARTED_NANOS = 60_000_000_000L;
 
+  /** A move ends sooner, so a group that still lacks its shard was named by an undone hint. */
+  private static final long HINT_NANOS = 5_000_000_000L;
+
+  private record Hint(int owner, long epoch, long sinceNanos) {}
+
   private final EventLoop loop;
   private final MapWatch maps;
   private final Leaders leaders = new Leaders();
-  private final TreeMap<Integer, PollResponse.Absent> hints = new TreeMap<>();
+  private final TreeMap<Integer, Hint> hints = new TreeMap<>();
   private final TreeSet<String> present = new TreeSet<>();
   private final TreeMap<String, Long> departedAt = new TreeMap<>();
   private Optional<ShardMap> map = Optional.empty();
@@ -38,7 +43,10 @@ final class Routes {
   void update(ShardMap newer) {
     boolean hasSameGroups = map.filter(newer::hasSameGroups).isPresent();
     map = Optional.of(newer);
-    hints.values().removeIf(hint -> hint.getOwnerEpoch() <= newer.shard(hint.getShard()).epoch());
+    hints
+        .entrySet()
+        .removeIf(hint -> hint.getValue().epoch() <= newer.shard(hint.getKey()).epoch());
+    hints.values().removeIf(hint -> members(hint.owner()).isEmpty());
     if (hasSameGroups) {
       return;
     }
@@ -84,8 +92,8 @@ final class Routes {
   }
 
   int ownerOf(int shard) {
-    PollResponse.Absent hint = hints.get(shard);
-    return hint != null ? hint.getOwner() : map.orElseThrow().shard(shard).owner();
+    Hint hint = hints.get(shard);
+    return hint != null ? hint.owner() : map.orElseThrow().shard(shard).owner();
   }
 
   /** The likely leader of a group; empty if the map lacks the group. */
@@ -99,7 +107,7 @@ final class Routes {
       maps.suspectSuccessor();
     }
     if (response.getIsLeader()) {
-      response.getAbsentList().forEach(this::hint);
+      response.getAbsentList().forEach(absent -> hint(gid, absent));
       return;
     } else if (response.getFailure().equals(RpcFailure.Code.BUSY.name())) {
       return;
@@ -115,12 +123,15 @@ final class Routes {
     }
   }
 
-  private void hint(PollResponse.Absent hint) {
-    PollResponse.Absent known = hints.get(hint.getShard());
-    long epoch =
-        known != null ? known.getOwnerEpoch() : map.orElseThrow().shard(hint.getShard()).epoch();
+  private void hint(int gid, PollResponse.Absent hint) {
+    Hint known = hints.get(hint.getShard());
+    long epoch = known != null ? known.epoch() : map.orElseThrow().shard(hint.getShard()).epoch();
     if (hint.getOwnerEpoch() > epoch && members(hint.getOwner()).isPresent()) {
-      hints.put(hint.getShard(), hint);
+      hints.put(hint.getShard(), new Hint(hint.getOwner(), hint.getOwnerEpoch(), loop.nanoTime()));
+    } else if (known != null
+        && known.owner() == gid
+        && loop.nanoTime() - known.sinceNanos() > HINT_NANOS) {
+      hints.remove(hint.getShard());
     }
     maps.refresh();
   }

@@ -141,7 +141,7 @@ final class WatchStart {
       } else if (start[i] > now[i] && startEras[i] != 0) {
         // Only a version that has existed has an era.
         watcher.fail(
-            FlotillaException.Code.TOO_OLD, WatchToken.otherHistory(shards.get(i), start[i]));
+            FlotillaException.otherHistory(WatchToken.otherHistory(shards.get(i), start[i])));
         return;
       } else if (start[i] > now[i]) {
         watcher.fail(

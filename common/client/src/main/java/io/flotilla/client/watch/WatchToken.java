@@ -15,9 +15,6 @@ import java.util.stream.IntStream;
  * Immutable.
  */
 public final class WatchToken {
-  private static final String OTHER_HISTORY =
-      " is of another history; the cluster has gone back to an older copy of its data";
-
   private final TokenText base;
 
   /** Every change has a token, so tokens share their base and list only what has moved since. */
@@ -97,13 +94,17 @@ public final class WatchToken {
   /** The message of the gap at a position that the cluster has lost. */
   @Internal
   public static String otherHistory(int shard, long position) {
-    return "too old: version " + position + " of shard " + shard + OTHER_HISTORY;
+    return "too old: version "
+        + position
+        + " of shard "
+        + shard
+        + " is of another history; the cluster has gone back to an older copy of its data";
   }
 
-  /** Whether a watch or feed has ended with that gap, and not just because changes are gone. */
+  /** Whether two tokens of scans name the same eras, so that both or neither can be undone. */
   @Internal
-  public static boolean isOtherHistory(FlotillaException gap) {
-    return String.valueOf(gap.getMessage()).contains(OTHER_HISTORY);
+  public boolean hasErasOf(WatchToken other) {
+    return Arrays.equals(base.eras, other.base.eras);
   }
 
   /** Whether a change came before this token of a scan. */

@@ -334,7 +334,9 @@ public final class Watcher {
             poll.setCluster(client.routes().maps().cluster()).setUser(user),
             response -> {
               switch (response.getFailure()) {
-                case "INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED", "TOO_OLD" ->
+                // A node reports changes that are merely gone as missing, and not as a failure.
+                case "TOO_OLD" -> fail(FlotillaException.otherHistory(response.getMessage()));
+                case "INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED" ->
                     fail(
                         FlotillaException.Code.valueOf(response.getFailure()),
                         response.getMessage());

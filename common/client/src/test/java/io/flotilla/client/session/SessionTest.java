@@ -13,7 +13,7 @@ final class SessionTest {
 
   @Test
   void aSequenceKnowsItsFirstIncomplete() {
-    Session session = new Session(1, 0, 0);
+    Session session = new Session(1, 1, 0, 0);
     TreeSet<Long> incomplete = new TreeSet<>();
     long last = 0;
     for (int step = 0; step < STEPS; step++) {

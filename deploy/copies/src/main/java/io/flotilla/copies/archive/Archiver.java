@@ -9,6 +9,7 @@ import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.Gaps;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Place;
@@ -89,7 +90,7 @@ public final class Archiver {
           pruneIfDue(from.time());
         }
       } catch (FlotillaException failure) {
-        if (!isGap(failure)) {
+        if (!Gaps.isGap(failure)) {
           throw failure;
         }
         seams.warn(
@@ -104,12 +105,6 @@ public final class Archiver {
         storedAt = Instant.EPOCH;
       }
     }
-  }
-
-  /** Whether the cluster cannot continue a stored cut. An undone cut of 0.4.0 is in its future. */
-  public static boolean isGap(FlotillaException failure) {
-    return failure.code() == FlotillaException.Code.TOO_OLD
-        || failure.code() == FlotillaException.Code.FUTURE_VERSION;
   }
 
   private Cut resumption() throws IOException {

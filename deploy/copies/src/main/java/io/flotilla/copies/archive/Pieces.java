@@ -76,6 +76,20 @@ final class Pieces {
         : lastThatBegins(isBefore, byTime);
   }
 
+  /**
+   * The same for a backup that began when the archive ended at the piece {@code before}. After all
+   * disks went back, an earlier piece may lead from the backup's very cut into undone changes.
+   */
+  long startFor(Cut cut, long before, long last) throws IOException {
+    // An archive that was deleted since then has given that number to a later piece.
+    boolean isKnown =
+        before > 0
+            && firstHead(before, before)
+                .filter(head -> head.from().time().isBefore(cut.time()))
+                .isPresent();
+    return isKnown ? Math.max(before + 1, startFor(cut, last)) : startFor(cut, last);
+  }
+
   private long lastThatBegins(Predicate<Cut> isEarlyEnough, long last) throws IOException {
     long low = first();
     long high = last;

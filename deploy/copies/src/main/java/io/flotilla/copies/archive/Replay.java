@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -55,8 +56,11 @@ public final class Replay {
    * Finds the way, or fails with the reason why there is none.
    *
    * @param backups the cuts of the good backups, oldest first
+   * @param piecesBefore the {@link #lastPiece} at the start of each backup, or 0
    */
-  public static Replay to(Moment moment, Place series, List<Cut> backups) throws IOException {
+  public static Replay to(
+      Moment moment, Place series, List<Cut> backups, ToLongFunction<Cut> piecesBefore)
+      throws IOException {
     if (backups.isEmpty()) {
       throw CopyFailure.badInput(
           "%s: has no backup of one moment below it; --to needs the target of flotilla archive",
@@ -73,7 +77,8 @@ public final class Replay {
     }
     Replay replay = new Replay(series, backups.get(index), moment.time());
     try {
-      replay.walk(backups.stream().skip(index + 1L).findFirst());
+      replay.walk(
+          piecesBefore.applyAsLong(replay.base), backups.stream().skip(index + 1L).findFirst());
     } catch (Damaged damage) {
       throw CopyFailure.refused(
           "%s; nothing was restored, but --to %s does not need it",
@@ -87,7 +92,12 @@ public final class Replay {
 
   /** Whether the series has an archive. */
   public static boolean isPossible(Place series) throws IOException {
-    return new Pieces(series).last() > 0;
+    return lastPiece(series) > 0;
+  }
+
+  /** The number of the archive's newest piece, or 0. */
+  public static long lastPiece(Place series) throws IOException {
+    return new Pieces(series).last();
   }
 
   /** The cut of the backup to begin with. */
@@ -127,9 +137,9 @@ public final class Replay {
     }
   }
 
-  private void walk(Optional<Cut> nextBackup) throws IOException {
+  private void walk(long piecesBefore, Optional<Cut> nextBackup) throws IOException {
     long last = pieces.last();
-    long first = pieces.startFor(base, last);
+    long first = pieces.startFor(base, piecesBefore, last);
     if (!isToLatest()) {
       times.lookBack(first);
     }
@@ -212,17 +222,7 @@ public final class Replay {
         Stream.concat(times.stepsBack().stream(), CutTimes.stepsBack(backups).stream())
             .filter(any -> !isToLatest())
             .findFirst()
-            .or(this::undoneOrMistimed)
             .map(step -> step + "; check that the restored data is of the moment that you meant");
-  }
-
-  /**
-   * A backup of disks that went back, before any write, is also the start of the undone changes.
-   */
-  private Optional<String> undoneOrMistimed() {
-    return CutTimes.stepBack(base, reached)
-        .filter(any -> !CutOrder.haveSameEras(base, reached))
-        .map(step -> step + " or all disks went back");
   }
 
   private boolean isToLatest() {

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Reads all pieces that follow the oldest backup, and finds the times that can be restored. */
 public final class Survey {
@@ -37,13 +38,14 @@ public final class Survey {
     this.backups = new ArrayDeque<>(backups);
   }
 
-  /** Surveys a series whose good backups have these cuts, oldest first. */
-  public static Survey of(Place series, List<Cut> backups) throws IOException {
+  /** Surveys a series. Its backups are described as for {@link Replay#to}. */
+  public static Survey of(Place series, List<Cut> backups, ToLongFunction<Cut> piecesBefore)
+      throws IOException {
     Pieces pieces = new Pieces(series);
     Survey survey = new Survey(backups, pieces);
     long last = pieces.last();
     for (Cut backup : backups) {
-      survey.starts.put(backup, pieces.startFor(backup, last));
+      survey.starts.put(backup, pieces.startFor(backup, piecesBefore.applyAsLong(backup), last));
     }
     long first = survey.starts.values().stream().findFirst().orElse(last + 1);
     for (long number = first; number <= last; number++) {

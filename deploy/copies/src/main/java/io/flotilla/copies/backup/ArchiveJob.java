@@ -9,6 +9,7 @@ import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.Gaps;
 import io.flotilla.copies.archive.Archiver;
 import io.flotilla.copies.archive.CutOrder;
 import io.flotilla.copies.storage.Place;
@@ -198,7 +199,7 @@ public final class ArchiveJob implements Archiver.Source {
     Cut backup = latest.orElseThrow();
     boolean isBehind = CutOrder.isAtOrBefore(backup, end);
     boolean isSure = latest.equals(passed) || (isBehind && CutOrder.haveSameEras(backup, end));
-    if (!isSure && seams.await(job.isUndone(backup))) {
+    if (!isSure && seams.await(Gaps.isUndone(job.client(), backup.token()))) {
       seams.warn("the latest backup in " + series + " is of another history; taking a new one");
       backUp();
     } else if (isBehind) {

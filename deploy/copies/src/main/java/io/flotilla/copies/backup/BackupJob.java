@@ -3,13 +3,10 @@ package io.flotilla.copies.backup;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
-import io.flotilla.client.cut.Cut;
-import io.flotilla.client.handoff.Futures;
-import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
-import io.flotilla.copies.archive.Archiver;
+import io.flotilla.copies.Gaps;
+import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Directory;
 import io.flotilla.copies.storage.Place;
@@ -19,8 +16,6 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * Takes backups of one cluster. A result may be {@linkplain SavedBackup#flaw marked}.
@@ -54,7 +49,11 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       throw CopyFailure.badInput(
           "%s: is not empty; a backup needs its own directory", target.storage());
     }
-    take(cluster, new BackupWriter(target, BackupWriter.PREFIX, base, seams), isGood -> target);
+    take(
+        cluster,
+        new BackupWriter(target, BackupWriter.PREFIX, base, seams),
+        /* pieces= */ 0,
+        isGood -> target);
     return SavedBackup.open(target);
   }
 
@@ -65,8 +64,9 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
     try (BackupSeries series = BackupSeries.join(parent, seams)) {
       // The base may be damaged or missing, and pruning must not delete another cluster's backups.
       BackupSeries.newestReadable(parent).ifPresent(last -> requireCluster(last, cluster));
+      long pieces = Replay.lastPiece(parent);
       BackupWriter writer = series.begin(base(BackupSeries.newest(parent), cluster, parent));
-      boolean isGood = take(cluster, writer, series::home);
+      boolean isGood = take(cluster, writer, pieces, series::home);
       Place home = series.commit(isGood);
       SavedBackup saved =
           SavedBackup.find(home)
@@ -82,7 +82,8 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
   }
 
   /** Returns whether the backup is good. A failure leaves none of its files. */
-  private boolean take(String cluster, BackupWriter writer, Home home) throws IOException {
+  private boolean take(String cluster, BackupWriter writer, long pieces, Home home)
+      throws IOException {
     try (writer) {
       Tally tally = new Tally(seams, writer.isIncremental() ? "changes" : "records");
       Manifest.Coverage coverage = new Backup(client, writer, seams, tally, timeout).copy();
@@ -92,7 +93,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       ShardMap map = seams.await(client.admin().query(-1));
       writer.mergeRuns();
       boolean isGood = coverage.cut().isPresent();
-      writer.seal(home.of(isGood), cluster, map, coverage, users);
+      writer.seal(home.of(isGood), cluster, map, coverage, users, pieces);
       tally.end("saved", writer.lines());
       return isGood;
     }
@@ -131,28 +132,9 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
 
   private Optional<String> whyUndone(SavedBackup base) {
     return base.cut()
-        .flatMap(cut -> seams.awaitAtMost(isUndone(cut), HISTORY_WAIT))
+        .flatMap(cut -> seams.awaitAtMost(Gaps.isUndone(client, cut.token()), HISTORY_WAIT))
         .filter(isUndone -> isUndone)
         .map(any -> "is of another history, because the cluster has gone back to an older copy");
-  }
-
-  /** Whether the cluster knows that it has lost changes of {@code cut}. */
-  CompletableFuture<Boolean> isUndone(Cut cut) {
-    // The start of a watch checks the history, and needs none of its changes.
-    return client
-        .watch(WatchSpec.prefix("").from(cut.token()))
-        .handle(
-            (watch, failure) -> {
-              if (failure == null) {
-                watch.close();
-                return false;
-              }
-              if (Futures.causeOf(failure) instanceof FlotillaException known
-                  && Archiver.isGap(known)) {
-                return true;
-              }
-              throw new CompletionException(Futures.causeOf(failure));
-            });
   }
 
   private static void requireCluster(SavedBackup backup, String cluster) {

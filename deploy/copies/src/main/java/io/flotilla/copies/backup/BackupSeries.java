@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -90,6 +91,11 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     // SAFETY backups-follow-their-cuts: a backup that began later may have been completed first
     CutOrder.sort(cuts);
     return Maps.toMap(cuts, cut -> Objects.requireNonNull(byNumber.get(cut)));
+  }
+
+  /** Where the archive ended when each of these backups began. */
+  static ToLongFunction<Cut> piecesBefore(Map<Cut, SavedBackup> backups) {
+    return cut -> Objects.requireNonNull(backups.get(cut)).manifest().pieces();
   }
 
   /** The newest good backup below {@code parent}. */

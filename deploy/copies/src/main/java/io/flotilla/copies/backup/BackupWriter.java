@@ -135,7 +135,13 @@ final class BackupWriter implements Closeable {
   /**
    * Completes the backup at {@code home}, from where the names of its records must lead to them.
    */
-  void seal(Place home, String cluster, ShardMap map, Manifest.Coverage coverage, UserList users)
+  void seal(
+      Place home,
+      String cluster,
+      ShardMap map,
+      Manifest.Coverage coverage,
+      UserList users,
+      long pieces)
       throws IOException {
     Checksums all = new Checksums(new ConcurrentSkipListMap<>());
     SortedMap<Integer, BackupIndex.Shard> index = new ConcurrentSkipListMap<>();
@@ -162,7 +168,11 @@ final class BackupWriter implements Closeable {
             .orElse(new BackupIndex(0, BackupIndex.bytes(index), index));
     write(home, all, BackupIndex.NAME, described.encode());
     write(home, all, SavedBackup.USERS, users.toByteArray());
-    write(home, all, Manifest.NAME, Manifest.encode(cluster, map, home.encoding().id(), coverage));
+    write(
+        home,
+        all,
+        Manifest.NAME,
+        Manifest.encode(cluster, map, home.encoding().id(), coverage, pieces));
     // SAFETY listed-files-stay: the list may arrive even if its upload seems to fail
     unsealed.clear();
     home.write(Checksums.NAME, all.encode());

@@ -48,7 +48,8 @@ final class Manifest {
     return new Manifest(new ObjectMapper().readTree(bytes));
   }
 
-  static byte[] encode(String cluster, ShardMap map, String encoding, Coverage coverage)
+  static byte[] encode(
+      String cluster, ShardMap map, String encoding, Coverage coverage, long pieces)
       throws IOException {
     ObjectMapper mapper = new ObjectMapper();
     ObjectNode json =
@@ -64,6 +65,9 @@ final class Manifest {
                 json.put("time", cut.time().toString())
                     .putPOJO("cut", cut.positions())
                     .putPOJO("eras", cut.eras()));
+    if (pieces > 0) {
+      json.put("pieces", pieces);
+    }
     coverage.noCut().ifPresent(why -> json.put("no_cut", why));
     json.putPOJO("without", coverage.without()).putPOJO("unresolved", coverage.unresolved());
     describe(map, json.putObject("map"));
@@ -96,6 +100,11 @@ final class Manifest {
             .toArray();
     return Optional.of(
         Cut.of(cluster(), Instant.parse(json.path("time").asText()), positions).withEras(eras));
+  }
+
+  /** The number of the archive's last piece before the backup began, or 0. */
+  long pieces() {
+    return json.path("pieces").asLong();
   }
 
   long highestEpoch() {

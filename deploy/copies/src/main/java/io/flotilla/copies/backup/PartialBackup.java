@@ -51,7 +51,7 @@ public final class PartialBackup implements Closeable {
   public void seal(String cluster, ShardMap map, List<Integer> without) throws IOException {
     Manifest.Coverage coverage =
         new Manifest.Coverage(Optional.empty(), Optional.empty(), without, List.of());
-    writer.seal(place, cluster, map, coverage, UserList.getDefaultInstance());
+    writer.seal(place, cluster, map, coverage, UserList.getDefaultInstance(), /* pieces= */ 0);
     tally.end("saved", tally.count());
   }
 

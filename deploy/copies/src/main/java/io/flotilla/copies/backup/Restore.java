@@ -111,7 +111,9 @@ public final class Restore {
   /** Restores a series to the last cut before a moment, and returns that cut. */
   public Cut to(Moment moment, Place series) throws IOException {
     Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
-    Replay replay = Replay.to(moment, series, List.copyOf(backups.keySet()));
+    Replay replay =
+        Replay.to(
+            moment, series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
     replay.doubt().ifPresent(seams::warn);
     run(Objects.requireNonNull(backups.get(replay.base())), new ArchivedChanges(replay));
     return replay.reached();
@@ -136,8 +138,8 @@ public final class Restore {
     flaw.ifPresent(what -> seams.warn(backup + ": " + what));
     try {
       destination.begin();
+      // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
       if (options.mode() == Mode.REPLACE) {
-        // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
         live.read(client, seams, options.prefix());
       }
       if (load(backup, changes, destination) == 0) {

@@ -53,6 +53,6 @@ public record Verification(CopySeams seams) {
     for (SavedBackup older : Iterables.limit(backups.values(), Math.max(0, backups.size() - 1))) {
       older.check(seams, "bytes of " + older);
     }
-    return Survey.of(series, List.copyOf(backups.keySet()));
+    return Survey.of(series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
   }
 }

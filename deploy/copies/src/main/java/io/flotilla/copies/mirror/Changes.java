@@ -10,6 +10,7 @@ import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.Gaps;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,9 +69,6 @@ final class Changes {
   /** Continues with {@code instead} if the cluster lacks the changes that {@code reading} needs. */
   static <T> CompletableFuture<T> orAtGap(
       CompletableFuture<T> reading, Function<FlotillaException, CompletableFuture<T>> instead) {
-    return Steps.onFailure(
-        reading,
-        failure -> failure.code() == Code.TOO_OLD || failure.code() == Code.FUTURE_VERSION,
-        instead);
+    return Steps.onFailure(reading, Gaps::isGap, instead);
   }
 }

@@ -10,6 +10,7 @@ import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.Gaps;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Lineage;
@@ -86,11 +87,13 @@ final class Following {
     Function<View, CompletableFuture<Void>> repair =
         view -> {
           setting.listener().warn("the primary: " + gap.getMessage());
-          boolean isForked = hasForked(gap, view.cut());
-          return repair(
-              view,
-              new LostList(setting, adviceAtFork()),
-              found -> isForked && found.copy().isPresent());
+          return hasForked(gap, view.cut())
+              .thenCompose(
+                  isForked ->
+                      repair(
+                          view,
+                          new LostList(setting, adviceAtFork()),
+                          found -> isForked && found.copy().isPresent()));
         };
     // A switch-over ends the feed with a gap too, and has then fenced this writer.
     return standby
@@ -113,14 +116,19 @@ final class Following {
    * Eras differ or counters fall if the disks go back. Counters jump to a later epoch at a forced
    * recovery.
    */
-  private boolean hasForked(FlotillaException gap, Cut now) {
+  private CompletableFuture<Boolean> hasForked(FlotillaException gap, Cut now) {
     WatchToken token = WatchToken.parse(standby.state().getToken());
     long[] known = token.positions(now.cluster(), 0, now.shardCount());
-    return gap.code() == Code.FUTURE_VERSION
-        || WatchToken.isOtherHistory(gap)
-        || IntStream.range(0, known.length)
-            .mapToLong(shard -> now.position(shard) - known[shard])
-            .anyMatch(since -> since < 0 || since > Epochs.CHANGES / 2);
+    boolean isPlain =
+        gap.code() == Code.TOO_OLD
+            && !gap.isOfOtherHistory()
+            && IntStream.range(0, known.length)
+                .mapToLong(shard -> now.position(shard) - known[shard])
+                .allMatch(since -> since >= 0 && since <= Epochs.CHANGES / 2);
+    // The feed ends at its first gap, which says nothing about other shards or a later moment.
+    return isPlain
+        ? Primary.ask(Gaps.isUndone(setting.primary(), token))
+        : CompletableFuture.completedFuture(true);
   }
 
   private CompletableFuture<Void> withView(Function<View, CompletableFuture<Void>> work) {

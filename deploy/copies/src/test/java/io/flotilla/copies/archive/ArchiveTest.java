@@ -48,7 +48,7 @@ class ArchiveTest {
         }
       }
       assertThat(killed.restore(LATEST).reached().time()).isAfter(killed.now.minusSeconds(11));
-      assertThat(Survey.of(killed.series, killed.backups).problems()).isEmpty();
+      assertThat(Survey.of(killed.series, killed.backups, cut -> 0).problems()).isEmpty();
       if (!wasKilled) {
         assertThat(kill).isGreaterThan(40);
         assertThat(killed.storage.shared.files.firstKey()).doesNotEndWith("001.jsonl");
@@ -163,7 +163,7 @@ class ArchiveTest {
     assertThat(cluster.restore(cluster.now).doubt()).isPresent();
     assertThat(cluster.restore(LATEST).doubt()).isEmpty();
     assertThat(cluster.screen.text()).containsOnlyOnce("go back from");
-    assertThat(Survey.of(cluster.series, cluster.backups).stepsBack()).hasSize(1);
+    assertThat(Survey.of(cluster.series, cluster.backups, cut -> 0).stepsBack()).hasSize(1);
     assertThat(cluster.spans()).hasSize(2).allMatch(span -> span.first().isBefore(span.last()));
   }
 
@@ -247,7 +247,7 @@ class ArchiveTest {
 
     assertRefused(LATEST, Kind.REFUSED, third + ": is missing", advice);
     cluster.restore(cluster.reported.get(1).time());
-    Survey survey = Survey.of(cluster.series, cluster.backups);
+    Survey survey = Survey.of(cluster.series, cluster.backups, cut -> 0);
     assertThat(survey.problems()).containsExactly("memory/" + third + ": is missing");
     assertThat(survey.spans())
         .map(Survey.Span::last)
@@ -295,7 +295,7 @@ class ArchiveTest {
   }
 
   private void assertRefused(Instant time, Kind kind, String... parts) {
-    assertThatThrownBy(() -> Replay.to(new Moment(time), cluster.series, cluster.backups))
+    assertThatThrownBy(() -> Replay.to(new Moment(time), cluster.series, cluster.backups, cut -> 0))
         .isInstanceOfSatisfying(
             CopyFailure.class,
             failure -> {

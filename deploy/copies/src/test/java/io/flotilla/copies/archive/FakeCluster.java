@@ -91,7 +91,7 @@ final class FakeCluster implements Archiver.Source {
    * Restores to a time, compares the rows with those of the cut that was reached, and returns it.
    */
   Replay restore(Instant time) throws IOException {
-    Replay replay = Replay.to(new Moment(time), series, backups);
+    Replay replay = Replay.to(new Moment(time), series, backups, cut -> 0);
     Map<ByteString, JsonLine.Change> rows = rowsAt(replay.base());
     replay.write(change -> apply(change, rows));
     assertThat(rows).as("rows at %s", time).isEqualTo(rowsAt(replay.reached()));
@@ -99,7 +99,7 @@ final class FakeCluster implements Archiver.Source {
   }
 
   List<Survey.Span> spans() throws IOException {
-    return Survey.of(series, backups).spans();
+    return Survey.of(series, backups, cut -> 0).spans();
   }
 
   @Override

@@ -59,7 +59,7 @@ public final class DisksGoBack {
 
     List<String> keys = drawKeys();
     write(keys, "undone");
-    boolean isMapUndone = maybe("an undone move", this::move);
+    maybe("an undone move", this::move);
     readers.awaitAllChanges();
     mirror.catchUp();
     Cut undone = series.archive();
@@ -71,12 +71,6 @@ public final class DisksGoBack {
     maybe("a stopped archiver", series::stopArchiver);
     maybe("a stopped mirror", mirror::stop);
     maybe("readers that are cut off", readers::cutOff);
-    if (isMapUndone) {
-      // docs/run/disks.md: "restart the clients afterwards". They know a map that is undone.
-      series.stopArchiver();
-      mirror.stop();
-      readers.stop();
-    }
     site.goBack(copy);
     maybe("the same keys written again", () -> write(keys, "again"));
     maybe("other keys written", () -> write(drawKeys(), "new"));
@@ -122,16 +116,13 @@ public final class DisksGoBack {
   }
 
   private void write(List<String> keys, String value) {
-
     keys.forEach(key -> site.put(key, value));
   }
 
-  private boolean maybe(String situation, Runnable step) {
-    boolean isDrawn = random.nextBoolean();
-    if (isDrawn) {
+  private void maybe(String situation, Runnable step) {
+    if (random.nextBoolean()) {
       situations.add("disks went back, with " + situation);
       step.run();
     }
-    return isDrawn;
   }
 }

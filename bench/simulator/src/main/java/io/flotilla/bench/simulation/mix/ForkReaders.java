@@ -107,17 +107,11 @@ final class ForkReaders {
     site.simulation.network().isolate(site.simulation.node(MACHINE));
   }
 
-  void stop() {
-    site.simulation.node(MACHINE).crash(false);
-  }
-
-  /** All that still run, and all that resume from an undone token, must end with their gap. */
+  /** All that run, and all that resume from an undone token, must end with their gap. */
   void judge(WatchToken undone) {
-    if (site.simulation.node(MACHINE).isAlive()) {
-      requireFreshCache();
-      running.forEach(this::requireGap);
-      stop();
-    }
+    requireFreshCache();
+    running.forEach(this::requireGap);
+    site.simulation.node(MACHINE).crash(false);
     FlotillaClient client = site.cluster.client("forked-resumer", ForkedCluster.TIMEOUT);
     WatchToken token = WatchToken.parse(undone.toString());
     PlainChanges plain = new PlainChanges(site.cluster, "forked-plain");
@@ -136,7 +130,7 @@ final class ForkReaders {
     Check.that(
         reader.failure.orElseThrow() instanceof FlotillaException gap
             && gap.code() == FlotillaException.Code.TOO_OLD
-            && WatchToken.isOtherHistory(gap),
+            && String.valueOf(gap.getMessage()).contains("is of another history"),
         "histories: a reader ends with %s",
         reader.failure);
   }

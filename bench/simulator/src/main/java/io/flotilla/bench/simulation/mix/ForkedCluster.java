@@ -28,7 +28,7 @@ public final class ForkedCluster {
 
   final Simulation simulation;
   private final Map<String, String> rows = new TreeMap<>();
-  private FlotillaClient writer;
+  private final FlotillaClient writer;
 
   /** The disks of all nodes at one moment. */
   public record Copy(List<DiskImage> disks, Map<String, String> rows) {}
@@ -91,8 +91,6 @@ public final class ForkedCluster {
     rows.clear();
     rows.putAll(copy.rows());
     start();
-    // The cluster has forgotten the session of the old writer, and may issue it again.
-    writer = cluster.client("forked-writer", TIMEOUT);
   }
 
   /** The answer to a call that must succeed. */

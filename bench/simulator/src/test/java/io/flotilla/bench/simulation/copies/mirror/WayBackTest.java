@@ -1,10 +1,14 @@
 package io.flotilla.bench.simulation.copies.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.client.reserve.Reservations;
+import io.flotilla.sim.DiskImage;
 import io.flotilla.v1.Purpose;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +56,73 @@ final class WayBackTest extends TwoSites {
 
     assertThat(comparisons).isOne();
     assertThat(copied).isEqualTo(6);
+  }
+
+  @Test
+  void aMirrorThatStartsBesideADeadPrimaryWaitsForItOnlyAfterAPromotion() {
+    follow().kill();
+    stop(east);
+    assertThatThrownBy(() -> await(commands.mirror(INTERVAL, this).end()))
+        .hasMessageContaining("UNAVAILABLE: the primary: ");
+    await(promote(west, false).end());
+
+    for (SimCluster from : List.of(east, west)) {
+      SimStandby.Job<Void> mirror = mirrorAndUndo(from, from == east ? west : east);
+      simulation.runFor(30 * SECOND);
+      assertThat(mirror.isRunning()).isTrue();
+    }
+    restart(east);
+
+    assertThat(isOpen(east)).isFalse();
+  }
+
+  @Test
+  void aPlainGapDoesNotHideThatTheDisksWentBack() {
+    put(east, "a", "kept");
+    stop(east);
+    DiskImage copy = east.nodes().get(0).process().disk().image();
+    restart(east);
+    put(east, "a", "undone");
+    SimStandby.Job<Void> mirror = commands.mirror(Duration.ofHours(1), this);
+    simulation.runFor(5 * SECOND);
+    mirror.machine().pause(SECOND);
+    leaveAGap(east);
+    simulation.runFor(SECOND / 2);
+    // The mirror answers a gap with a write to the standby.
+    long before = entries();
+    until(() -> entries() > before);
+    mirror.machine().pause(2 * SECOND);
+    stop(east);
+    east.nodes().get(0).restore(copy);
+    east.nodes().get(0).restart();
+    put(east, "a", "again");
+
+    assertRefused(mirror, "the primary has been put back");
+
+    assertThat(warnings).anyMatch(line -> line.contains("no longer kept"));
+    assertThat(rows(west)).containsExactly("a=undone");
+  }
+
+  @Test
+  void aMirrorAdvisesNoPromotionAfterItsPrimaryHasHandedOverToAnother() {
+    put(east, "a", "east");
+    follow().kill();
+    SimCluster north = new SimStandby(east, shape(2), "north-").cluster();
+    mirrorAndUndo(east, north);
+    awaitCuts();
+    await(commands.switchOver(east, north, this).end());
+    put(north, "a", "north");
+    awaitCuts();
+
+    assertRefused(commands.mirror(INTERVAL, this), "the primary has changed its role");
+
+    assertThat(rows(west)).containsExactly("a=east");
+  }
+
+  private void leaveAGap(SimCluster cluster) {
+    Reservations reservations = cluster.operator().reservations();
+    await(
+        await(reservations.reserve(await(reservations.look()), Purpose.RESTORE, 1_000)).release(0));
   }
 
   private void diverge() {

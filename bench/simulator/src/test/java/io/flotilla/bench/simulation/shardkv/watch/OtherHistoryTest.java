@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.shardkv.watch;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,15 +29,20 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.archive.Moment;
+import io.flotilla.copies.archive.Survey;
 import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.sim.Simulation;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** All disks go back to a copy, and the cluster issues its versions again. */
 @Tag("slow")
@@ -253,6 +259,82 @@ final class OtherHistoryTest {
     }
   }
 
+  @Test
+  void aBackupOfIdleDisksIsNotContinuedByTheUndonePieces() {
+    ForkedCluster.Copy copy = begin(true);
+    try (ForkSeries series = new ForkSeries(site)) {
+      series.archive();
+      site.put(KEY, "undone");
+      Cut undone = series.archive();
+      series.stopArchiver();
+      site.goBack(copy);
+      series.backUp();
+
+      series.requireRestored(Moment.LATEST, site.rows());
+      assertThat(series.spans()).hasSize(2).isSortedAccordingTo(comparing(Survey.Span::last));
+      series.requireRestored(new Moment(undone.time()), Map.of(KEY, "undone"));
+    }
+  }
+
+  @Test
+  void aCacheDropsAnUndonePageAlthoughItsFirstPageIsKept() {
+    begin(false);
+    IntStream.range(0, 8).forEach(page -> site.put("page" + page, "x".repeat(900_000)));
+    ForkedCluster.Copy copy = site.copy();
+    FlotillaClient deaf = withoutPolls();
+    site.await(deaf.deleteIfVersion(ByteString.copyFromUtf8(KEY), 99));
+    arePollsLost = true;
+    CompletableFuture<PrefixCache> loading = deaf.coordination().cache(ByteString.EMPTY);
+    site.await(deaf.scan(Range.all().pageSize(1)));
+    site.await(deaf.put(KEY, "undone"));
+    simulation.runFor(SECOND);
+    site.goBack(copy);
+    arePollsLost = false;
+
+    assertThat(site.await(loading).get(KEY)).contains("kept");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3})
+  void aClientOutlivesAnUndoneMove(int laterMoves) {
+    ForkedCluster.Copy copy = begin(false);
+    PrefixCache cache = site.await(client.coordination().cache(ByteString.EMPTY));
+    int home = site.await(client.admin().query(-1)).shard(SHARD).owner();
+    site.move(SHARD, 3 - home);
+    site.put(KEY, "undone");
+    site.await(cache.catchUp(Duration.ofSeconds(10)));
+    simulation.network().isolate(simulation.node("reader"));
+    site.goBack(copy);
+    for (int move = 0; move < laterMoves; move++) {
+      site.move(1 - SHARD, move % 2 == 0 ? home : 3 - home);
+    }
+    simulation.network().heal();
+
+    site.await(cache.catchUp(Duration.ofSeconds(30)));
+    assertThat(cache.get(KEY)).contains("kept");
+    assertThat(site.await(client.get(KEY))).contains("kept");
+  }
+
+  @Test
+  void twoClientsWithOneSessionNeverGetEachOthersAnswers() {
+    ForkedCluster.Copy copy = begin(false);
+    site.await(client.put(KEY, "undone"));
+    site.goBack(copy);
+    FlotillaClient young = site.cluster.client("young", Duration.ofSeconds(10));
+    List<FlotillaClient> writers = List.of(young, young, client, young, client, young, client);
+    int failures = 0;
+    for (int turn = 0; turn < writers.size(); turn++) {
+      CompletableFuture<?> put = writers.get(turn).put(KEY, "turn " + turn);
+      site.until("a put ends", put::isDone);
+      if (put.isCompletedExceptionally()) {
+        failures++;
+      } else {
+        assertThat(site.await(young.get(KEY))).contains("turn " + turn);
+      }
+    }
+    assertThat(failures).isOne();
+  }
+
   /** A client whose new streams of polls lead nowhere while {@link #arePollsLost}. */
   private FlotillaClient withoutPolls() {
     return site.cluster.client(
@@ -319,6 +401,9 @@ final class OtherHistoryTest {
         .hasMessageContaining("is of another history")
         .isInstanceOfSatisfying(
             FlotillaException.class,
-            gap -> assertThat(gap.code()).isEqualTo(FlotillaException.Code.TOO_OLD));
+            gap -> {
+              assertThat(gap.code()).isEqualTo(FlotillaException.Code.TOO_OLD);
+              assertThat(gap.isOfOtherHistory()).isTrue();
+            });
   }
 }
