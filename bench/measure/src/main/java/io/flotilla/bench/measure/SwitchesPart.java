@@ -55,13 +55,15 @@ final class SwitchesPart {
 
   /** The large size comes first, because a first copy is much faster than a feed of as much. */
   private void measure(Section section) throws Exception {
+    lab.driver.warm(second.store, List.of(Load.PUT_MANY));
+    second.client.deleteEverything().join();
     lab.driver.warm(first.store, List.of(Load.PUT_MANY));
     double rate = lab.driver.once(first.store, Load.PUT_MANY, 3).rate() / 3;
     fill(application, "small/", SMALL_KEYS, VALUE_BYTES);
     fill(application, "large/", LARGE_KEYS - SMALL_KEYS, VALUE_BYTES);
     Process mirror = site.start("mirror", mirror(first, second));
     catchUp(second);
-    warmSecond(rate);
+    warmBothRoles(rate);
     thereAndBack(LARGE_KEYS, rate);
     application.withDeadline(Duration.ofMinutes(3)).deleteRange(Range.prefix("large/")).join();
     thereAndBack(SMALL_KEYS, rate);
@@ -71,12 +73,13 @@ final class SwitchesPart {
     section.add(wayBack());
   }
 
-  /** Each cluster runs the code of both roles once, so that no compiler takes the processors. */
-  private void warmSecond(double rate) throws Exception {
-    switchOver(first, second);
-    lab.driver.paced(first.store, Load.PUT_MANY, rate, WARM_SECONDS);
-    catchUp(first);
-    switchOver(second, first);
+  /** Six servers that still compile would leave no processor time for the load. */
+  private void warmBothRoles(double rate) throws Exception {
+    for (Cluster next : List.of(second, first)) {
+      lab.driver.paced(first.store, Load.PUT_MANY, rate, WARM_SECONDS);
+      catchUp(next);
+      switchOver(next == second ? first : second, next);
+    }
     lab.driver.paced(first.store, Load.PUT_MANY, rate, WARM_SECONDS);
   }
 

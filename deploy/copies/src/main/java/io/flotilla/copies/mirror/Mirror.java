@@ -21,8 +21,11 @@ import java.util.concurrent.CompletionException;
 public final class Mirror {
   private static final long RETRY_NANOS = 1_000_000_000;
 
-  /** A command that has changed nothing in the standby for this long is taken to be dead. */
-  private static final long COMMAND_IDLE_NANOS = 10_000_000_000L;
+  /**
+   * A command that has recorded nothing in the standby for this long is taken to be dead. One that
+   * lives may wait a deadline for its cut, and then need a round of catching up.
+   */
+  private static final long COMMAND_IDLE_NANOS = 30_000_000_000L;
 
   private MirrorSetting setting;
 

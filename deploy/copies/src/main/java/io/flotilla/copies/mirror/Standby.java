@@ -1,6 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
@@ -12,13 +13,12 @@ import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
-import io.flotilla.v1.ReservedStepRequest;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import io.flotilla.v1.ReservedStepRequest.Rows;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -30,13 +30,8 @@ final class Standby {
   /** Tells the memo from that of a restore. */
   private static final ByteString MARK = ByteString.copyFromUtf8("standby:");
 
-  private static final int NOTE_BYTES = 512 << 10;
-
   /** Each round of writes costs a log entry in every shard, however few rows it has. */
   private static final int NOTES_AT_ONCE = 8;
-
-  /** The framing of a row in a note. */
-  private static final int ROW_BYTES = 4;
 
   final ReservedWriter writer;
 
@@ -44,10 +39,9 @@ final class Standby {
   final Site site;
 
   private final EventLoop loop;
+  private final LatestRows open = new LatestRows();
   private StandbyState state;
   private long lowestCounter;
-  private ReservedStepRequest.Rows.Builder note = ReservedStepRequest.Rows.newBuilder();
-  private int noteBytes;
   private int notes;
 
   Standby(EventLoop loop, ReservedWriter writer, Site taken) {
@@ -141,82 +135,71 @@ final class Standby {
 
   /** Finishes the interval that an earlier writer has recorded, and drops one that it has not. */
   CompletableFuture<Void> recover() {
-    note.clear();
-    noteBytes = 0;
+    open.clear();
     notes = 0;
     // SAFETY staged-intervals-are-finished: the keys may hold half a transaction
     boolean isUnfinished = state.getStaged() > 0;
-    CompletableFuture<Void> finished = isUnfinished ? apply() : Steps.done();
+    CompletableFuture<Void> finished = isUnfinished ? apply(List.of()) : Steps.done();
     return finished.thenCompose(done -> writer.dropNotes(Integer.MAX_VALUE));
   }
 
   /** Adds changes to the open interval. */
   CompletableFuture<Void> stage(List<ReservedRow> rows) {
-    ArrayDeque<ReservedRow> left = new ArrayDeque<>(rows);
-    return Steps.repeat(
+    rows.forEach(open::add);
+    return open.isFull() ? put(open.takeNotes()) : Steps.done();
+  }
+
+  private CompletableFuture<Void> put(List<Rows> contents) {
+    return Steps.each(
         loop,
-        () -> {
-          while (!left.isEmpty() && fits(left.element())) {
-            noteBytes += left.element().getSerializedSize() + ROW_BYTES;
-            note.addRows(left.remove());
-          }
-          return left.isEmpty()
-              ? CompletableFuture.completedFuture(false)
-              : flush().thenApply(done -> true);
-        });
+        Lists.partition(contents, NOTES_AT_ONCE).iterator(),
+        round -> Futures.all(round.stream().map(this::put).toList()).thenAccept(done -> {}));
   }
 
-  private boolean fits(ReservedRow row) {
-    return noteBytes == 0 || noteBytes + row.getSerializedSize() <= NOTE_BYTES;
-  }
-
-  private CompletableFuture<Void> flush() {
-    if (noteBytes == 0) {
-      return Steps.done();
-    }
-    ByteString content = note.build().toByteString();
-    note = ReservedStepRequest.Rows.newBuilder();
-    noteBytes = 0;
-    return writer.putNote(++notes, content);
+  private CompletableFuture<Void> put(Rows content) {
+    return writer.putNote(++notes, content.toByteString());
   }
 
   /** Closes the open interval with the cut in {@code next}, and applies it. */
   CompletableFuture<Void> commit(StandbyState next) {
-    return flush()
+    List<Rows> last = open.takeNotes();
+    return put(last)
         .thenCompose(done -> record(next.toBuilder().setStaged(notes).build()))
-        .thenCompose(done -> notes == 0 ? keepAhead() : apply())
+        .thenCompose(done -> notes == 0 ? keepAhead() : apply(last))
         .thenCompose(done -> writer.dropNotes(notes))
         .thenRun(() -> notes = 0);
   }
 
-  /** Changes hold whole values, so it does no harm that some were applied before. */
-  private CompletableFuture<Void> apply() {
+  /**
+   * Changes hold whole values, so it does no harm that some were applied before.
+   *
+   * @param last the contents of the last notes, which need not be read
+   */
+  private CompletableFuture<Void> apply(List<Rows> last) {
     StandbyState staged = state;
+    int unknown = staged.getStaged() - last.size();
+    IntFunction<CompletableFuture<Rows>> content =
+        at ->
+            at < unknown ? read(at + 1) : CompletableFuture.completedFuture(last.get(at - unknown));
     Iterator<List<Integer>> rounds =
-        Iterators.partition(IntStream.rangeClosed(1, staged.getStaged()).iterator(), NOTES_AT_ONCE);
+        Iterators.partition(IntStream.range(0, staged.getStaged()).iterator(), NOTES_AT_ONCE);
     return keepAhead()
         .thenCompose(
-            done -> Steps.each(loop, rounds, round -> read(round).thenCompose(writer::write)))
+            done ->
+                Steps.each(
+                    loop, rounds, round -> write(round.stream().map(content::apply).toList())))
         .thenCompose(done -> record(staged.toBuilder().clearStaged().build()));
   }
 
-  /** Reads notes side by side, and returns their rows in order. */
-  private CompletableFuture<List<ReservedRow>> read(List<Integer> numbers) {
-    CompletableFuture<List<ReservedRow>> rows =
-        CompletableFuture.completedFuture(new ArrayList<>());
-    for (int number : numbers) {
-      rows =
-          rows.thenCombine(
-              writer.note(number),
-              (earlier, found) -> {
-                earlier.addAll(rowsOf(found.orElseThrow(Standby::lost)));
-                return earlier;
-              });
-    }
-    return rows;
+  private CompletableFuture<Rows> read(int note) {
+    return writer
+        .note(note)
+        .thenApply(found -> parse(Rows.parser(), found.orElseThrow(Standby::lost)));
   }
 
-  private static List<ReservedRow> rowsOf(ByteString note) {
-    return parse(ReservedStepRequest.Rows.parser(), note).getRowsList();
+  private CompletableFuture<Void> write(List<CompletableFuture<Rows>> contents) {
+    return Futures.all(contents)
+        .thenApply(all -> all.stream().flatMap(rows -> rows.getRowsList().stream()).toList())
+        .thenCompose(writer::write);
   }
 }

@@ -10,7 +10,7 @@
  *
  * Following                              brings a standby to the next cut, as one writer
  * ├ Primary, Changes, Differences        read the primary: its facts, its feed, or all its keys
- * └ Standby                              stages, records and applies an interval
+ * └ Standby, LatestRows                  stages, records and applies an interval
  *
  * Site, Lineages                         the role of a cluster, and which of two is the primary
  * LostList, LostWrites                   the writes that a mirror undoes

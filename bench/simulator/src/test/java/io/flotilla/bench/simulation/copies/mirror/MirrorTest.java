@@ -225,6 +225,26 @@ final class MirrorTest implements MirrorListener {
   }
 
   @Test
+  void anIntervalThatDoesNotFitInMemoryEndsWithTheLastChangeOfEachKey() {
+    SimStandby.Job<Void> slow = standby.mirror(Duration.ofSeconds(20), this);
+    awaitCuts(1);
+    ByteString large = ByteString.copyFrom(new byte[900 << 10]);
+    await(writer.put(bytes("early"), large));
+    writeAll("old");
+    for (int round = 0; round < 20; round++) {
+      await(writer.put(bytes("filler"), large));
+    }
+    writeAll("new");
+    int before = cuts;
+    simulation.runFor(20 * SECOND);
+
+    assertThat(slow.isRunning()).isTrue();
+    assertThat(cuts).isEqualTo(before + 1);
+    assertThat(await(reader.get(bytes("early")))).contains(large);
+    assertThat(values()).containsOnly("new");
+  }
+
+  @Test
   void aSecondMirrorEndsTheFirstAndAPromotionEndsAll() {
     SimStandby.Job<Void> first = follow();
     SimStandby.Job<Void> second = follow();

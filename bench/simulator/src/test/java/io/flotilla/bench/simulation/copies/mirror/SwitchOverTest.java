@@ -47,12 +47,13 @@ final class SwitchOverTest extends TwoSites {
   void theVersionsOfAStandbyJumpNeitherAtItsIntervalsNorAtItsSwitch() {
     follow();
     Watch watch = await(west.operator().watch(WatchSpec.prefix(ByteString.EMPTY)));
-    for (int round = 0; round < 20; round++) {
+    for (int round = 0; round < 5; round++) {
+      awaitCuts();
       put(east, "a", "east");
     }
     await(commands.switchOver(east, west, this).end());
 
-    assertThat(version(west, "a") - watch.token().positions(west.id(), 0, 8)[0]).isEqualTo(20);
+    assertThat(version(west, "a") - watch.token().positions(west.id(), 0, 8)[0]).isEqualTo(5);
   }
 
   @Test
