@@ -15,6 +15,11 @@
   <name>Flotilla client</name>
   <description>The client library for applications, with gRPC, Netty and Guava relocated inside.</description>
 
+  <!-- These sources are compiled twice, because applications may have an older protobuf than the
+       server: here with protoc 3.25, and in common/client-unshaded with the current one. So they can
+       use only the API of protobuf 3.25. Their public signatures must not name a type of gRPC, Guava,
+       io.flotilla.internal or io.flotilla.base.grpc, which deploy/matrix/run checks. -->
+
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/use/testkit.md about failures. */
+/** The examples of docs/use/spring-and-tests.md about failures. */
 class ErrorPathsTest {
   @Test
   void aFailedPaymentMayHaveBeenMade() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of docs/use/testkit.md. */
+/** The examples of docs/use/spring-and-tests.md. */
 @Tag("process")
 class OrdersTest {
   @RegisterExtension static final FlotillaCluster CLUSTER = new FlotillaCluster();

@@ -43,8 +43,8 @@ public final class Liveness {
   private static final int REPORT_HEARTBEATS = 3;
 
   /**
-   * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the leader of a lock asks the
-   * home". The judge grants less, because the last calls have ended seconds before it asks.
+   * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the cluster aborts an undecided
+   * transaction." The judge grants less, because the last calls have ended seconds before it asks.
    */
   private static final long TRANSACTIONS_NANOS_MAX = 5_000_000_000L;
 

@@ -61,8 +61,8 @@ public final class Demands {
   private static final long LOST_POLL_NANOS = 5 * SECOND;
 
   /**
-   * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the leader of a lock asks the
-   * home, which aborts an undecided transaction."
+   * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the cluster aborts an undecided
+   * transaction."
    */
   private static final long LOCK_NANOS = 8 * SECOND;
 
@@ -72,7 +72,7 @@ public final class Demands {
   /** docs/ARCHITECTURE.md: a copy "is always allowed one piece in 20 ms". */
   private static final long PIECE_NANOS = 20 * MILLI;
 
-  /** docs/use/expiry.md: with right clocks, keys end "on time, or when the group has a leader". */
+  /** docs/guarantees.md: with right clocks, keys end "on time, or when the group has a leader". */
   private static final Duration TTL = Duration.ofMillis(500);
 
   /**
@@ -104,7 +104,7 @@ public final class Demands {
    * Prepares a cluster that has no fault yet.
    *
    * @param situation begins the message of a violation
-   * @param areClocksRight false waives expiry, as docs/use/expiry.md does: if one clock "is wrong,
+   * @param areClocksRight false waives expiry, as docs/guarantees.md does: if one clock "is wrong,
    *     and another replica is unreachable", keys end late
    */
   public Demands(SimCluster cluster, Truth truth, String situation, boolean areClocksRight) {

@@ -12,10 +12,10 @@ import java.util.function.Predicate;
 
 /**
  * Watches the history files of one node from outside, and knows which changes they may have lost.
- * The causes are those of docs/use/feed.md, "Gaps".
+ * The causes are those of docs/use/watch.md, "Failures".
  */
 final class NodeHistory {
-  /** docs/use/feed.md: "a node keeps the files that it finds for at least 5 minutes". */
+  /** docs/use/watch.md: "a node keeps the files that it finds for at least 5 minutes". */
   private static final long FOUND_NANOS_MIN = Duration.ofMinutes(5).toNanos();
 
   /** The node counts in whole milliseconds. */
@@ -47,7 +47,7 @@ final class NodeHistory {
     private boolean isDropped;
 
     /**
-     * docs/use/feed.md: "A node keeps the changes of all its replicas until one of the two bounds
+     * docs/use/watch.md: "A node keeps the changes of all its replicas until one of the two bounds
      * is reached", and "a change also has to be old by the node's monotonic clock".
      */
     boolean isKept() {
@@ -83,8 +83,8 @@ final class NodeHistory {
 
   /**
    * A drop for size or space deletes the oldest file, and excuses only that file's changes. If
-   * "disks were short of space or failed" or "copies of the change are damaged" (docs/use/feed.md),
-   * any earlier change of this node may be lost.
+   * "disks were short of space or failed" or "copies of the change are damaged"
+   * (docs/use/watch.md), any earlier change of this node may be lost.
    */
   private void compareFiles() {
     SortedSet<Long> gone = files;

@@ -37,7 +37,7 @@ enum Route {
     long version = Long.parseLong(gap.group(2)) + 1;
     Check.that(
         version <= applied.ledger().of(shard).size(), "gaps: no change is missing: %s", failure);
-    // docs/use/feed.md, "Gaps": "Every node that applied the change has left the cluster".
+    // docs/use/watch.md, "Failures": "Every node that applied the change has left the cluster".
     List<Integer> holders =
         truth.controller().orElseThrow().map().groups().values().stream()
             .flatMap(group -> group.nodeIds().stream())
@@ -52,7 +52,7 @@ enum Route {
     return holders.isEmpty();
   }
 
-  /** docs/use/watch.md, "Other languages": "call another node with the last token". */
+  /** docs/use/languages.md: "call another node with the last token". */
   boolean mustCallAgain(Throwable failure) {
     Code code = WorkloadClient.codeOf(failure);
     return this != LIBRARY && (code == Code.UNAVAILABLE || code == Code.BUSY);

@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 
 /**
  * How far the time of a group may be from the true time, given what happened to the clocks in a
- * run. At most one wall clock is wrong. The quoted sentences are from docs/use/expiry.md.
+ * run. At most one wall clock is wrong. The quoted sentences are from docs/guarantees.md.
  */
 public final class ClockDoubts {
   /** "Rounding and the rates of the clocks add a few milliseconds in either direction." */

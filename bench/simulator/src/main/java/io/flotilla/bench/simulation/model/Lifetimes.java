@@ -48,7 +48,7 @@ final class Lifetimes {
 
   /**
    * Whether a change only moves the provisional deadline of {@code row} up, and not too far.
-   * docs/use/expiry.md: "The key then gets a new version, as by `touch`."
+   * docs/guarantees.md: "The key then gets a new version, as by `touch`."
    */
   boolean isRestart(Row row, Change change) {
     Lifetime before = row.lifetime();

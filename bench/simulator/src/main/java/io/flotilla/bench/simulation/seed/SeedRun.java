@@ -83,7 +83,7 @@ public final class SeedRun {
 
   /**
    * docs/use/expiry.md: "The leader removes due keys in the background", by clocks that it reads
-   * "once a second".
+   * "once a second" (docs/guarantees.md).
    */
   private static final long REAPED_NANOS = 2 * SECOND;
 

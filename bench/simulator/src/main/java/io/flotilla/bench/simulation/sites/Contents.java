@@ -62,7 +62,7 @@ final class Contents {
   }
 
   /**
-   * docs/use/feed.md: "Renewing a lease is no change", so the copy of a leased key may end first.
+   * docs/use/watch.md: "Renewing a lease is no change", so the copy of a leased key may end first.
    */
   private boolean mayLack(ByteString key, Row row, long nowMillis) {
     Row ended = expired.get(key);

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /** The responses of one streaming call. Those that were not asked for yet fill its window. */
 final class PlainResponses<T> implements RpcStream.Listener {
-  /** docs/use/watch.md: "15 s of silence mean that the node is frozen or unreachable". */
+  /** docs/use/languages.md: "15 s of silence mean that the node is frozen or unreachable". */
   private static final long SILENCE_NANOS = 15_000_000_000L;
 
   private record Frame(ByteString bytes, Runnable taken) {}
