@@ -58,7 +58,25 @@ final class BindingsTest {
     assertThat(span.getParentSpanId()).isEqualTo(parent.getSpanContext().getSpanId());
     assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
     assertThat(span.getAttributes().get(AttributeKey.longKey("flotilla.retries"))).isEqualTo(2);
+    assertThat(span.getAttributes().asMap())
+        .containsEntry(AttributeKey.stringKey("server.address"), "db1")
+        .containsEntry(AttributeKey.longKey("server.port"), 7101L)
+        .containsEntry(AttributeKey.stringKey("db.response.status_code"), "BUSY");
     assertThat(new OpenTelemetryListener(OpenTelemetry.noop()).started("put").traceId()).isEmpty();
+  }
+
+  @Test
+  void theServerOfASpanHasNoBracketsAndIsAbsentWithoutAnAttempt() {
+    Recorder recorder = new Recorder();
+    for (String node : List.of("[::1]:7101", "")) {
+      new OpenTelemetryListener(recorder)
+          .started("get")
+          .ended(new CallReport("get", CallReport.OK, Duration.ZERO, 0, 0, 0, node));
+    }
+
+    assertThat(recorder.ended)
+        .map(span -> span.getAttributes().get(AttributeKey.stringKey("server.address")))
+        .containsExactly("::1", null);
   }
 
   private static final class Recorder implements OpenTelemetry, SpanProcessor {
