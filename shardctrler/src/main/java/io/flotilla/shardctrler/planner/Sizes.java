@@ -23,8 +23,8 @@ public record Sizes(long groupBytes, SortedMap<Integer, Long> shardBytes) {
 
   private static final int SHARD_FACTOR = 2;
 
-  /** Three quarters of what Linux lets a process map in files of 32 MiB by default. */
-  private static final long NODE_BYTES = 3L << 39;
+  /** Three quarters of what Linux lets a process map by default, in values files of 16 MiB. */
+  private static final long NODE_BYTES = 768L << 30;
 
   /** More groups than this would leave the controller none for its operator. */
   private static final int GROUPS_MAX = 4_000;
@@ -84,7 +84,8 @@ public record Sizes(long groupBytes, SortedMap<Integer, Long> shardBytes) {
   private static String aboutNode(int node, long bytes) {
     return String.format(
         Locale.ROOT,
-        "the process of node %d holds %.0f GiB, and is meant for at most 2,048; add a machine",
+        "the process of node %d holds %.0f GiB, and may run out of file mappings from 1,024 on; add"
+            + " a machine",
         node,
         bytes / GIB);
   }
