@@ -18,6 +18,7 @@ import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Right;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.request.PublicApi;
+import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.TakeCutRequest;
 import io.flotilla.shardctrler.users.Login;
 import io.flotilla.shardctrler.users.RequestRates;
@@ -118,6 +119,12 @@ public final class MethodRights {
     add(
         InternalApi.Pins.READ,
         (access, request) -> admit(access, operation().mergeFrom(request.getOperation())));
+    add(
+        InternalApi.Journal.NOTE,
+        (access, note) ->
+            note.getAction() == JournalPart.Action.RESTORE
+                ? access.check(Role.WRITE, note.getPrefix())
+                : admin(access));
     add(PublicApi.Users.CHANGE, MethodRights::changeUser);
     // An interrupted init has no controller yet. A node that has a cluster changes nothing on Init.
     add(InternalApi.Node.HELLO, (access, any) -> access.checkLogin().filter(RpcFailure::isDenial));

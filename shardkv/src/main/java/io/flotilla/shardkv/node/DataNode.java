@@ -24,6 +24,7 @@ import io.flotilla.shardkv.expiry.SteadyClock;
 import io.flotilla.shardkv.expiry.VoterClocks;
 import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.history.HistoryLimits;
+import io.flotilla.shardkv.journal.JournalRecorder;
 import io.flotilla.shardkv.move.MoveService;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -62,6 +63,7 @@ public final class DataNode {
   private final CutService cuts;
   private final ViewPins pins;
   private final TimeCheck time;
+  private final JournalRecorder recorder;
   private final Supplier<FlotillaClient> localClients;
 
   private DataNode(
@@ -114,9 +116,16 @@ public final class DataNode {
     this.watches =
         new WatchService(
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
+    this.recorder = new JournalRecorder(node, scope, operations, clocks);
     KvService kv =
         new KvService(
-            cluster, seams.loop(), seams.rpc(), operations, scans, node.host()::cutOffPeers);
+            cluster,
+            seams.loop(),
+            seams.rpc(),
+            operations,
+            scans,
+            node.host()::cutOffPeers,
+            recorder);
     kv.bind(server);
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());
     this.localClients =
@@ -132,6 +141,7 @@ public final class DataNode {
     settler.bind(server);
     watches.bind(server, scans);
     cuts.bind(server);
+    recorder.bind(server);
     new DigestService(operations).bind(server);
     server.bind(Keys.TOP, operations.stats().hotKeys()::serve);
     server.bind(Keys.USAGE, new UsageService(scope, seams.random(), operations)::serve);
@@ -161,6 +171,7 @@ public final class DataNode {
   }
 
   private void run() {
+    recorder.copies().start();
     watch.onMap(this::mapChanged);
     memory.recall(this::recalled);
     sessions.start();
@@ -188,6 +199,11 @@ public final class DataNode {
   /** A new client with this node's rights, on its loop. The caller closes it. */
   public FlotillaClient openClient() {
     return localClients.get();
+  }
+
+  /** What this node knows of drastic operations. */
+  public JournalRecorder recorder() {
+    return recorder;
   }
 
   /** What is wrong with the time here. */
@@ -244,6 +260,7 @@ public final class DataNode {
         map.groups().values().stream().flatMap(group -> group.nodes().stream()).toList());
     operations.mapChanged(map);
     watches.mapChanged(map);
+    recorder.copies().mapChanged(map);
   }
 
   /** A controller node may serve an older map than this node saw before its restart. */

@@ -219,6 +219,10 @@ public final class Recovery {
             + " shards with "
             + records
             + " records to groups that serve");
+    listener.evacuating(
+        plan.getGroupsList().stream().map(group -> group.getGid()).toList(),
+        plan.getShardsCount(),
+        records);
     ShardMap after =
         new Evacuator(calls, census, watch(order, Kind.UNFINISHED), plan, savedShards, map).run();
     for (GroupMembers group : after.groups().values()) {

@@ -53,10 +53,13 @@ import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.InitResponse;
+import io.flotilla.internal.v1.JournalContent;
+import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.internal.v1.LinksRequest;
 import io.flotilla.internal.v1.LinksResponse;
+import io.flotilla.internal.v1.ListJournalRequest;
 import io.flotilla.internal.v1.MoveReport;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.PieceRequest;
@@ -176,6 +179,16 @@ public final class InternalApi {
         repeatable("Keys/Top", TopRequest.parser(), TopResponse.parser(), ADMIN);
     Method<UsageRequest, UsageResponse> USAGE =
         repeatable("Keys/Usage", UsageRequest.parser(), UsageResponse.parser(), ADMIN);
+  }
+
+  /** Keeps the record of drastic operations. */
+  public interface Journal {
+    Method<ListJournalRequest, JournalContent> LIST =
+        repeatable("Journal/List", ListJournalRequest.parser(), JournalContent.parser(), ADMIN);
+    Method<JournalContent, JournalContent> SHARE =
+        repeatable("Journal/Share", JournalContent.parser(), JournalContent.parser(), NODE);
+    Method<JournalPart, JournalContent> NOTE =
+        repeatable("Journal/Note", JournalPart.parser(), JournalContent.parser(), OWN_RULE);
   }
 
   /** Reports the health and the events of a node. */

@@ -53,6 +53,7 @@ public final class RangeDelete {
   private volatile boolean mayHaveDeletedMore;
   private volatile int clustersLeftAtStart;
   private volatile boolean isAtomic;
+  private DeleteRangeRequest.Step origin = DeleteRangeRequest.Step.getDefaultInstance();
 
   /** A call that completes {@code result} with its count, and stops if that is cancelled. */
   public RangeDelete(KeyValueStore store, CompletableFuture<Long> result) {
@@ -65,6 +66,12 @@ public final class RangeDelete {
     this.clustersLeft = clustersLeft;
     this.store = store;
     this.result = result;
+  }
+
+  /** Names the caller for whom a node deletes. Call it before the start. */
+  public RangeDelete onBehalfOf(String user, boolean isFlush) {
+    origin = DeleteRangeRequest.Step.newBuilder().setForUser(user).setForFlush(isFlush).build();
+    return this;
   }
 
   /** Deletes the keys that a scan of {@code range} would find. */
@@ -92,7 +99,7 @@ public final class RangeDelete {
     }
     ByteString prefix =
         RangeRequests.tagged(request.getPrefix(), request.getFrom(), request.getTo());
-    DeleteRangeRequest.Builder first = request.toBuilder().setPrefix(prefix);
+    DeleteRangeRequest.Builder first = request.toBuilder().setPrefix(prefix).setStep(origin);
     boolean hasTag = KeySlot.hasTag(prefix);
     first.getStepBuilder().setIfUnchanged(true).setKeysMax(hasTag ? 0 : UNTAGGED_KEYS);
     begin(first.build());

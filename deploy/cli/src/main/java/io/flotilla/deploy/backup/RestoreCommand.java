@@ -14,7 +14,9 @@ import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.JournalNotice;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.internal.v1.JournalPart.Action;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -67,6 +69,10 @@ public final class RestoreCommand extends ClientCommand {
     Restore restore = new Restore(client, new ShellSeams(shell()), options);
     if (isDryRun) {
       restore.preview(this::print);
+    } else {
+      JournalNotice notice = notice(client, Action.RESTORE);
+      String detail = "from " + place + to.map(time -> " to " + time).orElse("");
+      restore.observe(keys -> notice.send(options.into(), detail, keys));
     }
     try {
       if (moment.isPresent() && isDryRun) {

@@ -1,7 +1,9 @@
 package io.flotilla.deploy.command;
 
 import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.config.ClientVariables;
+import io.flotilla.internal.v1.JournalPart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,5 +49,10 @@ public abstract class EndpointsCommand extends TlsCommand {
   protected final List<String> endpoints() {
     List<String> named = endpoints.isEmpty() ? ClientVariables.endpoints(shell().env()) : endpoints;
     return named.isEmpty() ? List.of(ENDPOINT_DEFAULT) : named;
+  }
+
+  /** A notice that this command does {@code action} to the cluster of {@code client}. */
+  protected final JournalNotice notice(FlotillaClient client, JournalPart.Action action) {
+    return new JournalNotice(client, endpoints(), tls(), shell(), action);
   }
 }

@@ -25,7 +25,9 @@ public final class CtlCommand extends FlotillaCommand {
     CommandLine line = new CommandLine(new CtlCommand(shell));
     List<Object> commands =
         List.of(
+            new HealthCommand(shell),
             new StatusCommand(shell),
+            new EventsCommand(shell),
             new CommandLine(new NodesCommand(shell)).addSubcommand(new ForgetNodeCommand(shell)),
             new CommandLine(new PlacementCommand(shell))
                 .addSubcommand(new EnablePlacementCommand(shell))

@@ -2,6 +2,7 @@ package io.flotilla.deploy.ctl;
 
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ClientCommand;
@@ -49,10 +50,36 @@ abstract class ListingCommand extends ClientCommand {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       NodeReports reports =
           Await.end(new MonitorClient(rpc, MonitorClient.TIMEOUT).reports(endpoints()));
-      boolean isInitialized =
-          reports.byAddress().values().stream().anyMatch(node -> !node.getCluster().isEmpty());
-      return isInitialized ? new ClusterHealth(reports).summary() : "";
+      return isInitialized(reports) ? new ClusterHealth(reports).summary() : "";
     }
+  }
+
+  /** The reports of all nodes that answer, of which at least one belongs to a cluster. */
+  final NodeReports reports(MonitorClient monitor) {
+    NodeReports reports = Await.end(monitor.reports(endpoints()));
+    if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
+      throw FlotillaException.denied(monitor.denial().orElseThrow());
+    }
+    if (reports.byAddress().isEmpty()) {
+      // The client names the cause, such as a refused certificate.
+      try (FlotillaClient client = FlotillaClient.connect(config())) {
+        await(client.withDeadline(MonitorClient.TIMEOUT).admin().status());
+      }
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE, "no node reports at %s", String.join(",", endpoints()));
+    }
+    if (!isInitialized(reports)) {
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE,
+          "no node that answers serves a cluster yet; node %d: %s",
+          reports.byNode().firstKey(),
+          reports.byNode().values().iterator().next().getNotReady());
+    }
+    return reports;
+  }
+
+  private static boolean isInitialized(NodeReports reports) {
+    return reports.byAddress().values().stream().anyMatch(node -> !node.getCluster().isEmpty());
   }
 
   final void print(Table table) throws IOException {

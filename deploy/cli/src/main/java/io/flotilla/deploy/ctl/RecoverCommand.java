@@ -1,5 +1,6 @@
 package io.flotilla.deploy.ctl;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
@@ -12,8 +13,10 @@ import io.flotilla.deploy.backup.RecoveryDirectory;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.JournalNotice;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.internal.v1.JournalPart.Action;
 import io.flotilla.shardkv.recovery.Prospect;
 import io.flotilla.shardkv.recovery.Recovery;
 import io.flotilla.shardkv.recovery.RecoveryException;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -85,7 +89,7 @@ final class RecoverCommand extends ListingCommand {
               client,
               new ClientSeams(loop, rpc, new SplittableRandom()),
               call -> Await.end(call.handle((result, failure) -> true)));
-      Recovery recovery = new Recovery(seams, new Output());
+      Recovery recovery = new Recovery(seams, new Output(notice(client, Action.RECOVER)));
       return force.isEmpty()
           ? list(recovery.prospects())
           : finish(client, order, recovery.run(order));
@@ -196,6 +200,18 @@ final class RecoverCommand extends ListingCommand {
   }
 
   private final class Output implements RecoveryListener {
+    private final JournalNotice notice;
+
+    Output(JournalNotice notice) {
+      this.notice = notice;
+    }
+
+    @Override
+    public void evacuating(List<Integer> gids, int shards, long records) {
+      String detail = shards + " shards of the groups " + gids;
+      notice.send(ByteString.EMPTY, detail, OptionalLong.of(records));
+    }
+
     @Override
     public void say(String line) {
       shell().say("%s", line);

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.ctl;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.runtime.ThreadEventLoop;
@@ -16,6 +17,7 @@ import io.flotilla.deploy.command.EndpointsCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.internal.v1.JournalPart.Action;
 import io.flotilla.internal.v1.OrdersReport;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.rebuild.RebuildFailure;
@@ -26,6 +28,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
@@ -80,7 +83,7 @@ final class RecoverControllerCommand extends EndpointsCommand {
       return Exit.NO;
     }
     List<String> addresses = seats.stream().map(NodeAddress::client).toList();
-    awaitLeader(addresses);
+    awaitLeader(addresses, "the controller is rebuilt " + where);
     List<String> named = seats.stream().map(seat -> seat.node() + "=" + seat.client()).toList();
     out.println("the controller runs " + where + "; set 'controllers' to " + list(named));
     OrdersReport orders = plan.state().orders();
@@ -119,11 +122,13 @@ final class RecoverControllerCommand extends EndpointsCommand {
     }
   }
 
-  private void awaitLeader(List<String> addresses) {
+  private void awaitLeader(List<String> addresses, String result) {
     try (FlotillaClient client =
         FlotillaClient.connect(
             ClientConfig.of(addresses).withTls(tls()).withDeadline(timeout()).withoutFollowing())) {
       Await.end(client.admin().query(-1));
+      notice(client, Action.RECOVER_CONTROLLER)
+          .send(ByteString.EMPTY, result, OptionalLong.empty());
     } catch (FlotillaException silent) {
       throw CommandFailure.of(
           Exit.UNKNOWN, "the new controller has no leader yet; see flotilla ctl status");

@@ -11,6 +11,7 @@
  * ├ WaitOption                                --wait, and its polling
  * ├ CompactCommand, Compaction                free space now; one node's part of that
  * ├ StopCalls                                 asks a node before or after its stop
+ * ├ HealthCommand, EventsCommand              ask the nodes, and need no leader
  * ├ BundleCommand, Bundle                     collect diagnostics
  * └ RecoverCommand, RecoverControllerCommand  after a lost majority
  * ShardNumber                                 a shard as an argument

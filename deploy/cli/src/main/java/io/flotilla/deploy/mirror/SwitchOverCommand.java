@@ -1,13 +1,16 @@
 package io.flotilla.deploy.mirror;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.MirrorSetting;
 import io.flotilla.copies.mirror.SwitchOver;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.internal.v1.JournalPart.Action;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,22 +31,28 @@ public final class SwitchOverCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient standby) {
     try (FlotillaClient primary = pair.connect(shell(), timeout())) {
-      return StandbyRun.toEnd(
-          "switch-over",
-          "ctl switch-over",
-          loop -> {
-            MirrorSetting setting =
-                new MirrorSetting(
-                    primary,
-                    standby,
-                    loop,
-                    System::currentTimeMillis,
-                    Duration.ZERO,
-                    pair.withUsers(),
-                    Optional.empty(),
-                    new Notices(shell()));
-            return new SwitchOver(setting).run().thenApply(done -> Exit.DONE);
-          });
+      int exit =
+          StandbyRun.toEnd(
+              "switch-over",
+              "ctl switch-over",
+              loop -> {
+                MirrorSetting setting =
+                    new MirrorSetting(
+                        primary,
+                        standby,
+                        loop,
+                        System::currentTimeMillis,
+                        Duration.ZERO,
+                        pair.withUsers(),
+                        Optional.empty(),
+                        new Notices(shell()));
+                return new SwitchOver(setting).run().thenApply(done -> Exit.DONE);
+              });
+      if (exit == Exit.DONE) {
+        notice(standby, Action.SWITCH_OVER)
+            .send(ByteString.EMPTY, "this cluster is the primary now", OptionalLong.empty());
+      }
+      return exit;
     }
   }
 }

@@ -67,19 +67,27 @@ final class MonitoringTest {
     start(1);
     await(1, "/readyz", "503", "not initialized");
     await(1, "/api/health", "503", "node 1 is not ready: not initialized");
+    assertThat(run("ctl", "health").err()).contains("not initialized");
     start(2);
     start(3);
     cluster.initialize();
     await(1, "/api/health", "200", "\"status\":\"ok\"");
     changesAreLogged();
     await(1, "/metrics", "200", "flotilla_backup_timestamp_seconds 0.0");
+    assertThat(run("ctl", "health").out()).contains("no backup of this cluster is known");
     run("ctl", "backup", dir.resolve("backup").toString()).succeeded();
     await(1, "/api/events", "200", "a backup was taken");
     assertThat(get(1, "/metrics")).containsPattern("\nflotilla_backup_timestamp_seconds [1-9]");
+    aMistakeIsListedAndUndone();
 
     nodes.get(3).close();
     await(1, "/api/health", "200", "\"status\":\"degraded\"", "\"nodes_down\":[3]");
     await(1, "/readyz", "200");
+    CommandResult degraded = run("ctl", "health");
+    assertThat(degraded.exit()).isOne();
+    assertThat(degraded.out())
+        .startsWith("degraded: 2 of 3 nodes answer, 1 of 1 groups serve, the last backup is")
+        .contains("warning: node 3 (", "flotilla ctl drain 3");
     nodes.get(2).close();
     await(1, "/api/health", "503", "\"groups_without_majority\":[0,1]", "\"shards_unavailable\":4");
     await(1, "/readyz", "503", "none of its groups");
@@ -99,6 +107,11 @@ final class MonitoringTest {
     CommandResult status = run("ctl", "status", "--timeout", "1s");
     assertThat(status.exit()).isEqualTo(3);
     assertThat(status.err()).hasLineCount(1).contains("node 2 (", "node 3 (", "does not answer");
+    CommandResult health = run("ctl", "health", "--timeout", "2s");
+    assertThat(health.exit()).isEqualTo(3);
+    assertThat(health.out().lines().skip(1).findFirst().orElseThrow())
+        .startsWith("critical: the controller has no majority");
+    assertThat(run("ctl", "events").out()).contains("delete-range", "restore");
     theBundleHasTheSurvivor();
 
     start(2);
@@ -128,6 +141,7 @@ final class MonitoringTest {
     run("ctl", "transfer-leader", "1", "2").succeeded();
     run("ctl", "transfer-leader", "1", "1").succeeded();
     run("put", "private-key", "private-value").succeeded();
+    run("put", "<a>\u001b1", "x").succeeded();
     await(
         3,
         "/api/events",
@@ -136,6 +150,21 @@ final class MonitoringTest {
         "group 2 has left\",\"seen_by\":[1,2,3]",
         "node 2 transfers the leadership of group 1 to node 1",
         "node 2 leads group 1");
+  }
+
+  private void aMistakeIsListedAndUndone() throws Exception {
+    run("delete", "--prefix", "<a>\u001b").succeeded();
+    String backup = dir.resolve("backup").toString();
+    run("ctl", "restore", backup, "--prefix", "<a>", "--only-missing").succeeded();
+
+    assertThat(run("ctl", "events").out())
+        .hasLineCount(3)
+        .containsPattern(
+            "Z +delete-range +- +1 +prefix <a>\\\\x1b\n.*Z +restore +- +1 +prefix <a>;");
+    assertThat(run("ctl", "events", "-o", "json").out()).contains("\"keys\":1,\"exact\":true");
+    await(1, "/api/events", "200", "1 keys, prefix <a><U+001B>");
+    assertThat(Files.readString(cluster.nodeDir(1).resolve("logs/audit.log")))
+        .contains("\"action\":\"delete-range\"", "\"detail\":\"1 keys\"");
   }
 
   private void theBundleHasTheSurvivor() throws IOException {
@@ -154,7 +183,7 @@ final class MonitoringTest {
     assertThat(parts.get("events.txt")).contains("WARN link");
     assertThat(parts.get("node-1/config.txt")).contains("node.id=1");
     assertThat(parts.get("node-1/metrics.txt"))
-        .contains("flotilla_shard_write_seconds_count 1", "jvm_memory_used_bytes");
+        .contains("flotilla_shard_write_seconds_count", "jvm_memory_used_bytes");
     assertThat(parts.get("node-1/slow.log")).contains("op=put group=1", "result=ok", "quorum_ms=");
     assertThat(parts.values()).noneMatch(text -> text.contains("private-"));
   }

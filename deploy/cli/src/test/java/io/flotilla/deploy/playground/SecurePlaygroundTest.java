@@ -12,6 +12,8 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.client.request.RangeDelete;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.internal.v1.RegisterRequest;
@@ -76,6 +78,24 @@ final class SecurePlaygroundTest {
     }
     assertThat(run("get", "k", "--cert=" + admin.cert(), "--key=" + admin.key())).isEqualTo("0 v");
     assertThat(run("get", "k")).startsWith("2 ").contains("give --cert").hasLineCount(1);
+  }
+
+  @Test
+  void aRangeDeleteIsListedUnderItsCallerWhateverNameItGives() {
+    TlsFiles admin = certificates.ofAdmin();
+    ClientConfig config =
+        ClientConfig.of(layout.endpoints()).withTls(admin.ca(), admin.cert(), admin.key());
+    ByteString key = ByteString.copyFromUtf8("{gone}");
+    try (FlotillaClient client =
+        FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(1)))) {
+      client.put(key, key).join();
+      new RangeDelete(client, new CompletableFuture<>())
+          .onBehalfOf("user:other", true)
+          .start(Range.prefix(key))
+          .join();
+    }
+    assertThat(run("ctl", "events", "--cert=" + admin.cert(), "--key=" + admin.key()))
+        .containsPattern("delete-range +user:admin +1 +prefix \\{gone}");
   }
 
   @Test

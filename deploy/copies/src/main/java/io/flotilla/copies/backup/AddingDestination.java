@@ -48,6 +48,11 @@ final class AddingDestination implements Destination {
   }
 
   @Override
+  public long touched(long records) {
+    return isOnlyMissing ? added.get() : records;
+  }
+
+  @Override
   public String unfinished() {
     return isOnlyMissing
         ? "some keys may be missing still, so repeat the command"

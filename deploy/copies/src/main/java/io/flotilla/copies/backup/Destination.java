@@ -34,6 +34,11 @@ interface Destination {
   /** Completes the restore. */
   void end();
 
+  /** How many keys a complete restore of so many records has written or deleted. */
+  default long touched(long records) {
+    return records;
+  }
+
   /** The state in which a failure has left the cluster, and what to do. */
   String unfinished();
 

@@ -52,6 +52,11 @@ final class PrefixDestination implements Destination {
   }
 
   @Override
+  public long touched(long records) {
+    return records + deleted;
+  }
+
+  @Override
   public String unfinished() {
     return "the prefix may be restored in part, so repeat the command";
   }

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Checks a backup, and then writes its records into a {@link Destination}. One thread. */
@@ -32,6 +34,7 @@ public final class Restore {
   private final AtomicLong expired = new AtomicLong();
   private final LiveDeadlines live = new LiveDeadlines();
   private Optional<BiConsumer<Preview.Effect, ByteString>> preview = Optional.empty();
+  private Consumer<OptionalLong> recorder = keys -> {};
 
   /** What happens to the keys of the cluster. In all modes but the first, it keeps serving. */
   public enum Mode {
@@ -108,6 +111,11 @@ public final class Restore {
     preview = Optional.of(listener);
   }
 
+  /** Tells {@code listener} before the first write, and at the end how many keys were touched. */
+  public void observe(Consumer<OptionalLong> listener) {
+    recorder = listener;
+  }
+
   /** Restores a series to the last cut before a moment, and returns that cut. */
   public Cut to(Moment moment, Place series) throws IOException {
     Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
@@ -136,16 +144,25 @@ public final class Restore {
         backup,
         backup.cut().map(cut -> " of " + cut.time()).orElse(""));
     flaw.ifPresent(what -> seams.warn(backup + ": " + what));
+    recorder.accept(OptionalLong.empty());
     try {
       destination.begin();
       // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
       if (options.mode() == Mode.REPLACE) {
         live.read(client, seams, options.prefix());
       }
-      if (load(backup, changes, destination) == 0) {
+      long records = load(backup, changes, destination);
+      if (records == 0) {
         refuseEmpty(backup);
       }
-      destination.end();
+      // The users of a whole cluster come last, and may lock this command out.
+      if (options.mode() == Mode.CLUSTER) {
+        recorder.accept(OptionalLong.of(records));
+        destination.end();
+      } else {
+        destination.end();
+        recorder.accept(OptionalLong.of(destination.touched(records)));
+      }
     } catch (FlotillaException | IOException failure) {
       if (preview.isPresent()) {
         seams.warn(destination.unfinished());

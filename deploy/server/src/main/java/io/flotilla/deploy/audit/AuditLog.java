@@ -46,7 +46,12 @@ public final class AuditLog {
 
   /** Records the end of a permitted action. The entry is built on the file's thread. */
   public synchronized void record(Supplier<AuditEntry> entry) {
-    if (!write(entry)) {
+    record(clock.instant(), entry);
+  }
+
+  /** The same, with the time at which the action began. */
+  public synchronized void record(Instant time, Supplier<AuditEntry> entry) {
+    if (!write(time, entry)) {
       omit();
     }
   }
@@ -69,14 +74,14 @@ public final class AuditLog {
     kinds.clear();
     sources.clear();
     long count = omitted;
-    if (count > 0 && write(() -> AuditEntry.ofNode(node, "omit", "lines: " + count))) {
+    if (count > 0
+        && write(clock.instant(), () -> AuditEntry.ofNode(node, "omit", "lines: " + count))) {
       omitted = 0;
     }
   }
 
-  private boolean write(Supplier<AuditEntry> entry) {
-    Instant now = clock.instant();
-    return file.test(() -> entry.get().line(now, node));
+  private boolean write(Instant time, Supplier<AuditEntry> entry) {
+    return file.test(() -> entry.get().line(time, node));
   }
 
   private void omit() {

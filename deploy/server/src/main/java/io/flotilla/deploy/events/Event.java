@@ -35,7 +35,8 @@ public record Event(Instant time, Level level, Kind kind, String text) {
     MOVE,
     DRAIN,
     GROUP,
-    CLUSTER;
+    CLUSTER,
+    DRASTIC;
 
     /** The name in logs and JSON. */
     public String label() {

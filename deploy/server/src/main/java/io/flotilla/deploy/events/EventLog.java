@@ -52,13 +52,18 @@ public final class EventLog {
   /** Records a normal change. */
   @FormatMethod
   public void info(Kind kind, String format, Object... arguments) {
-    add(Level.INFO, kind, String.format(Locale.ROOT, format, arguments));
+    add(clock.instant(), Level.INFO, kind, String.format(Locale.ROOT, format, arguments));
   }
 
   /** Records a fault. */
   @FormatMethod
   public void warn(Kind kind, String format, Object... arguments) {
-    add(Level.WARN, kind, String.format(Locale.ROOT, format, arguments));
+    add(clock.instant(), Level.WARN, kind, String.format(Locale.ROOT, format, arguments));
+  }
+
+  /** Records a drastic operation, at the time when it began. */
+  public void drastic(Instant began, String text) {
+    add(began, Level.INFO, Kind.DRASTIC, text);
   }
 
   /** The newest lines of each kind, in the order they were written. */
@@ -90,10 +95,10 @@ public final class EventLog {
         });
   }
 
-  private synchronized void add(Level level, Kind kind, String text) {
+  private synchronized void add(Instant time, Level level, Kind kind, String text) {
     tick();
     if (++historyOf(kind).inWindow <= LINES_PER_WINDOW) {
-      write(new Event(clock.instant(), level, kind, text));
+      write(new Event(time, level, kind, text));
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** The events of several nodes in order of time. An event that several nodes saw appears once. */
@@ -53,6 +54,11 @@ public final class Timeline implements JsonText {
     return rows.stream()
         .map(row -> row.event().line() + " (seen by " + row.nodes() + ")\n")
         .collect(Collectors.joining());
+  }
+
+  /** Passes each event on with the nodes that saw it, oldest first. */
+  public void forEach(BiConsumer<Event, List<Integer>> action) {
+    rows.forEach(row -> action.accept(row.event(), List.copyOf(row.nodes())));
   }
 
   @Override

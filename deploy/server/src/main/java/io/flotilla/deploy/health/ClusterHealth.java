@@ -2,6 +2,7 @@ package io.flotilla.deploy.health;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.deploy.events.Event;
+import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
@@ -9,6 +10,7 @@ import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.GroupId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /** The verdict on a cluster and its reasons: the body of {@code /api/health}. Pure. */
@@ -26,11 +29,19 @@ public final class ClusterHealth implements JsonText {
 
   private static final int SUMMARY_PROBLEMS_MAX = 4;
 
+  static final String MAKE_ROOM =
+      "grow the volume, add a node, or delete data that you find with: flotilla ctl usage";
+  private static final String SEE_EVENTS = "flotilla ctl events --all";
+  private static final String SET_CLOCK = "correct the clock; timedatectl shows whether NTP works";
+  private static final String RENEW =
+      "issue new files with flotilla certs, and copy them over the old ones";
+
   private final SortedMap<Integer, NodeHealth> nodes;
   private final SortedMap<Integer, String> down = new TreeMap<>();
   private final Set<Integer> outdated = new TreeSet<>();
   private final List<GroupHealth> groups = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
+  private final List<Problem> remedies = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final int shardsWithoutOwner;
 
@@ -75,7 +86,11 @@ public final class ClusterHealth implements JsonText {
       problems.add("this node is not ready: " + notReady);
     }
     down.forEach(
-        (node, address) -> problems.add("node " + node + " (" + address + ") does not answer"));
+        (node, address) ->
+            add(
+                Urgency.WARNING,
+                "node " + node + " (" + address + ") does not answer",
+                "start it; if it is lost for good: flotilla ctl drain " + node));
     nodes.values().forEach(this::addProblems);
     addGroupProblems();
   }
@@ -98,6 +113,16 @@ public final class ClusterHealth implements JsonText {
     return more > 0
         ? String.join("; ", problems.subList(0, SUMMARY_PROBLEMS_MAX)) + "; and " + more + " more"
         : String.join("; ", problems);
+  }
+
+  /** The problems and warnings with their remedies. Groups with the same fault share a line. */
+  List<Problem> remedies() {
+    return remedies;
+  }
+
+  /** Whether the controller can answer. */
+  public boolean hasController() {
+    return groups.stream().anyMatch(group -> group.gid() == 0 && group.isAvailable());
   }
 
   List<GroupHealth> groups() {
@@ -160,44 +185,57 @@ public final class ClusterHealth implements JsonText {
     }
   }
 
+  private void add(Urgency urgency, String text, String remedy) {
+    problems.add(text);
+    remedies.add(new Problem(urgency, text, remedy));
+  }
+
   private void addProblems(NodeHealth report) {
     String node = "node " + report.getNode();
     for (int peer : report.getLinksDownList()) {
       if (!down.containsKey(peer)) {
-        problems.add("the link from " + node + " to node " + peer + " is down");
+        add(
+            Urgency.WARNING,
+            "the link from " + node + " to node " + peer + " is down",
+            "check the firewall for the peer addresses in: flotilla ctl nodes");
       }
     }
     if (!report.getNotReady().isEmpty()) {
-      problems.add(node + " is not ready: " + report.getNotReady());
+      add(Urgency.WARNING, node + " is not ready: " + report.getNotReady(), SEE_EVENTS);
     }
     if (!report.getNoSpace().isEmpty()) {
-      problems.add(report.getNoSpace());
+      add(Urgency.CRITICAL, report.getNoSpace(), MAKE_ROOM);
     } else if (report.getDiskFull()) {
-      problems.add("the disk of " + node + " is full");
+      add(Urgency.CRITICAL, "the disk of " + node + " is full", MAKE_ROOM);
     }
     report.getReplicasList().stream()
         .map(ReplicaStatus::getStalled)
         .filter(words -> !words.isEmpty())
         .findFirst()
-        .ifPresent(problems::add);
+        .ifPresent(words -> add(Urgency.WARNING, words, MAKE_ROOM));
     if (report.getClockStepMs() > 0) {
-      problems.add(
-          "the clock of "
-              + node
-              + " has jumped ahead by "
-              + report.getClockStepMs() / 1_000
-              + " s");
+      long seconds = report.getClockStepMs() / 1_000;
+      add(
+          Urgency.WARNING,
+          "the clock of " + node + " has jumped ahead by " + seconds + " s",
+          SET_CLOCK);
     }
     if (report.getTimeAheadMs() > 0) {
-      problems.add(
-          "a shard's time is "
-              + report.getTimeAheadMs() / 1_000
-              + " s ahead of the clock of "
-              + node);
+      long seconds = report.getTimeAheadMs() / 1_000;
+      add(
+          Urgency.WARNING,
+          "a shard's time is " + seconds + " s ahead of the clock of " + node,
+          SET_CLOCK);
     }
-    report.getWarningsList().forEach(line -> warnings.add(node + ": " + line));
+    for (String line : report.getWarningsList()) {
+      warnings.add(node + ": " + line);
+      remedies.add(new Problem(Urgency.WARNING, node + ": " + line, RENEW));
+    }
     if (report.getDiskSlow()) {
-      problems.add("the disk of " + node + " is slow");
+      add(
+          Urgency.WARNING,
+          "the disk of " + node + " is slow",
+          "check the disk, or: flotilla ctl drain " + report.getNode());
     }
   }
 
@@ -205,25 +243,59 @@ public final class ClusterHealth implements JsonText {
     if (nodes.isEmpty()) {
       problems.add("no node gave a report");
     }
-    addProblem(group -> !group.hasMajority(), group -> "has no majority" + missing(group));
-    addProblem(group -> group.hasMajority() && !group.hasLeader(), group -> "has no leader");
+    addProblem(
+        group -> !group.hasMajority(),
+        group -> "has no majority" + missing(group),
+        Urgency.CRITICAL,
+        gid ->
+            "start or repair those nodes; if they are lost for good: flotilla ctl "
+                + (gid == 0 ? "recover-controller" : "recover"));
+    addProblem(
+        group -> group.hasMajority() && !group.hasLeader(),
+        group -> "has no leader",
+        Urgency.CRITICAL,
+        gid -> "an election takes seconds; if it lasts: " + SEE_EVENTS);
     addProblem(
         group -> !group.diverged().isEmpty(),
-        group -> "has replicas that differ, on nodes " + group.diverged());
-    addProblem(ClusterHealth::isDegraded, group -> "is degraded" + missing(group));
+        group -> "has replicas that differ, on nodes " + group.diverged(),
+        Urgency.CRITICAL,
+        gid -> "flotilla ctl verify");
+    addProblem(
+        ClusterHealth::isDegraded,
+        group -> "is degraded" + missing(group),
+        Urgency.WARNING,
+        gid -> "stop no other node, and follow the repair with: flotilla ctl placement");
     if (shardsWithoutOwner > 0) {
-      problems.add(shardsWithoutOwner + " shards belong to no group");
+      add(
+          Urgency.CRITICAL,
+          shardsWithoutOwner + " shards belong to no group",
+          "flotilla ctl placement enable");
     }
   }
 
-  private void addProblem(Predicate<GroupHealth> applies, Function<GroupHealth, String> text) {
+  private void addProblem(
+      Predicate<GroupHealth> applies,
+      Function<GroupHealth, String> text,
+      Urgency urgency,
+      IntFunction<String> remedy) {
     List<GroupHealth> found = groups.stream().filter(applies).toList();
-    found.stream()
-        .limit(GROUP_PROBLEMS_MAX)
-        .forEach(group -> problems.add(Event.groupName(group.gid()) + " " + text.apply(group)));
+    Function<GroupHealth, String> line =
+        group -> Event.groupName(group.gid()) + " " + text.apply(group);
+    found.stream().limit(GROUP_PROBLEMS_MAX).map(line).forEach(problems::add);
     if (found.size() > GROUP_PROBLEMS_MAX) {
       problems.add("and " + (found.size() - GROUP_PROBLEMS_MAX) + " more such groups");
     }
+    Map<List<String>, List<GroupHealth>> alike = new LinkedHashMap<>();
+    for (GroupHealth group : found) {
+      List<String> key = List.of(text.apply(group), remedy.apply(group.gid()));
+      alike.computeIfAbsent(key, any -> new ArrayList<>()).add(group);
+    }
+    alike.forEach(
+        (key, same) -> {
+          int others = same.size() - 1;
+          String more = others == 0 ? "" : " (and " + others + " more like it)";
+          remedies.add(new Problem(urgency, line.apply(same.get(0)) + more, key.get(1)));
+        });
   }
 
   private static String missing(GroupHealth group) {

@@ -1,8 +1,10 @@
 package io.flotilla.deploy.health;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi.Journal;
 import io.flotilla.base.rpc.InternalApi.Monitor;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
@@ -12,7 +14,11 @@ import io.flotilla.internal.v1.BackupTakenRequest;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.EventsRequest;
+import io.flotilla.internal.v1.EventsResponse;
 import io.flotilla.internal.v1.HealthRequest;
+import io.flotilla.internal.v1.JournalContent;
+import io.flotilla.internal.v1.JournalPart;
+import io.flotilla.internal.v1.ListJournalRequest;
 import io.flotilla.internal.v1.NodeHealth;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,21 +54,18 @@ public final class MonitorClient {
 
   /** The newest events of the nodes that gave a report. Never fails. */
   public CompletableFuture<Timeline> events(NodeReports reports) {
-    Map<Integer, List<String>> logs = new ConcurrentHashMap<>();
-    return all(reports.byAddress().entrySet().stream()
-            .map(
-                node ->
-                    ask(node.getKey(), Monitor.EVENTS, EventsRequest.getDefaultInstance())
-                        .thenAccept(
-                            answer ->
-                                answer
-                                    .response()
-                                    .ifPresent(
-                                        events ->
-                                            logs.put(
-                                                node.getValue().getNode(),
-                                                events.getLinesList())))))
-        .thenApply(done -> new Timeline(logs));
+    return askEach(reports, Monitor.EVENTS, EventsRequest.getDefaultInstance())
+        .thenApply(logs -> new Timeline(Maps.transformValues(logs, EventsResponse::getLinesList)));
+  }
+
+  /** The copies of the journal, by the nodes that have one and gave a report. Never fails. */
+  public CompletableFuture<Map<Integer, JournalContent>> journals(NodeReports reports) {
+    return askEach(reports, Journal.LIST, ListJournalRequest.getDefaultInstance());
+  }
+
+  /** Reports a drastic operation. The result is the failure, if the node has not noted it. */
+  public CompletableFuture<Optional<RpcFailure>> note(String address, JournalPart note) {
+    return ask(address, Journal.NOTE, note).thenApply(Caller.Result::failure);
   }
 
   /** The last refusal of the caller's credentials or rights, if any. */
@@ -80,6 +83,19 @@ public final class MonitorClient {
   public CompletableFuture<Boolean> backupTaken(String address, BackupTakenRequest report) {
     return ask(address, Monitor.BACKUP_TAKEN, report)
         .thenApply(answer -> answer.response().isPresent());
+  }
+
+  private <Q extends MessageLite, R extends MessageLite> CompletableFuture<Map<Integer, R>> askEach(
+      NodeReports reports, Method<Q, R> method, Q request) {
+    Map<Integer, R> answers = new ConcurrentHashMap<>();
+    Map<Integer, String> addresses = reports.addresses();
+    return all(reports.byNode().keySet().stream()
+            .map(
+                node ->
+                    ask(addresses.getOrDefault(node, ""), method, request)
+                        .thenAccept(
+                            answer -> answer.response().ifPresent(got -> answers.put(node, got)))))
+        .thenApply(done -> answers);
   }
 
   private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> calls) {

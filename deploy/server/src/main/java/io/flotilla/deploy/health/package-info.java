@@ -3,6 +3,7 @@
  *
  * <p>{@code MonitorClient} asks every node and collects the answers in {@code NodeReports}. {@code
  * ClusterHealth} judges them, with {@code GroupHealth} for each group. {@code StopCheck} says
- * whether one node may stop.
+ * whether one node may stop. {@code Checkup} adds backups, roles, space and upgrades, and gives
+ * each {@code Problem} a remedy.
  */
 package io.flotilla.deploy.health;

@@ -45,6 +45,10 @@ record HealthReporter(
     data.map(DataNode::time)
         .ifPresent(
             time -> report.setClockStepMs(time.stepMillis()).setTimeAheadMs(time.aheadMillis()));
+    data.map(running -> running.recorder().copies())
+        .ifPresent(
+            copies ->
+                report.setBackupMs(copies.backupMillis()).setArchiveMs(copies.archiveMillis()));
     Set<GroupId> damaged = new TreeSet<>(host.suspects());
     for (GroupId group : host.groups()) {
       report.addReplicas(replica(group).setDamaged(damaged.contains(group)));

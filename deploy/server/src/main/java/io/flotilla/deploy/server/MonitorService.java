@@ -14,10 +14,12 @@ import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.internal.v1.BackupTakenResponse;
 import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.EventsResponse;
+import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.NodeHealth;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /** Answers the Monitor service of the client port, also before the node belongs to a cluster. */
@@ -28,6 +30,7 @@ final class MonitorService implements AutoCloseable {
 
   /**
    * @param health is called on {@code loop} with the caller's map version
+   * @param onBackup gets the time of each reported backup or archived cut, on any thread
    */
   void bind(
       RpcServer server,
@@ -35,7 +38,8 @@ final class MonitorService implements AutoCloseable {
       LongFunction<NodeHealth> health,
       EventLog events,
       BundleFiles files,
-      Meter meter) {
+      Meter meter,
+      Consumer<JournalContent> onBackup) {
     new LoopServer(loop, server)
         .answer(Monitor.HEALTH, request -> health.apply(request.getKnownMapVersion()));
     bindOffLoop(
@@ -55,8 +59,10 @@ final class MonitorService implements AutoCloseable {
                     : request.getBackupCutMs();
             meter.gauge("flotilla_backup_timestamp_seconds", heldMillis / 1e3);
             events.info(Kind.CLUSTER, "a backup was taken");
+            onBackup.accept(JournalContent.newBuilder().setBackupMs(heldMillis).build());
           } else {
             meter.gauge("flotilla_backup_archive_timestamp_seconds", cutMillis / 1e3);
+            onBackup.accept(JournalContent.newBuilder().setArchiveMs(cutMillis).build());
           }
           reply.answer(BackupTakenResponse.getDefaultInstance());
         });

@@ -1,21 +1,28 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.deploy.audit.AuditLog;
+import io.flotilla.deploy.audit.JournalLines;
 import io.flotilla.deploy.config.ConfigReference;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
+import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.deploy.monitor.NodeMonitor;
 import io.flotilla.deploy.monitor.ProcessFacts;
 import io.flotilla.deploy.monitor.SlowLog;
+import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.journal.JournalEntry;
 import io.flotilla.shardkv.node.DataNode;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -34,6 +41,8 @@ final class Monitoring implements AutoCloseable {
   /** About a thousand events. Reading more would delay the start. */
   private static final int HISTORY_BYTES = 96 << 10;
 
+  private static final long MEASURE_NANOS = 5_000_000_000L;
+
   private final ServerConfig config;
   private final Path logs;
   private final LineLog eventFile;
@@ -45,6 +54,8 @@ final class Monitoring implements AutoCloseable {
   private final MonitorService service = new MonitorService();
   private volatile Optional<NodeMonitor> monitor = Optional.empty();
   private Consumer<Boolean> onReadiness = isReady -> {};
+  private Consumer<JournalEntry> entries = entry -> {};
+  private volatile NodeHealth disk = NodeHealth.getDefaultInstance();
   private volatile String notServing = "recovering its log";
 
   /** Reads the earlier events. Nothing is written before the first new one. */
@@ -64,7 +75,9 @@ final class Monitoring implements AutoCloseable {
   }
 
   /** Registers the metrics of the process and binds the Monitor service. */
-  void expose(Seams seams, PrometheusRegistry registry) {
+  void expose(Seams seams, PrometheusRegistry registry, AuditLog audit) {
+    entries = new JournalLines(events, audit);
+    seams.fileLoop().execute(() -> measureDisk(seams));
     SystemMetrics.register(registry, config, seams.disk(), () -> notReady().isEmpty());
     StopService stops = new StopService(seams.loop());
     stops.bind(seams, config.controllers().keySet());
@@ -74,7 +87,31 @@ final class Monitoring implements AutoCloseable {
         version -> report(version).toBuilder().setStopReserved(stops.isReserved()).build(),
         events,
         new BundleFiles(logs, ConfigReference.effective(config), registry),
-        seams.meter());
+        seams.meter(),
+        times -> seams.loop().execute(() -> share(seams, times)));
+  }
+
+  /** The data nodes keep the times of backups through restarts. One that misses this asks later. */
+  private void share(Seams seams, JournalContent times) {
+    for (String address : report(0).getTopology().getNodesMap().values()) {
+      var unused =
+          Caller.direct(seams.rpc())
+              .whenConnected()
+              .ask(address, InternalApi.Journal.SHARE, times, MonitorClient.TIMEOUT.toNanos());
+    }
+  }
+
+  /** On the file loop, because a report must not wait for the disk. */
+  private void measureDisk(Seams seams) {
+    double free = SystemMetrics.freeBytes(seams.disk());
+    if (!Double.isNaN(free)) {
+      disk =
+          NodeHealth.newBuilder()
+              .setDiskAvailableBytes(Math.max(0, (long) free))
+              .setDiskSizeBytes(SystemMetrics.sizeBytes(config))
+              .build();
+    }
+    seams.fileLoop().schedule(MEASURE_NANOS, () -> measureDisk(seams));
   }
 
   /** The role that watches the given ones; it must start after them. */
@@ -87,6 +124,7 @@ final class Monitoring implements AutoCloseable {
         data.ifPresent(
             running ->
                 running.operations().stats().reportSlow(config.slowOperationNanos(), slowLog));
+        data.ifPresent(running -> running.recorder().onEntry(entries));
         NodeMonitor started = new NodeMonitor(node, controller, data, process, events);
         monitor = Optional.of(started);
         notServing = "";
@@ -150,6 +188,7 @@ final class Monitoring implements AutoCloseable {
     return monitor
         .map(running -> running.report(knownMapVersion))
         .orElseGet(this::reportWithoutRoles)
+        .mergeFrom(disk)
         .setNode(config.node())
         .setProcess(first == config.node() ? 0 : first)
         .setNotReady(notReady())

@@ -242,7 +242,7 @@ public final class ServerNode implements AutoCloseable {
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
             meter);
-    monitoring.expose(seams, registry);
+    monitoring.expose(seams, registry, security.audit());
     NodeConfig told =
         new NodeConfig(
                 config.node(),

@@ -13,7 +13,6 @@ import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.io.File;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
@@ -24,8 +23,6 @@ final class SystemMetrics {
 
   static void register(
       PrometheusRegistry registry, ServerConfig config, Disk disk, BooleanSupplier isReady) {
-    File volume = config.dir().toFile();
-    long limit = config.diskBytes() == 0 ? Long.MAX_VALUE : config.diskBytes();
     gauge(
         registry,
         "flotilla_node_ready",
@@ -35,7 +32,7 @@ final class SystemMetrics {
         registry,
         "flotilla_disk_size_bytes",
         "Size of the volume of the data directory, or limits.disk if that is less.",
-        () -> (double) Math.min(limit, volume.getTotalSpace()));
+        () -> (double) sizeBytes(config));
     gauge(
         registry,
         "flotilla_disk_available_bytes",
@@ -53,7 +50,12 @@ final class SystemMetrics {
     registry.register(lazy);
   }
 
-  private static double freeBytes(Disk disk) {
+  static long sizeBytes(ServerConfig config) {
+    long limit = config.diskBytes() == 0 ? Long.MAX_VALUE : config.diskBytes();
+    return Math.min(limit, config.dir().toFile().getTotalSpace());
+  }
+
+  static double freeBytes(Disk disk) {
     try {
       return (double) disk.freeSpace();
     } catch (DiskException unknown) {

@@ -23,6 +23,8 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   /** The status matters most when a group is down, so it does not wait long for shard 0. */
   private static final Duration LOOK_MAX = Duration.ofSeconds(2);
 
+  private static final Duration LAG_MAX = Duration.ofMinutes(1);
+
   /** Empty if the cluster takes all writes, or does not say. The future never fails. */
   public static CompletableFuture<Optional<ReservedStatus>> ask(
       FlotillaClient client, StatusResponse status) {
@@ -36,9 +38,19 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
         .first()
         .handle(
             (first, unknown) ->
-                Optional.ofNullable(first)
-                    .filter(found -> found.getPurpose() != Purpose.PURPOSE_UNSPECIFIED)
-                    .map(found -> new ReservedStatus(found, Instant.now())));
+                Optional.ofNullable(first).flatMap(found -> of(found, Instant.now())));
+  }
+
+  /** Empty if the cluster takes all writes. */
+  public static Optional<ReservedStatus> of(ReservationResponse first, Instant now) {
+    return first.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+        ? Optional.empty()
+        : Optional.of(new ReservedStatus(first, now));
+  }
+
+  /** Whether a standby is in a full copy, or as far behind as its alert allows. */
+  public boolean isBehind() {
+    return isStandby() && moment().plus(LAG_MAX).isBefore(now);
   }
 
   /** One line for an operator. */

@@ -52,6 +52,7 @@ final class BatchConnection implements RpcStream.Listener {
   private final EventLoop loop;
   private final Forwarding forwarding;
   private final OperationStats stats;
+  private final StepObserver observer;
   private final ArrayDeque<Outcome> outbox = new ArrayDeque<>();
 
   /** Scans under way, by call number. Of several with one number, the last can be cancelled. */
@@ -71,7 +72,9 @@ final class BatchConnection implements RpcStream.Listener {
       String cluster,
       EventLoop loop,
       Forwarding forwarding,
-      OperationStats stats) {
+      OperationStats stats,
+      StepObserver observer) {
+    this.observer = observer;
     this.stream = stream;
     this.cluster = cluster;
     this.memory = stream.memory();
@@ -175,8 +178,11 @@ final class BatchConnection implements RpcStream.Listener {
       unanswered++;
       hold(bytes);
       long deadline = Intake.deadline(now, operation.getRemainingNanos());
-      forwarding.execute(
-          new PendingOperation(operation, now, deadline, caller(operation, bytes), stats));
+      Caller caller = caller(operation, bytes);
+      if (operation.hasDeleteRange() || operation.hasReservedStep()) {
+        caller = observer.watch(operation, access, caller);
+      }
+      forwarding.execute(new PendingOperation(operation, now, deadline, caller, stats));
     }
     if (isChecked) {
       access

@@ -51,6 +51,7 @@ public final class KvService {
   private final FlotillaClient scans;
   private final Supplier<Set<Integer>> cutOffPeers;
   private final Forwarding forwarding;
+  private final StepObserver observer;
   private final Leaders leaders = new Leaders();
   private long forwardedBytes;
 
@@ -64,7 +65,9 @@ public final class KvService {
       Rpc rpc,
       Operations operations,
       FlotillaClient scans,
-      Supplier<Set<Integer>> cutOffPeers) {
+      Supplier<Set<Integer>> cutOffPeers,
+      StepObserver observer) {
+    this.observer = observer;
     this.cutOffPeers = cutOffPeers;
     this.cluster = cluster;
     this.loop = loop;
@@ -95,7 +98,7 @@ public final class KvService {
   }
 
   private RpcStream.Listener accept(RpcStream stream) {
-    return new BatchConnection(stream, cluster, loop, forwarding, operations.stats());
+    return new BatchConnection(stream, cluster, loop, forwarding, operations.stats(), observer);
   }
 
   private void unary(Operation.Builder operation, Reply<?> reply) {

@@ -52,7 +52,8 @@ final class PlainDeleteRange {
   private void run(DeleteRangeRequest request, long nanos, Reply<DeleteRangeResponse> reply) {
     running++;
     CompletableFuture<Long> deleted = new CompletableFuture<>();
-    RangeDelete delete = new RangeDelete(client, deleted);
+    RangeDelete delete =
+        new RangeDelete(client, deleted).onBehalfOf(reply.call().access().name(), false);
     Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
     reply.bytes().onCancelled(() -> deleted.cancel(false));
     var unused =

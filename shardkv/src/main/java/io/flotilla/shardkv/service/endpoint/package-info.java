@@ -8,6 +8,7 @@
  * ├ PlainScan                    scans and counts of the whole cluster
  * ├ PlainDeleteRange             drives unary range deletes
  * └ PlainTransact                coordinates unary transactions
+ * StepObserver                   sees the steps of drastic operations
  * ReadResults                    refuses results that have no room
  * </pre>
  */

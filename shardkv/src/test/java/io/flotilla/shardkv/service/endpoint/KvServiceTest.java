@@ -73,7 +73,7 @@ class KvServiceTest {
 
   @BeforeEach
   void serve() {
-    new KvService("c", loop, own, operations, scans, Set::of)
+    new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
         .bind(new LoopServer(loop, simulation.network().server(node, ADDRESS)));
     operations.opened(group.open(operations.room()));
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
@@ -184,7 +184,8 @@ class KvServiceTest {
           @Override
           public void bindStream(String method, StreamHandler handler) {}
         };
-    new KvService("c", loop, own, operations, scans, Set::of).bind(new LoopServer(loop, server));
+    new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
+        .bind(new LoopServer(loop, server));
     group.apply(new KvCommand.BeginExport(group.stamp(2, 0, 2), 9, 1));
     group.apply(new KvCommand.Freeze(group.stamp(2, 0, 2)));
     String put = PublicApi.Kv.PUT.name();

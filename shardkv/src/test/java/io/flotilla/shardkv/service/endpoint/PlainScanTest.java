@@ -65,7 +65,8 @@ class PlainScanTest {
     FlotillaClient scans =
         FlotillaClient.over(
             new ClientSeams(loop, own, node.random("scans")), ClientConfig.of(List.of(ADDRESS)));
-    new KvService("c", loop, own, operations, scans, Set::of).bind(new LoopServer(loop, server));
+    new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
+        .bind(new LoopServer(loop, server));
     for (SoloGroup group : groups) {
       int shard = group.id().gid() - 1;
       operations.opened(group.open());

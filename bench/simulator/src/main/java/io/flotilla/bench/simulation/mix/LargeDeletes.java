@@ -2,14 +2,21 @@ package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.InterceptedRpc;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
+import io.flotilla.internal.v1.JournalContent;
+import io.flotilla.internal.v1.ListJournalRequest;
+import io.flotilla.shardkv.journal.JournalEntry;
+import io.flotilla.sim.SimNode;
 import io.flotilla.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -47,6 +55,7 @@ final class LargeDeletes implements Activity {
   /** The groups that got a step for the fullest shard. */
   private final Set<Integer> groups = new TreeSet<>();
 
+  private final Map<Integer, JournalContent> journals = new TreeMap<>();
   private long endNanos;
   private boolean isDeleting;
 
@@ -135,6 +144,41 @@ final class LargeDeletes implements Activity {
   @Override
   public void finish(Run run) {
     run.await("the large delete has ended", () -> !isDeleting);
+    SimNode machine = run.simulation.node("journal reader");
+    Caller caller = Caller.on(machine.loop("main"), run.simulation.network().rpc(machine));
+    for (ClusterNode node : run.cluster.nodes()) {
+      run.await(
+              caller.ask(
+                  ClusterNode.clientAddress(node.id()),
+                  InternalApi.Journal.LIST,
+                  ListJournalRequest.getDefaultInstance(),
+                  DEADLINE.toNanos()))
+          .response()
+          .ifPresent(journal -> journals.put(node.id(), journal));
+    }
+  }
+
+  /** Faults may cost the journal a part. But it knows of the delete, and invents no keys. */
+  private void judgeJournal(Run run, long removed) {
+    List<JournalEntry> entries =
+        JournalEntry.of(
+                journals.values().stream().flatMap(list -> list.getPartsList().stream()).toList(),
+                journals::containsKey)
+            .stream()
+            .filter(entry -> entry.prefix().equals(prefix) && !entry.isSummary())
+            .toList();
+    for (JournalEntry entry : entries) {
+      long keys = entry.keys().orElseThrow();
+      Check.that(
+          !entry.isExact() || keys <= removed,
+          "journal: %d keys were removed, and it counts %d",
+          removed,
+          keys);
+    }
+    Check.that(
+        removed == 0 || !entries.isEmpty() || journals.size() < run.cluster.nodes().size(),
+        "journal: no node knows of the range delete");
+    run.reached("range delete in the journal", entries.size());
   }
 
   @Override
@@ -158,6 +202,7 @@ final class LargeDeletes implements Activity {
         "range deletes: %d keys were removed, and %d were counted",
         removed,
         counted);
+    judgeJournal(run, removed);
     run.reached("range delete of several steps", removed > SCATTERED_KEYS + STEP_KEYS ? 1 : 0);
     run.reached("range delete beside a move", removed > 0 && groups.size() > 1 ? 1 : 0);
   }

@@ -7,6 +7,7 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
+import io.flotilla.client.request.RangeDelete;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
@@ -86,7 +87,7 @@ final class Keyspace {
                 ByteString.EMPTY,
                 refused -> done.accept(new Census(0).reply()),
                 () -> info(done));
-        default -> flush(request, command.flushedPrefix(request), done);
+        default -> flush(request, command.flushedPrefix(request), access, done);
       }
     } catch (CommandError error) {
       done.accept(error.reply());
@@ -178,7 +179,7 @@ final class Keyspace {
                                 database))));
   }
 
-  private void flush(Request request, ByteString prefix, Consumer<Reply> done) {
+  private void flush(Request request, ByteString prefix, Access access, Consumer<Reply> done) {
     if (request.size() > 2
         || (request.size() == 2 && !List.of("sync", "async").contains(request.keyword(1)))) {
       throw CommandError.syntax();
@@ -189,10 +190,10 @@ final class Keyspace {
           "this would delete every key of the store, and redis.flush-all is false;"
               + " keep a cache in one of the databases 1 to 15, and use FLUSHDB there");
     }
+    RangeDelete delete =
+        new RangeDelete(store.client(), store.loop().newFuture()).onBehalfOf(access.name(), true);
     store.when(
-        prefix.isEmpty()
-            ? store.client().deleteEverything()
-            : store.client().deleteRange(Range.prefix(prefix)),
+        prefix.isEmpty() ? delete.startEverything() : delete.start(Range.prefix(prefix)),
         count -> done.accept(Reply.OK),
         failure -> done.accept(Failures.of(failure)));
   }

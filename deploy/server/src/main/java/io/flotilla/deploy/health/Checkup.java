@@ -1,0 +1,244 @@
+package io.flotilla.deploy.health;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.deploy.health.Problem.Urgency;
+import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.shardctrler.level.UpgradeCheck;
+import io.flotilla.v1.NodesResponse;
+import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.StatusResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * All that needs an operator, in the order of urgency: the faults of {@link ClusterHealth}, and
+ * what is amiss although the cluster serves. The limits are those of the alerts. Pure.
+ */
+public final class Checkup implements JsonText {
+  private static final Duration BACKUP_AGE_MAX = Duration.ofHours(13);
+  private static final Duration ARCHIVE_LAG_MAX = Duration.ofMinutes(10);
+
+  /** After this long, the archive was probably given up. */
+  private static final Duration ARCHIVE_GIVEN_UP = Duration.ofDays(7);
+
+  private static final int FREE_PERCENT_MIN = 15;
+
+  private final NodeReports reports;
+  private final ClusterHealth health;
+  private final Optional<ReservedStatus> reserved;
+  private final Instant now;
+  private final List<Problem> problems = new ArrayList<>();
+
+  /** What the controller has answered. */
+  public record Controller(
+      StatusResponse status, NodesResponse nodes, PlacementResponse placement) {}
+
+  /**
+   * Judges what the nodes and the controller have answered.
+   *
+   * @param role the reservation of shard 0; empty if its group does not say
+   */
+  public Checkup(
+      NodeReports reports,
+      Optional<Controller> controller,
+      Optional<ReservationResponse> role,
+      Instant now) {
+    this.reports = reports;
+    this.health = new ClusterHealth(reports);
+    this.reserved = role.flatMap(first -> ReservedStatus.of(first, now));
+    this.now = now;
+    problems.addAll(health.remedies());
+    reserved.ifPresent(this::checkRole);
+    reports.byNode().values().forEach(this::checkSpace);
+    checkBackups();
+    controller.ifPresent(this::check);
+    if (controller.isEmpty()) {
+      unchecked("the controller does not answer, so placement and upgrades are not checked");
+    }
+    if (role.isEmpty()) {
+      unchecked("shard 0 does not say whether this cluster is a primary");
+    }
+    problems.sort(Comparator.comparing(Problem::urgency));
+  }
+
+  /** The verdict. Notes leave it at {@code OK}. */
+  public ClusterHealth.Status status() {
+    boolean isAmiss = problems.stream().anyMatch(each -> each.urgency() != Urgency.NOTE);
+    return health.status() == ClusterHealth.Status.OK && isAmiss
+        ? ClusterHealth.Status.DEGRADED
+        : health.status();
+  }
+
+  /** The most urgent first. */
+  public List<Problem> problems() {
+    return List.copyOf(problems);
+  }
+
+  /** The verdict and the main facts. */
+  public String line() {
+    int groups = health.groups().size() - 1;
+    return String.format(
+        Locale.ROOT,
+        "%s: %d of %d nodes answer, %d of %d groups serve, %s%s%s",
+        status().label(),
+        reports.addresses().size() - health.nodesDown(),
+        reports.addresses().size(),
+        groups - health.groupsUnavailable() + (health.hasController() ? 0 : 1),
+        groups,
+        backup().map(cut -> "the last backup is " + age(cut) + " old").orElse("no backup"),
+        archive().map(cut -> ", the archive is " + age(cut) + " behind").orElse(""),
+        reserved.map(found -> "; " + found.line()).orElse(""));
+  }
+
+  @Override
+  public void write(JsonGenerator json) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("status", status().label());
+    json.writeStringField("summary", line());
+    json.writeArrayFieldStart("problems");
+    for (Problem problem : problems) {
+      json.writeStartObject();
+      json.writeStringField("urgency", problem.urgency().label());
+      json.writeStringField("text", problem.text());
+      json.writeStringField("remedy", problem.remedy());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    if (backup().isPresent()) {
+      json.writeStringField("backup", backup().get().toString());
+    }
+    if (archive().isPresent()) {
+      json.writeStringField("archive", archive().get().toString());
+    }
+    json.writeEndObject();
+  }
+
+  private void add(Urgency urgency, String text, String remedy) {
+    problems.add(new Problem(urgency, text, remedy));
+  }
+
+  /** Where nothing else explains the silence, it must not pass for health. */
+  private void unchecked(String text) {
+    boolean isExplained = health.status() == ClusterHealth.Status.UNAVAILABLE;
+    add(isExplained ? Urgency.NOTE : Urgency.WARNING, text, "repeat: flotilla ctl health");
+  }
+
+  private void checkRole(ReservedStatus role) {
+    if (role.first().getPurpose() == Purpose.DEMOTED) {
+      add(
+          Urgency.WARNING,
+          role.line(),
+          "make it the standby of its successor with flotilla mirror; without a successor:"
+              + " flotilla ctl promote");
+    } else if (role.first().getPurpose() != Purpose.STANDBY) {
+      add(Urgency.WARNING, role.line(), "if it was interrupted, repeat: flotilla ctl restore");
+    } else if (role.isBehind()) {
+      add(Urgency.WARNING, role.line(), "read the output of flotilla mirror, or start it");
+    }
+  }
+
+  private void checkSpace(NodeHealth node) {
+    long size = node.getDiskSizeBytes();
+    long percent = size == 0 ? 100 : 100 * node.getDiskAvailableBytes() / size;
+    if (percent < FREE_PERCENT_MIN && node.getNoSpace().isEmpty() && !node.getDiskFull()) {
+      add(
+          Urgency.WARNING,
+          "the disk of node " + node.getNode() + " has only " + percent + "% of its space left",
+          ClusterHealth.MAKE_ROOM);
+    }
+  }
+
+  private void checkBackups() {
+    String takeOne = "flotilla ctl backup --into DIR";
+    if (backup().isEmpty()) {
+      add(Urgency.NOTE, "no backup of this cluster is known", takeOne);
+    } else if (isOlder(backup().get(), BACKUP_AGE_MAX)) {
+      add(
+          Urgency.WARNING,
+          "the last backup is " + age(backup().get()) + " old",
+          "check the job that should have run, and: " + takeOne);
+    }
+    if (archive().isEmpty()) {
+      add(
+          Urgency.NOTE,
+          "no archiver has reported, so a restore cannot go to a time",
+          "flotilla archive DIR");
+    } else if (isOlder(archive().get(), ARCHIVE_LAG_MAX)) {
+      add(
+          isOlder(archive().get(), ARCHIVE_GIVEN_UP) ? Urgency.NOTE : Urgency.WARNING,
+          "the archive is " + age(archive().get()) + " behind",
+          "read the archiver's log, or start it: flotilla archive DIR");
+    }
+  }
+
+  private void check(Controller controller) {
+    PlacementResponse placement = controller.placement();
+    String off = "placement is off, so the replicas of a lost node are not replaced";
+    if (!placement.getEnabled()) {
+      add(Urgency.NOTE, off, "flotilla ctl placement enable");
+    } else if (placement.getPausedByCount() > 0) {
+      add(Urgency.NOTE, off, "set placement.auto on nodes " + placement.getPausedByList());
+    }
+    checkUpgrade(controller);
+    for (String warning : controller.status().getWarningsList()) {
+      add(Urgency.NOTE, warning, "flotilla ctl placement");
+    }
+  }
+
+  /** An upgrade has begun once any node supports more than the cluster uses. */
+  private void checkUpgrade(Controller controller) {
+    int used = FeatureLevel.of(controller.status().getFeatureLevel());
+    if (controller.nodes().getNodesList().stream()
+        .anyMatch(node -> node.getFeatureLevel() > used)) {
+      String obstacle = new UpgradeCheck(controller.nodes()).obstacle();
+      add(
+          Urgency.NOTE,
+          "an upgrade is not finished, so the cluster still uses feature level " + used,
+          (obstacle.isEmpty() ? "when you no longer want to go back" : obstacle + "; then")
+              + ": flotilla ctl upgrade finish");
+    }
+  }
+
+  private Optional<Instant> backup() {
+    return newest(NodeHealth::getBackupMs);
+  }
+
+  private Optional<Instant> archive() {
+    return newest(NodeHealth::getArchiveMs);
+  }
+
+  private Optional<Instant> newest(Function<NodeHealth, Long> millis) {
+    return reports.byAddress().values().stream()
+        .map(millis)
+        .filter(each -> each > 0)
+        .max(Comparator.naturalOrder())
+        .map(Instant::ofEpochMilli);
+  }
+
+  private boolean isOlder(Instant time, Duration limit) {
+    return time.plus(limit).isBefore(now);
+  }
+
+  private String age(Instant time) {
+    Duration age = Duration.between(time, now);
+    if (age.toMinutes() < 2) {
+      return Math.max(0, age.toSeconds()) + " s";
+    }
+    if (age.toHours() < 2) {
+      return age.toMinutes() + " min";
+    }
+    return age.toDays() < 2 ? age.toHours() + " h" : age.toDays() + " days";
+  }
+}

@@ -1,0 +1,24 @@
+package io.flotilla.deploy.health;
+
+import java.util.Locale;
+
+/**
+ * Something that needs an operator.
+ *
+ * @param remedy the command to run, or the next step
+ */
+public record Problem(Urgency urgency, String text, String remedy) {
+  /** In descending order. */
+  public enum Urgency {
+    /** Calls fail, or replicas differ. */
+    CRITICAL,
+    /** A fault that the cluster bears for now, or one that is coming. */
+    WARNING,
+    /** It may be intended. */
+    NOTE;
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.flotilla.deploy.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.health.ClusterHealth.Status;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.v1.NodesResponse;
+import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.StatusResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** One node holds the controller and one group. Each test spoils one fact of a sound cluster. */
+final class CheckupTest {
+  private static final Instant NOW = Instant.parse("2030-01-31T12:00:00Z");
+
+  private final NodeHealth.Builder node =
+      NodeHealth.newBuilder()
+          .setNode(1)
+          .setDiskSizeBytes(100)
+          .setDiskAvailableBytes(50)
+          .setBackupMs(ago(Duration.ofHours(3)))
+          .setArchiveMs(ago(Duration.ofSeconds(8)));
+  private final PlacementResponse.Builder placement =
+      PlacementResponse.newBuilder().setEnabled(true);
+  private final ReservationResponse.Builder role = ReservationResponse.newBuilder();
+  private int level = 5;
+
+  CheckupTest() {
+    node.getTopologyBuilder().putNodes(1, "n1");
+    for (int gid = 0; gid <= 1; gid++) {
+      node.getTopologyBuilder().addGroupsBuilder().setGid(gid).addReplicas(1);
+      node.addReplicasBuilder().setGid(gid).setReplica(1).setLeader(true).setLeaderNode(1);
+    }
+  }
+
+  @Test
+  void aSoundClusterIsOneLine() {
+    assertThat(checkup().problems()).isEmpty();
+    assertThat(checkup().line())
+        .isEqualTo(
+            "ok: 1 of 1 nodes answer, 1 of 1 groups serve, the last backup is 3 h old, the archive"
+                + " is 8 s behind");
+  }
+
+  @Test
+  void whatMayBeIntendedIsANoteAndLeavesTheClusterOk() {
+    node.clearBackupMs().clearArchiveMs();
+    placement.setEnabled(false);
+    level = 4;
+
+    assertThat(checkup().status()).isEqualTo(Status.OK);
+    assertThat(checkup().problems())
+        .map(problem -> problem.remedy().replaceFirst(".*flotilla ", ""))
+        .containsExactly(
+            "ctl backup --into DIR", "archive DIR", "ctl placement enable", "ctl upgrade finish");
+  }
+
+  @Test
+  void comingFaultsNeedAttentionAndPrecedeTheNotes() {
+    node.setBackupMs(ago(Duration.ofHours(14))).setArchiveMs(ago(Duration.ofMinutes(11)));
+    node.setDiskAvailableBytes(14).addWarnings("its certificate expires");
+    placement.addPausedBy(1);
+
+    assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
+    assertThat(checkup().problems())
+        .map(problem -> problem.urgency().label() + ": " + problem.text())
+        .containsExactly(
+            "warning: node 1: its certificate expires",
+            "warning: the disk of node 1 has only 14% of its space left",
+            "warning: the last backup is 14 h old",
+            "warning: the archive is 11 min behind",
+            "note: placement is off, so the replicas of a lost node are not replaced");
+  }
+
+  @Test
+  void aStandbyIsSoundUntilItFallsBehindAndADemotedClusterIsNot() {
+    role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
+    assertThat(checkup().line()).startsWith("ok").contains("STANDBY");
+
+    role.setMomentMs(ago(Duration.ofSeconds(61)));
+    assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
+
+    role.clear().setPurpose(Purpose.DEMOTED);
+    assertThat(checkup().problems().get(0).remedy()).contains("ctl promote");
+  }
+
+  @Test
+  void silenceDoesNotPassForHealth() {
+    assertThat(new Checkup(reports(), Optional.empty(), Optional.empty(), NOW).status())
+        .isEqualTo(Status.DEGRADED);
+  }
+
+  private Checkup checkup() {
+    NodesResponse.Builder nodes = NodesResponse.newBuilder();
+    nodes.addNodesBuilder().setController(true).setReachable(true).setFeatureLevel(5);
+    StatusResponse status = StatusResponse.newBuilder().setFeatureLevel(level).build();
+    return new Checkup(
+        reports(),
+        Optional.of(new Checkup.Controller(status, nodes.build(), placement.build())),
+        Optional.of(role.build()),
+        NOW);
+  }
+
+  private NodeReports reports() {
+    return new NodeReports(Map.of("n1", node.build()), Set.of());
+  }
+
+  private static long ago(Duration time) {
+    return NOW.minus(time).toEpochMilli();
+  }
+}
