@@ -201,7 +201,7 @@ groups:
         annotations:
           summary: "The certificate or CA of {{ $labels.instance }} expires within 14 days"
           description: Renew it and copy the files over the old ones. No restart is needed.
-      # A node forgets the time when it restarts. The second line leaves a new cluster its first hours.
+      # A node of release 0.4.0 forgets the time when it restarts. The second line leaves a new cluster its first hours.
       - alert: FlotillaBackupOld
         expr: |
           time() - max by (job, namespace) (max_over_time(flotilla_backup_timestamp_seconds[13h])) > 13 * 3600
@@ -210,9 +210,16 @@ groups:
         annotations:
           summary: "No backup has succeeded for 13 hours"
           description: Run flotilla ctl backup, and check the job that should have.
-      # A cluster that has had no archive for a week is left alone.
+      # The second case is a cluster that has taken backups for an hour, and whose archiver has never
+      # reported. In both cases, a cluster that has had no archive for a week is left alone.
       - alert: FlotillaArchiveBehind
-        expr: time() - max by (job, namespace) (max_over_time(flotilla_backup_archive_timestamp_seconds[7d]) > 0) > 600
+        expr: |
+          time() - max by (job, namespace) (max_over_time(flotilla_backup_archive_timestamp_seconds[7d]) > 0) > 600 < 7 * 86400
+          or (
+            max by (job, namespace) (max_over_time(flotilla_backup_archive_timestamp_seconds[7d])) == 0
+            and max by (job, namespace) (flotilla_backup_timestamp_seconds offset 1h) > 0
+            unless max by (job, namespace) (last_over_time(flotilla_backup_timestamp_seconds[1d] offset 7d)) > 0
+          )
         labels: {severity: warning}
         annotations:
           summary: "The archive is more than 10 minutes behind"

@@ -495,7 +495,7 @@ tests:
             exp_annotations:
               summary: No backup has succeeded for 13 hours
               description: Run flotilla ctl backup, and check the job that should have.
-  - name: FlotillaArchiveBehind, also when a restarted node has forgotten it, and never without an archive
+  - name: FlotillaArchiveBehind, also when a restarted node has forgotten it, and never without backups or an archive
     interval: 1m
     input_series:
       - series: 'flotilla_backup_archive_timestamp_seconds{job="flotilla",instance="a"}'
@@ -506,6 +506,22 @@ tests:
       - {alertname: FlotillaArchiveBehind, eval_time: 39m, exp_alerts: []}
       - alertname: FlotillaArchiveBehind
         eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: The archive is more than 10 minutes behind
+              description: Later changes would be lost with the cluster. Read the log of flotilla archive.
+  - name: FlotillaArchiveBehind, when backups are taken and the archiver has never run
+    interval: 1m
+    input_series:
+      - series: 'flotilla_backup_archive_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 0x90
+      - series: 'flotilla_backup_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 0x9 600x80
+    alert_rule_test:
+      - {alertname: FlotillaArchiveBehind, eval_time: 65m, exp_alerts: []}
+      - alertname: FlotillaArchiveBehind
+        eval_time: 75m
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
