@@ -162,9 +162,9 @@ final class MonitoringTest {
         .containsPattern(
             "Z +delete-range +- +1 +prefix <a>\\\\x1b\n.*Z +restore +- +1 +prefix <a>;");
     assertThat(run("ctl", "events", "-o", "json").out()).contains("\"keys\":1,\"exact\":true");
-    await(1, "/api/events", "200", "1 keys, prefix <a><U+001B>");
+    await(1, "/api/events", "200", "1 key, prefix <a><U+001B>");
     assertThat(Files.readString(cluster.nodeDir(1).resolve("logs/audit.log")))
-        .contains("\"action\":\"delete-range\"", "\"detail\":\"1 keys\"");
+        .contains("\"action\":\"delete-range\"", "\"detail\":\"1 key\"");
   }
 
   private void theBundleHasTheSurvivor() throws IOException {

@@ -18,7 +18,8 @@ public record JournalLines(EventLog events, AuditLog audit) implements Consumer<
   @Override
   public void accept(JournalEntry entry) {
     String range = entry.range(JournalLines::text);
-    String count = entry.count().isEmpty() ? "" : entry.count() + " keys";
+    String unit = entry.keys().orElse(0) == 1 ? " key" : " keys";
+    String count = entry.count().isEmpty() ? "" : entry.count() + unit;
     String head =
         entry.action()
             + (entry.user().isEmpty() ? "" : " by " + Printable.of(entry.user()))

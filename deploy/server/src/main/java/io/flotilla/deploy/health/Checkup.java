@@ -141,7 +141,7 @@ public final class Checkup implements JsonText {
           Urgency.WARNING,
           role.line(),
           "make it the standby of its successor with flotilla mirror; without a successor:"
-              + " flotilla ctl promote");
+              + " flotilla ctl promote --if-demoted");
     } else if (role.first().getPurpose() != Purpose.STANDBY) {
       add(Urgency.WARNING, role.line(), "if it was interrupted, repeat: flotilla ctl restore");
     } else if (role.isBehind()) {
