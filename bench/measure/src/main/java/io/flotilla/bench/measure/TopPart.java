@@ -8,23 +8,32 @@ import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.bench.load.KeyNames;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.top.TopReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 
-/** What {@code ctl top} costs puts, and how fast and how right {@code ctl usage} is. */
+/** What {@code ctl top} costs and finds, and how fast and how right {@code ctl usage} is. */
 final class TopPart {
-  private static final int TURN_MILLIS = 3_000;
+  private static final int TURN_MILLIS = 2_000;
   private static final int TURNS_A_ROUND = 3;
   private static final int FILL_OUTSTANDING = 2_048;
+  private static final int HOT_MILLIS = 5_000;
+  private static final int HOT_PERCENT = 2;
+  private static final Family HOT_FAMILY = new Family("user:ap:", 1_000_000, 40);
 
   /** One tag makes a shard huge. Large values have a prefix of their own, or hide among others. */
   private static final List<Family> FAMILIES =
       List.of(
-          new Family("user:eu:", 4_000_000, 40),
+          HOT_FAMILY,
+          new Family("user:eu:", 3_000_000, 40),
           new Family("user:us:", 2_000_000, 40),
           new Family("order:", 2_900_000, 100),
           new Family("order:15", 60, 1_000_000),
@@ -42,10 +51,11 @@ final class TopPart {
   private TopPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    section.add(puts(lab));
     lab.discardCluster();
-    SoloNode node = new SoloNode(lab.site(), "usage", lab.release);
+    SoloNode node = new SoloNode(lab.site(), "top", lab.release);
     node.start();
+    section.add(puts(lab, node));
+    command(lab, node, "delete", "--prefix=" + KeyNames.PREFIX);
     TreeMap<String, long[]> truth = new TreeMap<>();
     for (Family family : FAMILIES) {
       truth.put(family.start, fill(node, family, lab.sized(family.keys)));
@@ -55,14 +65,20 @@ final class TopPart {
     usage(lab, node, "", truth, table);
     usage(lab, node, "user:", truth, table);
     section.add(
-        "`ctl usage` on one node with {} keys, including the start of the command:",
+        "`ctl usage` with {} keys, including the start of the command:",
         truth.values().stream().mapToLong(sums -> sums[0]).sum());
     section.add(table);
+    hotKey(lab, node, section);
   }
 
-  private static Table puts(Lab lab) throws Exception {
-    Cluster cluster = lab.cluster();
-    ShardMap map = cluster.client.admin().query(-1).join();
+  private static Table puts(Lab lab, SoloNode node) throws Exception {
+    Store store =
+        new Store(
+            "Flotilla", ProcessHandle.of(node.pid()).stream().toList(), List.of(node.client()));
+    ShardMap map;
+    try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(List.of(node.address())))) {
+      map = client.admin().query(-1).join();
+    }
     Caller caller =
         Caller.direct(lab.site().own(new GrpcRpc(RpcLimits.DEFAULT, Tls.NONE))).whenConnected();
     Duration time = Duration.ofMillis(lab.sized(TURN_MILLIS));
@@ -75,13 +91,13 @@ final class TopPart {
         };
     List<Driver.Event> events = List.of(() -> Thread.sleep(time.toMillis()), top);
     List<Turns> turns = List.of(new Turns(new ArrayList<>()), new Turns(new ArrayList<>()));
-    lab.driver.warm(cluster.store, List.of(Load.PUT_MANY));
-    // The first samples make the servers compile the path of a put again.
-    lab.driver.during(top, cluster.store, Load.PUT_MANY);
-    lab.driver.warm(cluster.store, List.of(Load.PUT_MANY));
+    lab.driver.warm(store, List.of(Load.PUT_MANY));
+    // The first samples make the server compile the path of a put again.
+    lab.driver.during(top, store, Load.PUT_MANY);
+    lab.driver.warm(store, List.of(Load.PUT_MANY));
     for (int turn = 0; turn < 2 * TURNS_A_ROUND * lab.rounds; turn++) {
       int which = (turn + 1) / 2 % 2;
-      Turns taken = lab.driver.during(events.get(which), cluster.store, Load.PUT_MANY);
+      Turns taken = lab.driver.during(events.get(which), store, Load.PUT_MANY);
       turns.get(which).reports().addAll(taken.reports());
     }
     Table table = new Table("`ctl top`", "puts a second", "share", "server CPU of a put, us");
@@ -115,16 +131,7 @@ final class TopPart {
       Lab lab, SoloNode node, String prefix, TreeMap<String, long[]> truth, Table table)
       throws Exception {
     long start = System.nanoTime();
-    String output =
-        lab.site()
-            .output(
-                lab.release.command().toString(),
-                "ctl",
-                "usage",
-                "--endpoints=" + node.address(),
-                "--timeout=1m",
-                "--prefix=" + prefix,
-                "--output=json");
+    String output = command(lab, node, "ctl", "usage", "--prefix=" + prefix, "--output=json");
     double seconds = Driver.secondsSince(start);
     for (JsonNode line : new ObjectMapper().readTree(output).required("prefixes")) {
       String name = line.required("prefix").asText();
@@ -140,5 +147,43 @@ final class TopPart {
           bytes / 1e6,
           100 * (line.required("bytes").asDouble() / bytes - 1));
     }
+  }
+
+  private static void hotKey(Lab lab, SoloNode node, Section section) throws Exception {
+    int keys = lab.sized(HOT_FAMILY.keys);
+    ByteString hot = HOT_FAMILY.key(0);
+    ByteString value = Driver.value(HOT_FAMILY.valueBytes, 0);
+    SplittableRandom random = new SplittableRandom(1);
+    String seconds = "--seconds=" + lab.sized(HOT_MILLIS) / 1e3;
+    FutureTask<String> top =
+        new FutureTask<>(() -> command(lab, node, "ctl", "top", seconds, "--output=json"));
+    new Thread(top, "top").start();
+    while (!top.isDone()) {
+      Driver.fill(
+          FILL_OUTSTANDING,
+          Load.PUT_MANY.outstanding(),
+          number -> {
+            boolean isHot = random.nextInt(100) < HOT_PERCENT;
+            return node.client().put(isHot ? hot : HOT_FAMILY.key(random.nextInt(keys)), value);
+          });
+    }
+    JsonNode found = new ObjectMapper().readTree(top.get()).required("keys");
+    if (!found.path(0).path("key").asText().equals(hot.toStringUtf8())) {
+      throw new IOException("ctl top has not put the hot key first, but " + found.path(0));
+    }
+    section.add(
+        "Of {} keys, one gets {} % of the puts. `ctl top` names it first with {} %, and gives the"
+            + " next key {} %.",
+        keys,
+        HOT_PERCENT,
+        found.path(0).path("percent").asText(),
+        found.path(1).path("percent").asText());
+  }
+
+  private static String command(Lab lab, SoloNode node, String... arguments) throws Exception {
+    List<String> words = new ArrayList<>(List.of(lab.release.command().toString()));
+    words.addAll(List.of(arguments));
+    words.addAll(List.of("--endpoints=" + node.address(), "--timeout=1m"));
+    return lab.site().output(words.toArray(String[]::new));
   }
 }
