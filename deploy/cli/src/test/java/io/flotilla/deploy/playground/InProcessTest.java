@@ -153,6 +153,15 @@ final class InProcessTest {
   }
 
   @Test
+  void usageShowsKeysAsText() {
+    assertThat(run("put", "odd:<b>\u001b[2J\u202e/x", "12345")).isZero();
+    assertThat(run("ctl", "usage", "--prefix", "odd:")).as(this::err).isZero();
+    assertThat(out().lines().map(line -> line.replaceAll(" +", " ")))
+        .contains(
+            "21 B 100.0 1 odd:<b>\\x1b[2J\\xe2\\x80\\xae/", "5 B odd:<b>\\x1b[2J\\xe2\\x80\\xae/x");
+  }
+
+  @Test
   void aGroupWithAMajorityIsNotGivenUp() {
     assertThat(run("ctl", "recover")).as(this::out).isZero();
     assertThat(out()).contains("serves; nothing to recover");

@@ -104,6 +104,8 @@ final class UsersTest {
             "status",
             "verify",
             "compact",
+            "top",
+            "usage",
             "user list",
             "user add eve",
             "recover",

@@ -3,10 +3,16 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
 import static io.flotilla.bench.simulation.scene.RedisScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.internal.v1.Heat;
+import io.flotilla.shardkv.top.TopReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +44,34 @@ class RedisPipelineTest {
   @Test
   void nobodySeesTheSecondWriteBeforeTheFirst() {
     assertThat(disorders(1)).isZero();
+  }
+
+  @Test
+  void topCountsEachCommandOnceAlsoIfItSharesACommit() {
+    RedisLink link = redis.connect(1);
+    // The port learns the current map. A try with an older one is aborted, and counts too.
+    redis.ask(link, "MSET {one}a 0 {two}b 0");
+    ShardMap map = redis.scene.await(redis.library.admin().query(-1));
+    Caller caller = Caller.direct(redis.simulation.network().rpc(redis.simulation.node("top")));
+    Duration time = Duration.ofSeconds(2);
+    CompletableFuture<TopReport> asked = TopReport.ask(caller, map, time, time);
+    redis.scene.pass(100 * MILLI);
+
+    redis.ask(link, "INCR {one}sum; ".repeat(20) + "INCR {one}sum");
+    redis.ask(link, "GET {one}sum; ".repeat(6) + "GET {one}sum");
+    redis.ask(link, "MSET {one}a 1 {two}b 2");
+    redis.ask(link, "SETNX {two}b 3");
+
+    assertThat(redis.scene.await(asked).keys())
+        .extracting(
+            key -> key.getName().toStringUtf8(),
+            Heat::getReads,
+            Heat::getWrites,
+            Heat::getConflicts)
+        .containsExactly(
+            tuple("{one}a", 0L, 1L, 0L),
+            tuple("{one}sum", 7L, 21L, 0L),
+            tuple("{two}b", 0L, 2L, 1L));
   }
 
   @Test
