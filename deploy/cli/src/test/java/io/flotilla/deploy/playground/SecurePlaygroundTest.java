@@ -138,7 +138,8 @@ final class SecurePlaygroundTest {
 
     assertThat(status(anonymous, "/livez")).isEqualTo(200);
     assertThat(status(anonymous, "/readyz")).isIn(200, 503);
-    for (String path : List.of("/", "/metrics", "/api/status", "/api/health", "/api/events")) {
+    for (String path :
+        List.of("/", "/metrics", "/api/status", "/api/health", "/api/events", "/api/top")) {
       assertThat(status(anonymous, path)).as(path).isEqualTo(401);
       assertThat(status(playground.tls().httpsContext(), path)).as(path).isEqualTo(200);
     }
@@ -155,6 +156,7 @@ final class SecurePlaygroundTest {
 
     expect(browser, logins, "/metrics", 200);
     expect(browser, logins, "/api/status", 403);
+    expect(browser, logins, "/api/top", 403);
     expect(
         browser,
         List.of(basic("ops:s3cret"), basic("s3cret:ops"), "Bearer s3cret", "Basic !"),
@@ -164,6 +166,7 @@ final class SecurePlaygroundTest {
         .startsWith("2 ");
     asAdmin("ctl user grant ops admin", "");
     expect(browser, logins, "/api/status", 200);
+    expect(browser, logins.subList(0, 1), "/api/top", 200);
     asAdmin("ctl user remove", "ops");
     expect(browser, logins, "/metrics", 401);
 

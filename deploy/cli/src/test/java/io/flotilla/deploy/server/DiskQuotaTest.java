@@ -38,6 +38,9 @@ final class DiskQuotaTest {
       assertThat(put.exit()).isEqualTo(3);
       assertThat(put.err()).hasLineCount(1).contains(words, "delete data");
       assertThat(node.run("get", "k").succeeded().out()).startsWith("v");
+      assertThat(node.run("ctl", "usage", "-o", "json").succeeded().out())
+          .contains("\"total\":{\"keys\":1,\"bytes\":2}");
+      assertThat(page(node, "/api/resources")).contains("\"headroom_bytes\":-");
       node.run("delete", "k").succeeded();
       node.run("delete", "--prefix", "k").succeeded();
       assertThat(node.run("ctl", "status").succeeded().err()).contains(words);

@@ -1,11 +1,17 @@
 package io.flotilla.deploy.page;
 
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.view.ClusterTables;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.MapJson;
 import io.flotilla.deploy.view.StatusJson;
+import io.flotilla.deploy.view.TopTables;
+import io.flotilla.shardkv.top.Measure;
+import io.flotilla.shardkv.top.TopReport;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +24,12 @@ enum ApiQuery {
   STATUS,
   NODES,
   MOVES,
-  MAP;
+  MAP,
+  TOP;
 
   private static final String PATH = "/api/";
+  private static final Duration TOP_TIME = Duration.ofSeconds(2);
+  private static final int TOP_LIMIT = 5;
 
   /** The query for {@code path}, if there is one. */
   static Optional<ApiQuery> at(String path) {
@@ -30,7 +39,7 @@ enum ApiQuery {
   }
 
   /** The answer as bytes of JSON; it fails as the client's call does. */
-  CompletableFuture<byte[]> ask(FlotillaClient client) {
+  CompletableFuture<byte[]> ask(FlotillaClient client, Caller caller) {
     AdminClient admin = client.admin();
     CompletableFuture<JsonText> answer =
         switch (this) {
@@ -38,6 +47,11 @@ enum ApiQuery {
           case NODES -> admin.nodes().thenApply(nodes -> ClusterTables.nodes(nodes)::write);
           case MOVES -> admin.moves(false).thenApply(moves -> ClusterTables.moves(moves)::write);
           case MAP -> admin.query(-1).thenApply(map -> json -> MapJson.write(json, map));
+          case TOP ->
+              admin
+                  .query(-1)
+                  .thenCompose(map -> TopReport.ask(caller, map, TOP_TIME, MonitorClient.TIMEOUT))
+                  .thenApply(report -> new TopTables(report, TOP_TIME, Measure.CALLS, TOP_LIMIT));
         };
     return answer.thenApply(JsonText::bytes);
   }

@@ -2,6 +2,9 @@ package io.flotilla.deploy.page;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
@@ -16,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Serves the status page, its two files, and {@code /api/status}, {@code nodes}, {@code moves} and
- * {@code map}.
+ * Serves the status page, its two files, and {@code /api/status}, {@code nodes}, {@code moves},
+ * {@code map} and {@code top}.
  *
  * <p>The page queries the cluster through a client port, so it can do no more than any client. The
  * client is created on first use. A pending query holds no HTTP thread, so it never delays health
@@ -47,6 +50,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   private final String endpoint;
   private final Tls tls;
   private final Executor threads;
+  private final GrpcRpc rpc;
   private final Map<ApiQuery, ResponseCache<byte[]>> answers = new ConcurrentHashMap<>();
   private Optional<FlotillaClient> client = Optional.empty();
   private boolean isClosed;
@@ -59,6 +63,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     this.tls = tls;
     this.endpoint = endpoint;
     this.threads = threads;
+    this.rpc = new GrpcRpc(RpcLimits.DEFAULT, tls);
   }
 
   private record StaticFile(String name, String type) {
@@ -99,6 +104,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
       client = Optional.empty();
     }
     last.ifPresent(FlotillaClient::close);
+    rpc.close();
   }
 
   private void answer(HttpExchange exchange, ApiQuery query) throws IOException {
@@ -109,7 +115,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     }
     answers
         .computeIfAbsent(query, any -> new ResponseCache<>())
-        .get(() -> query.ask(asking.get()))
+        .get(() -> query.ask(asking.get(), Caller.direct(rpc).whenConnected()))
         .whenComplete(
             (json, failure) -> threads.execute(() -> answer(exchange, Optional.ofNullable(json))));
   }

@@ -18,14 +18,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /api/health} and {@code /api/events}. Both ask the nodes directly, so they work
- * without the controller. No thread waits for the answers. Any thread.
+ * Serves {@code /api/health}, {@code events} and {@code resources}. They ask the nodes directly, so
+ * they work without the controller. No thread waits for the answers. Any thread.
  */
 public final class HealthRoutes implements HttpHandler, AutoCloseable {
   private static final String HEALTH = "/api/health";
+  private static final String RESOURCES = "/api/resources";
 
   /** The paths that this handler serves. */
-  public static final List<String> PATHS = List.of(HEALTH, "/api/events");
+  public static final List<String> PATHS = List.of(HEALTH, RESOURCES, "/api/events");
 
   private final String endpoint;
   private final Executor threads;
@@ -74,6 +75,10 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
           .thenAccept(
               health ->
                   send(exchange, health.status() != ClusterHealth.Status.UNAVAILABLE, health));
+    } else if (path.equals(RESOURCES)) {
+      found
+          .thenApply(all -> new NodeResources(all.byNode().values(), System.currentTimeMillis()))
+          .thenAcceptAsync(resources -> send(exchange, true, resources), threads);
     } else {
       events
           .get(() -> found.thenCompose(monitor::events))

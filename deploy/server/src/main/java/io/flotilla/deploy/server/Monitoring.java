@@ -31,12 +31,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the monitoring of one server to its files, its metrics and its client port. */
 final class Monitoring implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Monitoring.class);
+  private static final String RELEASE = Resources.version();
 
   /** About a thousand events. Reading more would delay the start. */
   private static final int HISTORY_BYTES = 96 << 10;
@@ -52,6 +54,7 @@ final class Monitoring implements AutoCloseable {
   private final ProcessFacts process;
   private final EventLog events;
   private final MonitorService service = new MonitorService();
+  private LongSupplier headroom = () -> 0;
   private volatile Optional<NodeMonitor> monitor = Optional.empty();
   private Consumer<Boolean> onReadiness = isReady -> {};
   private Consumer<JournalEntry> entries = entry -> {};
@@ -126,6 +129,7 @@ final class Monitoring implements AutoCloseable {
                 running.operations().stats().reportSlow(config.slowOperationNanos(), slowLog));
         data.ifPresent(running -> running.recorder().onEntry(entries));
         NodeMonitor started = new NodeMonitor(node, controller, data, process, events);
+        headroom = node.host().space()::headroomBytes;
         monitor = Optional.of(started);
         notServing = "";
         started.onReadiness(Monitoring.this::reportReadiness);
@@ -186,12 +190,13 @@ final class Monitoring implements AutoCloseable {
   private NodeHealth report(long knownMapVersion) {
     int first = config.process().first().id();
     return monitor
-        .map(running -> running.report(knownMapVersion))
+        .map(running -> running.report(knownMapVersion).setHeadroomBytes(headroom.getAsLong()))
         .orElseGet(this::reportWithoutRoles)
         .mergeFrom(disk)
         .setNode(config.node())
         .setProcess(first == config.node() ? 0 : first)
         .setNotReady(notReady())
+        .setRelease(RELEASE)
         .build();
   }
 

@@ -34,6 +34,28 @@ function bytes(n) {
   return `${(n / 1024 ** unit).toFixed(unit && n / 1024 ** unit < 10 ? 1 : 0)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][unit]}`;
 }
 
+function duration(seconds) {
+  const [size, unit] = [[86400, 'days'], [3600, 'h'], [60, 'min']].find(([each]) => seconds >= 2 * each) ?? [1, 's'];
+  return `${count.format(Math.floor(seconds / size))} ${unit}`;
+}
+
+function tiles(id, list) {
+  at(id).replaceChildren(...list.map(([name, value, isBad]) => {
+    const tile = document.createElement('div');
+    tile.append(element('dt', name), element('dd', value, isBad ? 'warn' : ''));
+    return tile;
+  }));
+}
+
+function bar(value, max) {
+  const cell = document.createElement('td');
+  const progress = document.createElement('progress');
+  progress.max = Math.max(1, max);
+  progress.value = Math.min(progress.max, value);
+  cell.append(progress);
+  return cell;
+}
+
 function table(id, names, rows) {
   const head = document.createElement('thead');
   const body = document.createElement('tbody');
@@ -60,6 +82,7 @@ async function ask(what) {
 
 /** Health needs no controller, so it also knows the dead nodes while the other views are stale. */
 let nodesDown = [];
+let isServing = false;
 let lastSeen;
 
 function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
@@ -68,7 +91,9 @@ function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
   at('problems').replaceChildren(...problems.map(line => element('li', line)),
       ...warnings.map(line => element('li', line, 'notice')));
   nodesDown = nodes_down;
+  isServing = status === 'ok' || status === 'degraded';
   if (lastSeen) {
+    showRole(lastSeen);
     showReplicas(lastSeen);
   }
 }
@@ -78,10 +103,14 @@ const LAG_SECONDS_MAX = 60;
 
 /** A standby's nodes can be healthy while it takes no writes and its data is old. */
 function showRole({status: {reserved}}) {
-  at('role').hidden = !reserved;
-  if (reserved) {
+  // The status lacks the role also while the group that knows it does not answer.
+  at('role').hidden = !reserved && !isServing;
+  if (!reserved) {
+    at('role').textContent = 'primary';
+    at('role').className = 'pill';
+  } else {
     const lag = reserved.lag_seconds;
-    const age = lag === undefined ? 'in a full copy' : `${count.format(Math.round(lag))} s behind`;
+    const age = lag === undefined ? 'in a full copy' : `${duration(lag)} behind`;
     const role = {standby: `standby, ${age}`, restore: 'being restored', demoted: 'demoted'}[reserved.for];
     const successor = reserved.successor ? `; successor at ${reserved.successor_endpoints.join(', ')}` : '';
     at('role').textContent = role + successor;
@@ -104,19 +133,42 @@ function showEvents(all) {
 }
 
 function showTiles({status, nodes, map}) {
-  const tiles = {
+  tiles('tiles', Object.entries({
     'nodes': `${nodes.filter(node => node.reachable).length} of ${nodes.length}`,
     'groups': count.format(status.groups.length),
     'shards': count.format(map.shards.length),
     'moves under way': count.format(status.live_moves),
     'calls a minute': short.format(sum(status.groups, group => group.ops_min)),
     'keys and values': bytes(sum(status.groups, group => group.bytes)),
-  };
-  at('tiles').replaceChildren(...Object.entries(tiles).map(([name, value]) => {
-    const tile = document.createElement('div');
-    tile.append(element('dt', name), element('dd', value));
-    return tile;
   }));
+}
+
+function showResources({backup_age_seconds: backup, archive_age_seconds: archive, nodes}) {
+  const releaseOf = node => node.release ?? '0.4.0 or older';
+  const room = n => n === undefined ? 'unknown' : n < 0 ? `${bytes(-n)} too full` : bytes(n);
+  const [least] = nodes.map(node => node.headroom_bytes).filter(n => n !== undefined).sort((a, b) => a - b);
+  tiles('resources', [
+    ['last backup', backup === undefined ? 'none reported' : `${duration(backup)} ago`],
+    ['archive', archive === undefined ? 'none reported' : `${duration(archive)} behind`],
+    ['least room below the quota', room(least), least < 0],
+    ['releases', [...new Set(nodes.map(releaseOf))].sort().join(', ') || 'unknown'],
+  ]);
+  table('nodes', ['node', 'release', 'room below the quota', 'free space', 'disk in use'], nodes.map(node => [
+    `node ${node.node}`, releaseOf(node), element('td', room(node.headroom_bytes), node.headroom_bytes < 0 ? 'warn' : ''),
+    ...node.size_bytes
+        ? [`${bytes(node.available_bytes)} of ${bytes(node.size_bytes)}`, bar(node.size_bytes - node.available_bytes, node.size_bytes)]
+        : ['unknown', ''],
+  ]));
+}
+
+function showHot({seconds, estimated, keys, tags, problems}) {
+  const rate = n => short.format(n / seconds);
+  const row = (heat, kind) =>
+    [`${heat.percent.toFixed(1)} %`, rate(heat.reads), rate(heat.writes), bytes(heat.bytes / seconds), rate(heat.conflicts), kind, heat[kind]];
+  table('hot', ['of all calls', 'reads', 'writes', 'bytes', 'conflicts', '', keys.length + tags.length ? '' : 'no calls'],
+      [...keys.map(heat => row(heat, 'key')), ...tags.map(heat => row(heat, 'tag'))]);
+  at('sampled').textContent = `${estimated ? 'estimates ' : ''}per second; sampled only while this page is visible`;
+  at('unsampled').textContent = problems.length ? `Calls may be missing: ${problems.join('; ')}` : '';
 }
 
 const commits = {looks: [], points: []};
@@ -183,7 +235,7 @@ function showReplicas({status, nodes}) {
         leader === node || groups.includes(gid) ? ofGroup(element('td', mark(leader)), gid) : ''),
     ];
   });
-  const body = table('replicas', ['', 'controller', ...status.groups.map(group => `group ${group.gid}`)], rows);
+  const body = table('replicas', ['', 'controller', ...status.groups.map(group => group.gid)], rows);
   nodes.forEach((node, i) => body.rows[i].classList.toggle('gone', isGone(node)));
 }
 
@@ -199,15 +251,10 @@ function showGroups({status}) {
 function showMoves({moves: all}) {
   const moves = all.filter(move => move.phase !== 'WAITING');  // there may be thousands
   at('moving').hidden = moves.length === 0;
-  table('moves', ['shard', 'from', 'to', 'phase', 'copied', '', 'per second', 'left'], moves.map(move => {
-    const bar = document.createElement('td');
-    const progress = document.createElement('progress');
-    progress.max = Math.max(1, move.of_bytes);
-    progress.value = Math.min(progress.max, move.bytes);
-    bar.append(progress);
-    return [move.shard, `group ${move.from}`, `group ${move.to}`, move.phase.toLowerCase(), bytes(move.bytes), bar,
-      `${bytes(move.bytes_s)}`, move.eta_s ? `${move.eta_s.toFixed(1)} s` : ''];
-  }));
+  table('moves', ['shard', 'from', 'to', 'phase', 'copied', '', 'per second', 'left'], moves.map(move => [
+    move.shard, `group ${move.from}`, `group ${move.to}`, move.phase.toLowerCase(), bytes(move.bytes),
+    bar(move.bytes, move.of_bytes), bytes(move.bytes_s), move.eta_s ? `${move.eta_s.toFixed(1)} s` : '',
+  ]));
 }
 
 async function look() {
@@ -230,7 +277,9 @@ function showFailure(failure) {
   showHealth({status: 'unknown', problems: [failure instanceof TypeError ? 'this node does not answer' : failure.message]});
 }
 
-// Health and events do not need the controller, so they do not wait for it.
+// Health, events and resources do not need the controller, so they do not wait for it.
 repeat(EVERY_MS, () => ask('health').then(showHealth), showFailure);
 repeat(EVENTS_EVERY_MS, () => ask('events').then(showEvents), showFailure);
+repeat(EVERY_MS, () => ask('resources').then(showResources), showFailure);
+repeat(EVERY_MS, () => ask('top').then(showHot), failure => at('unsampled').textContent = `No new sample: ${failure.message}`);
 repeat(EVERY_MS, look, () => document.body.classList.add('stale'));

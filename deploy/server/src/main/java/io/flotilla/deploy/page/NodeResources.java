@@ -1,0 +1,48 @@
+package io.flotilla.deploy.page;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.deploy.view.JsonText;
+import io.flotilla.internal.v1.NodeHealth;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.function.ToLongFunction;
+
+/**
+ * The body of {@code /api/resources}: the age of the copies, and each node's release and space. A
+ * field that no node has reported is left out. Pure.
+ */
+record NodeResources(Collection<NodeHealth> nodes, long nowMillis) implements JsonText {
+  @Override
+  public void write(JsonGenerator json) throws IOException {
+    json.writeStartObject();
+    writeAge(json, "backup_age_seconds", NodeHealth::getBackupMs);
+    writeAge(json, "archive_age_seconds", NodeHealth::getArchiveMs);
+    json.writeArrayFieldStart("nodes");
+    for (NodeHealth node : nodes) {
+      json.writeStartObject();
+      json.writeNumberField("node", node.getNode());
+      if (!node.getRelease().isEmpty()) {
+        json.writeStringField("release", node.getRelease());
+      }
+      if (node.hasHeadroomBytes()) {
+        json.writeNumberField("headroom_bytes", node.getHeadroomBytes());
+      }
+      if (node.getDiskSizeBytes() > 0) {
+        json.writeNumberField("available_bytes", node.getDiskAvailableBytes());
+        json.writeNumberField("size_bytes", node.getDiskSizeBytes());
+      }
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeEndObject();
+  }
+
+  /** The node gives the age, because the browser's clock may be wrong. */
+  private void writeAge(JsonGenerator json, String name, ToLongFunction<NodeHealth> time)
+      throws IOException {
+    long newest = nodes.stream().mapToLong(time).max().orElse(0);
+    if (newest > 0) {
+      json.writeNumberField(name, Math.max(0, nowMillis - newest) / 1_000);
+    }
+  }
+}
