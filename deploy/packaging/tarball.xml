@@ -58,6 +58,8 @@
         <include>LICENSE</include>
         <include>deploy</include>
         <include>deploy/compose*.yaml</include>
+        <include>deploy/helm</include>
+        <include>deploy/helm/flotilla/**</include>
         <include>deploy/k8s/**</include>
         <include>deploy/monitoring/**</include>
         <include>deploy/testkit/src/test/java/io/flotilla/recipes/**</include>

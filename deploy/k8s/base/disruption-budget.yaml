@@ -1,3 +1,4 @@
+# deploy/helm/render wrote this from the chart.
 # Any two pods may hold the majority of a group, however large the cluster is.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,3 +1,4 @@
+# deploy/helm/render wrote this from the chart.
 # Gives each pod a stable name. A pod becomes ready only after it has reached the others, so the
 # names must resolve before that.
 apiVersion: v1

@@ -1,3 +1,4 @@
+# deploy/helm/render wrote this from the chart.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,7 +12,7 @@ spec:
   # A pod cannot become ready alone, so all start together.
   podManagementPolicy: Parallel
   # With Parallel, a RollingUpdate stops a pod even while another is down, and asks no disruption
-  # budget. So `kubectl apply` stops none, and deploy/k8s/rollout replaces them.
+  # budget. So a change stops none, and deploy/k8s/rollout replaces them.
   updateStrategy:
     rollingUpdate: null # Removes the default that an existing StatefulSet has.
     type: OnDelete
@@ -38,9 +39,9 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        fsGroupChangePolicy: OnRootMismatch
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -109,8 +110,11 @@ spec:
               sleep: {seconds: 3}
           # Half of the memory limit is heap. A CPU limit would delay heartbeats.
           resources:
-            requests: {cpu: 500m, memory: 2Gi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -2,7 +2,7 @@
 node:
   dir: /var/lib/flotilla/data
   count: 1 # Nodes in each pod, up to 3 for every 4 cores; see docs/run/large-machines.md.
-insecure: true # No TLS and no users. The secure overlay overrides this.
+insecure: true # No TLS and no users. With TLS, the StatefulSet overrides this.
 listen:
   client: 0.0.0.0:7101
   peer: 0.0.0.0:7301

@@ -1,10 +1,4 @@
-# Bind this account to a role of your cloud, and the Secret flotilla-bucket needs no keys.
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: flotilla-backup
-automountServiceAccountToken: false
----
+# deploy/helm/render wrote this from the chart.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -21,3 +15,10 @@ spec:
               app.kubernetes.io/part-of: flotilla-backups
       ports:
         - port: 7101
+---
+# Bind this account to a role of your cloud, and the Secret flotilla-bucket needs no keys.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: flotilla-backup
+automountServiceAccountToken: false

@@ -1,3 +1,4 @@
+# deploy/helm/render wrote this from the chart.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# Four backups a day, of which those of a week are kept.
+# deploy/helm/render wrote this from the chart.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -1,3 +1,4 @@
+# deploy/helm/render wrote this from the chart.
 # Only namespaces with these labels may reach the pods.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

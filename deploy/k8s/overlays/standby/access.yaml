@@ -1,3 +1,4 @@
+# deploy/helm/render wrote this from the chart.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

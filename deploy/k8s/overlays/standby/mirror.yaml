@@ -1,3 +1,4 @@
+# deploy/helm/render wrote this from the chart.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -27,7 +28,30 @@ spec:
       containers:
         - name: mirror
           image: flotilla:0.5.0-SNAPSHOT
+          # After exit code 1, an operator must decide about the standby, or another mirror has taken
+          # it over and must keep it. A Deployment restarts whatever ends, so the pod then stays,
+          # unready and with its log.
+          command:
+            - bash
+            - -c
+            - |
+              trap 'kill $!; wait $!; exit' TERM
+              if [[ ! -e /tmp/stopped ]]; then
+                flotilla "$@" &
+                wait $!
+                status=$?
+                ((status == 1)) || exit $status
+                : >/tmp/stopped
+              fi
+              echo "The mirror stays stopped. Delete this pod to start it again." >&2
+              tail -f /dev/null &
+              wait $!
+            - flotilla
           args: [mirror, --from, $(PRIMARY), --from-ca, /primary/ca.crt, --from-cert, /primary/mirror.crt, --from-key, /primary/mirror.key, --timeout, 120s]
+          readinessProbe:
+            exec:
+              command: [bash, -c, "[[ ! -e /tmp/stopped ]]"]
+            timeoutSeconds: 5
           env:
             - name: PRIMARY
               valueFrom:

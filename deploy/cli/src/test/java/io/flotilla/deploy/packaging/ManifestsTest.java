@@ -25,6 +25,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.ServerConfig;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,6 +124,41 @@ class ManifestsTest {
         .last()
         .matches(command -> command.getCommandName().equals(name));
     assertThat(pod.findValue("app.kubernetes.io/name").asText()).isEqualTo("flotilla-" + name);
+  }
+
+  /** A Deployment restarts a container that ends, and two mirrors would then take turns. */
+  @ParameterizedTest
+  @CsvSource({"1,false", "3,true"})
+  void mirrorPodEndsOnlyIfItsMirrorMayStartAgain(int exit, boolean ends, @TempDir Path tmp)
+      throws Exception {
+    JsonNode container = tree("../k8s/overlays/standby/mirror.yaml").findValue("containers").get(0);
+    Path mirror = Files.writeString(tmp.resolve("flotilla"), "#!/bin/sh\necho $1; exit " + exit);
+    assertThat(mirror.toFile().setExecutable(true)).isTrue();
+    Process pod = inPod(container.path("command"), tmp).start();
+    try {
+      BufferedReader log = pod.inputReader(StandardCharsets.UTF_8);
+      assertThat(log.readLine()).isEqualTo("mirror");
+      if (ends) {
+        assertThat(pod.waitFor()).isEqualTo(exit);
+      } else {
+        assertThat(log.readLine()).contains("stays stopped");
+        assertThat(pod.waitFor(200, TimeUnit.MILLISECONDS)).isFalse();
+      }
+      int probe = inPod(container.at("/readinessProbe/exec/command"), tmp).start().waitFor();
+      assertThat(probe == 0).isEqualTo(ends);
+    } finally {
+      pod.destroy();
+    }
+    assertThat(pod.waitFor(10, TimeUnit.SECONDS)).as("TERM ends the pod").isTrue();
+  }
+
+  private static ProcessBuilder inPod(JsonNode command, Path tmp) {
+    List<String> words = new ArrayList<>();
+    command.forEach(word -> words.add(word.asText().replace("/tmp/", tmp + "/")));
+    words.add("mirror");
+    ProcessBuilder process = new ProcessBuilder(words).redirectErrorStream(true);
+    process.environment().merge("PATH", tmp.toString(), (path, first) -> first + ":" + path);
+    return process;
   }
 
   @Test

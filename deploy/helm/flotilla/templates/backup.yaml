@@ -1,0 +1,18 @@
+{{- if .Values.backups.enabled }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: flotilla-backup
+spec:
+  schedule: {{ quote .Values.backups.schedule }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      # Each attempt may copy all the data.
+      backoffLimit: 2
+      # A job that hangs would block all later ones. Other backups give it up after a day too.
+      activeDeadlineSeconds: 82800
+      template:
+        {{- $arguments := printf "ctl, backup, --into, $(TARGET), --keep, \"%d\"" (int .Values.backups.keep) }}
+        {{- include "flotilla.copier" (list . "backup" $arguments) | nindent 8 }}
+{{- end }}

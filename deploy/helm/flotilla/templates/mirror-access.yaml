@@ -1,0 +1,18 @@
+{{- if and .Values.mirror.enabled .Values.networkPolicy }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: flotilla-mirror
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: flotilla
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: flotilla-mirror
+      ports:
+        - port: 7101
+{{- end }}
