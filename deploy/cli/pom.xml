@@ -102,6 +102,19 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- `flotilla setup` fills the hosts' folders from the files of the packages. -->
+      <resource>
+        <directory>../packaging</directory>
+        <targetPath>io/flotilla/deploy/setup</targetPath>
+        <includes>
+          <include>conf/*</include>
+          <include>deb/postinst</include>
+          <include>setup/*</include>
+          <include>systemd/*</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

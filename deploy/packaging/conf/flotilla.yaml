@@ -17,7 +17,7 @@ redis:
 # Only the id, the zone and `advertise` differ between hosts.
 
 #cluster: prod # Keeps an empty node from joining another cluster.
-#tls: # `flotilla certs` makes these; see docs/start/install.md.
+#tls: # See docs/run/certificates.md.
 #  ca: /etc/flotilla/ca.crt
 #  cert: /etc/flotilla/node.crt
 #  key: /etc/flotilla/node.key
@@ -30,7 +30,7 @@ redis:
 #advertise: # How clients and other nodes reach this host.
 #  client: db1:7101
 #  peer: db1:7301
-#controllers: # The first three nodes. Nodes added later use the same list.
+#controllers: # The first nodes. Nodes added later use the same list.
 #  - 1=db1:7101
 #  - 2=db2:7101
 #  - 3=db3:7101

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.certs;
 
+import com.google.common.net.InetAddresses;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.base.tls.Pem;
 import io.flotilla.base.tls.TlsFileException;
@@ -12,12 +13,25 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A directory with a CA and its certificates, each as NAME.crt and NAME.key. One thread. */
 public final class CertificateDirectory {
   /** The name of the CA's files. */
   public static final String CA = "ca";
+
+  /** The usual lifetime of a CA. */
+  public static final int CA_DAYS = 3650;
+
+  /** The usual lifetime of the certificate of a node or user. */
+  public static final int LEAF_DAYS = 365;
+
+  private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+  private static final String DNS_NAME = "(?![0-9.]+$)(\\*\\.)?(" + LABEL + "\\.){0,126}" + LABEL;
 
   /** A new certificate must also be valid on a host whose clock is behind. */
   private static final Duration BACKDATING = Duration.ofHours(1);
@@ -44,6 +58,28 @@ public final class CertificateDirectory {
   /** The name of a node's files. */
   public static String nameOf(int node) {
     return "node" + node;
+  }
+
+  /** The one spelling of a name or IP address; empty if a certificate cannot have it. */
+  public static Optional<String> host(String typed) {
+    String host = typed.strip().replaceFirst("^\\[(.*)]$", "$1");
+    if (host.matches("[0-9A-Fa-f:.]+") && InetAddresses.isInetAddress(host)) {
+      return Optional.of(InetAddresses.toAddrString(InetAddresses.forString(host)));
+    }
+    return host.matches(DNS_NAME) ? Optional.of(host.toLowerCase(Locale.ROOT)) : Optional.empty();
+  }
+
+  /** The hosts in a node's certificate, as {@link #host} spells them. */
+  public List<String> hostsOf(int node) throws IOException {
+    Path file = files(dir, nameOf(node)).cert();
+    try {
+      return Stream.ofNullable(Pem.certificates(file).get(0).getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .flatMap(name -> host(String.valueOf(name.get(1))).stream())
+          .toList();
+    } catch (GeneralSecurityException | TlsFileException failure) {
+      throw new IOException(failure.getMessage(), failure);
+    }
   }
 
   /** Whether a certificate or key of this name exists. */

@@ -1,6 +1,8 @@
 package io.flotilla.deploy.certs;
 
-import com.google.common.net.InetAddresses;
+import static io.flotilla.deploy.certs.CertificateDirectory.CA_DAYS;
+import static io.flotilla.deploy.certs.CertificateDirectory.LEAF_DAYS;
+
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Pem;
 import io.flotilla.base.tls.TlsFiles;
@@ -26,8 +28,6 @@ import picocli.CommandLine.Parameters;
 /** Makes a CA and the certificates of nodes and users. */
 @Command(name = "certs", description = "Make a CA, and certificates for nodes and users.")
 public final class CertsCommand extends FlotillaCommand {
-  private static final int CA_DAYS = 3650;
-  private static final int LEAF_DAYS = 365;
   private static final int DAYS_MAX = 36_500;
 
   private CertsCommand(Shell shell) {
@@ -149,9 +149,6 @@ public final class CertsCommand extends FlotillaCommand {
 
   @Command(name = "node", description = "Make nodeID.crt and nodeID.key.")
   private static final class ForNode extends Leaf {
-    private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
-    private static final String DNS_NAME = "(?![0-9.]+$)(\\*\\.)?(" + LABEL + "\\.){0,126}" + LABEL;
-
     @Parameters(index = "0", paramLabel = "ID", description = "The node's id.")
     private int node;
 
@@ -208,13 +205,12 @@ public final class CertsCommand extends FlotillaCommand {
     }
 
     private static String host(String typed) {
-      String host = typed.strip().replaceFirst("^\\[(.*)]$", "$1");
-      boolean isAddress = host.matches("[0-9A-Fa-f:.]+") && InetAddresses.isInetAddress(host);
-      if (!isAddress && !host.matches(DNS_NAME)) {
-        throw CommandFailure.usage(
-            "'%s' is not an IP address or a name of letters, digits, dashes and dots", typed);
-      }
-      return host;
+      return CertificateDirectory.host(typed)
+          .orElseThrow(
+              () ->
+                  CommandFailure.usage(
+                      "'%s' is not an IP address or a name of letters, digits, dashes and dots",
+                      typed));
     }
   }
 

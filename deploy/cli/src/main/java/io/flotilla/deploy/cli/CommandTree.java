@@ -40,6 +40,7 @@ import io.flotilla.deploy.drill.DrillCommand;
 import io.flotilla.deploy.lock.LockCommand;
 import io.flotilla.deploy.mirror.MirrorCommand;
 import io.flotilla.deploy.playground.PlaygroundCommand;
+import io.flotilla.deploy.setup.SetupCommand;
 import io.flotilla.deploy.shell.ShellCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -100,6 +101,7 @@ public final class CommandTree implements Commands {
 
   private void addSetup() {
     add("playground", PlaygroundCommand::new);
+    add("setup", outer -> new SetupCommand(outer, CommandTree::new));
     add("server", ServerCommand::new);
     add("init", InitCommand::new);
     commands.put("config", ConfigCommand::line);

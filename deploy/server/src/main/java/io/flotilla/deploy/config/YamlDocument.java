@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import com.google.common.base.CharMatcher;
+import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import java.io.IOException;
@@ -15,11 +16,13 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 /** Parses a file into one YAML tree, with aliases resolved, and explains syntax errors. */
-final class YamlDocument {
+public final class YamlDocument {
   private static final int CHARS_MAX = 1 << 20;
 
   /** YAML reads these as text and fails later, or on another line. */
@@ -33,9 +36,13 @@ final class YamlDocument {
           mistake("^ *```", "a Markdown fence; remove the line"),
           mistake("^ *(//|;)", "a comment begins with #"));
 
+  /** Word processors and web pages put these around a value, and YAML keeps them in it. */
+  private static final Pattern PASTED =
+      Pattern.compile("^[\u2018-\u201e\u00a0\u200b]|[\u00a0\u200b]$");
+
   private final List<String> lines = new ArrayList<>();
 
-  YamlDocument(TextLines text) throws IOException {
+  public YamlDocument(TextLines text) throws IOException {
     int chars = 0;
     for (var line = text.next(); line.isPresent(); line = text.next()) {
       chars += line.get().length() + 1;
@@ -54,11 +61,11 @@ final class YamlDocument {
     }
   }
 
-  /** The root of the only document that has content. */
-  Node root() throws TextException {
+  /** The root of the only document that has content. An empty file lacks what is {@code needed}. */
+  public Node root(String needed) throws TextException {
     List<Node> documents = documents();
     if (documents.isEmpty()) {
-      throw new TextException(1, "the file is empty; a node needs at least node.id and node.dir");
+      throw new TextException(1, "the file is empty; " + needed);
     }
     if (documents.size() > 1) {
       throw new TextException(lineOf(documents.get(1)), "a second document");
@@ -67,8 +74,33 @@ final class YamlDocument {
   }
 
   /** An error at {@code node}, unless a typing mistake up to its line explains it better. */
-  TextException wrong(Node node, String reason) {
-    return wrong(lineOf(node), reason);
+  @FormatMethod
+  public TextException wrong(Node node, String format, Object... arguments) {
+    return wrong(lineOf(node), String.format(Locale.ROOT, format, arguments));
+  }
+
+  /** The value of {@code key} as it was written, whatever type YAML would give it. */
+  public String text(String key, ScalarNode value) throws TextException {
+    if (!value.getTag().startsWith(Tag.PREFIX) || value.getTag().equals(Tag.BINARY)) {
+      throw wrong(value, "'%s': the tag %s is not supported", key, value.getTag());
+    }
+    if (value.isPlain() && PASTED.matcher(value.getValue()).find()) {
+      throw wrong(value, "'%s' has curly quotes or an invisible space around it", key);
+    }
+    return value.getValue();
+  }
+
+  /** Whether a key has no value. */
+  public static boolean isNull(Node value) {
+    return value.getTag().equals(Tag.NULL);
+  }
+
+  /** What a message calls a value that has the wrong form. */
+  public static String form(Node value) {
+    if (value instanceof ScalarNode scalar) {
+      return isNull(value) ? "nothing" : "'" + scalar.getValue() + "'";
+    }
+    return value instanceof SequenceNode ? "a list" : "a section";
   }
 
   static int lineOf(Node node) {

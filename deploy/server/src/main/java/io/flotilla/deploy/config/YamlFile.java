@@ -1,6 +1,8 @@
 package io.flotilla.deploy.config;
 
-import com.google.errorprone.annotations.FormatMethod;
+import static io.flotilla.deploy.config.YamlDocument.form;
+import static io.flotilla.deploy.config.YamlDocument.isNull;
+
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
@@ -12,27 +14,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Reads a YAML file into settings; every fault is reported with its line. The key decides the type
  * of a value, so {@code zone: no} and {@code zone: 01} are text. One thread.
  */
 final class YamlFile {
-  /** Word processors and web pages put these around a value, and YAML keeps them in it. */
-  private static final Pattern PASTED =
-      Pattern.compile("^[\u2018-\u201e\u00a0\u200b]|[\u00a0\u200b]$");
-
   private final Path file;
   private final YamlDocument document;
   private final Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
@@ -59,9 +54,9 @@ final class YamlFile {
   }
 
   private Map<Keys, Setting> settings() throws TextException {
-    Node root = document.root();
+    Node root = document.root("a node needs at least node.id and node.dir");
     if (!(root instanceof MappingNode all)) {
-      throw wrong(root, "keys with values are needed, as in 'node: {id: 1}'");
+      throw document.wrong(root, "keys with values are needed, as in 'node: {id: 1}'");
     }
     section("", all);
     return settings;
@@ -78,24 +73,26 @@ final class YamlFile {
       } else if (value instanceof MappingNode inner) {
         section(path + ".", inner);
       } else if (!isNull(value)) {
-        throw wrong(value, "'%s' is a section with keys of its own, not %s", path, form(value));
+        throw document.wrong(
+            value, "'%s' is a section with keys of its own, not %s", path, form(value));
       }
     }
   }
 
   private String path(String prefix, Node key) throws TextException {
     if (!(key instanceof ScalarNode name)) {
-      throw wrong(key, "a key must be text, not %s", form(key));
+      throw document.wrong(key, "a key must be text, not %s", form(key));
     }
     String path = prefix + name.getValue();
     if (path.contains(":")) {
-      throw wrong(key, "a space is missing after the colon in '%s'", name.getValue());
+      throw document.wrong(key, "a space is missing after the colon in '%s'", name.getValue());
     }
     if (Keys.of(path).isEmpty() && !Keys.isSection(path)) {
-      throw wrong(key, "unknown key '%s'; the nearest known one is '%s'", path, Keys.nearest(path));
+      throw document.wrong(
+          key, "unknown key '%s'; the nearest known one is '%s'", path, Keys.nearest(path));
     }
     if (!seen.add(path)) {
-      throw wrong(key, "duplicate key '%s'", path);
+      throw document.wrong(key, "duplicate key '%s'", path);
     }
     return path;
   }
@@ -103,44 +100,19 @@ final class YamlFile {
   private Setting setting(String where, Keys key, Node value) throws TextException {
     boolean isList = key.kind() == Keys.Kind.LIST;
     if (!isList && value instanceof ScalarNode scalar && !isNull(value)) {
-      return Setting.raw(where, text(key, scalar));
+      return Setting.raw(where, document.text(key.path(), scalar));
     }
     if (!isList || !(value instanceof SequenceNode list)) {
-      throw wrong(value, "'%s' must be %s, not %s", key.path(), key.kind().form(), form(value));
+      throw document.wrong(
+          value, "'%s' must be %s, not %s", key.path(), key.kind().form(), form(value));
     }
     List<String> values = new ArrayList<>();
     for (Node each : list.getValue()) {
       if (!(each instanceof ScalarNode scalar)) {
-        throw wrong(each, "'%s' is a list of plain values", key.path());
+        throw document.wrong(each, "'%s' is a list of plain values", key.path());
       }
-      values.add(text(key, scalar));
+      values.add(document.text(key.path(), scalar));
     }
     return new Setting(where, true, values);
-  }
-
-  private String text(Keys key, ScalarNode value) throws TextException {
-    if (!value.getTag().startsWith(Tag.PREFIX) || value.getTag().equals(Tag.BINARY)) {
-      throw wrong(value, "'%s': the tag %s is not supported", key.path(), value.getTag());
-    }
-    if (value.isPlain() && PASTED.matcher(value.getValue()).find()) {
-      throw wrong(value, "'%s' has curly quotes or an invisible space around it", key.path());
-    }
-    return value.getValue();
-  }
-
-  private static boolean isNull(Node value) {
-    return value.getTag().equals(Tag.NULL);
-  }
-
-  private static String form(Node value) {
-    if (value instanceof ScalarNode scalar) {
-      return isNull(value) ? "nothing" : "'" + scalar.getValue() + "'";
-    }
-    return value instanceof SequenceNode ? "a list" : "a section";
-  }
-
-  @FormatMethod
-  private TextException wrong(Node node, String format, Object... arguments) {
-    return document.wrong(node, String.format(Locale.ROOT, format, arguments));
   }
 }

@@ -1,0 +1,270 @@
+package io.flotilla.deploy.setup;
+
+import static io.flotilla.deploy.config.YamlDocument.form;
+import static io.flotilla.deploy.config.YamlDocument.isNull;
+
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
+import io.flotilla.deploy.certs.CertificateDirectory;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.config.ProcessConfig;
+import io.flotilla.deploy.config.YamlDocument;
+import io.flotilla.deploy.setup.Cluster.Host;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/** Reads the operator's file, and reports each fault with its line. One thread. */
+final class ClusterFile {
+  /** Higher ids belong to the nodes that {@code node.count} adds. */
+  static final int HOSTS_MAX = ProcessConfig.ID_STEP - 1;
+
+  private static final List<String> KEYS =
+      List.of("cluster", "hosts", "package", "backup", "backup-secrets", "replicas", "shards");
+  private static final List<String> HOST_KEYS = List.of("name", "zone");
+  private static final String NEEDED = "it needs 'cluster: NAME' and 'hosts: [db1, db2, db3]'";
+  private static final int REPLICAS_DEFAULT = 3;
+  private static final int SHARDS_DEFAULT = 256;
+  private static final int ZONE_CHARS_MAX = 255;
+
+  /** The units do not see these folders, or lose them at each stop, or keep the data there. */
+  private static final String NO_BACKUP_DIR =
+      "/|/(home|root|run|tmp|var/tmp|dev|proc|sys|var/lib/flotilla)(/.*)?";
+
+  private final Path file;
+  private final YamlDocument document;
+
+  private ClusterFile(Path file, YamlDocument document) {
+    this.file = file;
+    this.document = document;
+  }
+
+  static Cluster read(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw CommandFailure.usage("%s: is a directory; name the file that lists the hosts", file);
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return new ClusterFile(file, new YamlDocument(TextLines.of(in))).cluster();
+    } catch (TextException bad) {
+      throw refusal(file, bad);
+    }
+  }
+
+  private static CommandFailure refusal(Path file, TextException bad) {
+    return CommandFailure.usage("%s:%d: %s", file, bad.line(), Printable.of(bad.reason()));
+  }
+
+  private Cluster cluster() throws IOException {
+    Node root = document.root(NEEDED);
+    if (!(root instanceof MappingNode all)) {
+      throw document.wrong(root, "the file has no keys; %s", NEEDED);
+    }
+    Section top = new Section(all, KEYS);
+    String name = top.text("cluster", top.need("cluster"));
+    if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+      throw top.wrong("cluster", "takes at most 64 letters, digits, dots and dashes");
+    }
+    List<Host> hosts = hosts(top.need("hosts"));
+    int replicas = top.number("replicas", REPLICAS_DEFAULT);
+    if (hosts.size() < replicas) {
+      throw document.wrong(
+          top.need("hosts"),
+          "%d replicas need %d hosts, and the file has %d; add a host, or write 'replicas: 1' for a cluster that survives no failure",
+          replicas,
+          replicas,
+          hosts.size());
+    }
+    int shards = top.number("shards", SHARDS_DEFAULT);
+    if (!KeySlot.isValidShardCount(shards)) {
+      throw top.wrong("shards", "must be a power of two up to " + KeySlot.SLOTS);
+    }
+    Optional<Path> software = beside(top, "package");
+    if (software.filter(path -> !path.toString().matches(".*\\.(deb|tar\\.gz)")).isPresent()) {
+      throw top.wrong("package", "must be Flotilla's .deb or tar.gz");
+    }
+    return new Cluster(name, hosts, replicas, shards, software, backup(top), secrets(top));
+  }
+
+  private List<Host> hosts(Node node) throws TextException {
+    if (!(node instanceof SequenceNode list)) {
+      throw document.wrong(
+          node, "'hosts' must be a list such as [db1, db2, db3], not %s", form(node));
+    }
+    if (list.getValue().size() > HOSTS_MAX) {
+      throw document.wrong(node, "'hosts' takes at most %d hosts", HOSTS_MAX);
+    }
+    List<Host> hosts = new ArrayList<>();
+    for (Node each : list.getValue()) {
+      Host host = host(each);
+      if (hosts.stream().anyMatch(other -> other.name().equals(host.name()))) {
+        throw document.wrong(each, "the host %s appears twice", host.name());
+      }
+      hosts.add(host);
+    }
+    return hosts;
+  }
+
+  private Host host(Node node) throws TextException {
+    if (node instanceof ScalarNode name && !isNull(node)) {
+      return host(node, document.text("hosts", name), "");
+    }
+    if (!(node instanceof MappingNode keys)) {
+      throw document.wrong(node, "a host is a name or {name: db1, zone: a}, not %s", form(node));
+    }
+    Section section = new Section(keys, HOST_KEYS);
+    String zone = section.text("zone").orElse("");
+    if (zone.length() > ZONE_CHARS_MAX) {
+      throw section.wrong("zone", "takes at most " + ZONE_CHARS_MAX + " characters");
+    }
+    return host(node, section.text("name", section.need("name")), zone);
+  }
+
+  private Host host(Node node, String typed, String zone) throws TextException {
+    Optional<String> name = CertificateDirectory.host(typed).filter(each -> !each.contains("*"));
+    if (name.isEmpty()) {
+      throw document.wrong(
+          node,
+          "'%s' is not an IP address or a name of letters, digits, dashes and dots; give no user and no port",
+          typed);
+    }
+    Host host = new Host(name.get(), zone);
+    HostPort address = host.at(Cluster.CLIENT_PORT);
+    if (address.isLoopback() || address.isEveryAddress()) {
+      throw document.wrong(
+          node,
+          "other hosts cannot reach %s; for one machine, run 'flotilla playground --secure'",
+          typed);
+    }
+    return host;
+  }
+
+  private static Optional<String> backup(Section top) throws TextException {
+    Optional<String> given = top.text("backup");
+    if (given.isEmpty()) {
+      return given;
+    }
+    String target = given.get();
+    // systemd reads these in its own way, even in quotes.
+    if (target.matches(".*['\"\\\\%].*")) {
+      throw top.wrong("backup", "takes no quotes, backslashes or percent signs");
+    }
+    if (target.matches("s3://[\\w.-]+(/[^?]*)?") && !(target + "/").matches(".*/\\.\\.?/.*")) {
+      return given;
+    }
+    if (!target.startsWith("/")) {
+      throw top.wrong("backup", "must be an absolute path or s3://BUCKET/PATH");
+    }
+    String dir = Path.of(target).normalize().toString();
+    if (dir.matches(NO_BACKUP_DIR)) {
+      throw top.wrong(
+          "backup",
+          "cannot be kept in " + dir + "; take /var/backups/flotilla or a mounted volume");
+    }
+    return Optional.of(dir);
+  }
+
+  /** The lines in the form that systemd reads. No message quotes them. */
+  private Optional<String> secrets(Section top) throws IOException {
+    Optional<Path> secrets = beside(top, "backup-secrets");
+    if (secrets.isEmpty()) {
+      return Optional.empty();
+    }
+    StringBuilder text = new StringBuilder();
+    try (InputStream in = Files.newInputStream(secrets.get())) {
+      TextLines lines = TextLines.of(in);
+      for (var next = lines.nextNonBlank(); next.isPresent(); next = lines.nextNonBlank()) {
+        String line = next.get().strip().replaceFirst("^export\\s+", "");
+        if (!line.matches("#.*|[A-Z][A-Z0-9_]*=.*")) {
+          throw new TextException(lines.line(), "write NAME=VALUE, as in AWS_REGION=eu-west-1");
+        }
+        text.append(line).append('\n');
+      }
+    } catch (TextException bad) {
+      throw refusal(secrets.get(), bad);
+    }
+    return Optional.of(text.toString());
+  }
+
+  /** A relative path starts at the file's folder, so the working directory does not matter. */
+  private Optional<Path> beside(Section top, String key) throws TextException {
+    Optional<Path> path = top.text(key).map(file::resolveSibling);
+    if (path.isPresent() && !Files.isRegularFile(path.get())) {
+      throw top.wrong(key, "names no file; its path starts at the folder of " + file);
+    }
+    return path;
+  }
+
+  /** The keys of the file or of one host. A key without a value counts as absent. */
+  private final class Section {
+    private final MappingNode node;
+    private final Map<String, Node> values = new TreeMap<>();
+
+    Section(MappingNode node, List<String> known) throws TextException {
+      this.node = node;
+      for (NodeTuple entry : node.getValue()) {
+        Node key = entry.getKeyNode();
+        String name = key instanceof ScalarNode scalar ? scalar.getValue() : form(key);
+        if (name.contains(":")) {
+          throw document.wrong(key, "a space is missing after the colon in '%s'", name);
+        }
+        if (!known.contains(name)) {
+          throw document.wrong(
+              key, "unknown key '%s'; the keys here are %s", name, String.join(", ", known));
+        }
+        if (values.put(name, entry.getValueNode()) != null) {
+          throw document.wrong(key, "duplicate key '%s'", name);
+        }
+      }
+    }
+
+    Optional<Node> find(String key) {
+      return Optional.ofNullable(values.get(key)).filter(value -> !isNull(value));
+    }
+
+    Node need(String key) throws TextException {
+      return find(key).orElseThrow(() -> document.wrong(node, "the key '%s' is missing", key));
+    }
+
+    Optional<String> text(String key) throws TextException {
+      Optional<Node> value = find(key);
+      return value.isEmpty() ? Optional.empty() : Optional.of(text(key, value.get()));
+    }
+
+    String text(String key, Node value) throws TextException {
+      if (!(value instanceof ScalarNode scalar)) {
+        throw wrong(key, "must be one value, not " + form(value));
+      }
+      String text = document.text(key, scalar).strip();
+      if (!Printable.is(text)) {
+        throw wrong(key, "has a line break or a control character");
+      }
+      return text;
+    }
+
+    int number(String key, int fallback) throws TextException {
+      Optional<String> text = text(key);
+      if (text.filter(digits -> !digits.matches("[1-9][0-9]{0,8}")).isPresent()) {
+        throw wrong(key, "must be a whole number from 1");
+      }
+      return text.map(Integer::parseInt).orElse(fallback);
+    }
+
+    TextException wrong(String key, String rule) {
+      return document.wrong(find(key).orElse(node), "'%s' %s", key, rule);
+    }
+  }
+}

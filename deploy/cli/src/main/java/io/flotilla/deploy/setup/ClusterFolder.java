@@ -1,0 +1,196 @@
+package io.flotilla.deploy.setup;
+
+import static io.flotilla.deploy.certs.CertificateDirectory.CA;
+import static io.flotilla.deploy.certs.CertificateDirectory.nameOf;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.certs.CertificateDirectory;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.TextFiles;
+import io.flotilla.deploy.config.ClientVariables;
+import io.flotilla.deploy.setup.Cluster.Host;
+import io.flotilla.deploy.setup.Cluster.Member;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The operator's folder of one cluster. Its certificates are its only memory: a host is the node
+ * whose certificate names it. A certificate or a host's folder that exists is never written again,
+ * so an interrupted run can be repeated. One thread.
+ */
+final class ClusterFolder {
+  static final String ADMIN = "admin";
+  static final String BACKUP = "backup";
+
+  private final Path dir;
+  private final Path certs;
+  private final CertificateDirectory issuer;
+
+  ClusterFolder(Path dir) {
+    this.dir = dir;
+    this.certs = dir.resolve("certs");
+    this.issuer = new CertificateDirectory(certs, Duration.ofDays(CertificateDirectory.LEAF_DAYS));
+  }
+
+  Path of(Host host) {
+    return dir.resolve("hosts").resolve(host.name());
+  }
+
+  Path loginFile() {
+    return dir.resolve("admin.env");
+  }
+
+  TlsFiles login() {
+    return CertificateDirectory.files(certs.toAbsolutePath().normalize(), ADMIN);
+  }
+
+  /** Gives each host its id, and writes nothing. A new host gets an id that no node has had. */
+  List<Member> members(List<Host> hosts) throws IOException {
+    requireOwn();
+    Map<String, Integer> known = new TreeMap<>();
+    int last = 0;
+    for (int id = 1; id <= ClusterFile.HOSTS_MAX; id++) {
+      if (issuer.has(nameOf(id))) {
+        last = id;
+        for (String name : issuer.hostsOf(id)) {
+          known.put(name, id);
+        }
+      }
+    }
+    SortedMap<Integer, Member> members = new TreeMap<>();
+    for (Host host : hosts) {
+      if (!known.containsKey(host.name()) && Files.exists(of(host))) {
+        throw CommandFailure.usage(
+            "%s exists, but no certificate in %s names that host; move it away", of(host), certs);
+      }
+      int id = known.getOrDefault(host.name(), last + 1);
+      last = Math.max(last, id);
+      Member other = members.put(id, new Member(id, host));
+      if (other != null) {
+        throw CommandFailure.usage(
+            "the certificate of node %d names both %s and %s; list that host once",
+            id, other.host().name(), host.name());
+      }
+    }
+    if (last > ClusterFile.HOSTS_MAX) {
+      throw CommandFailure.usage("%s has used all node ids up to %d", certs, ClusterFile.HOSTS_MAX);
+    }
+    return List.copyOf(members.values());
+  }
+
+  /** Makes the CA and the admin's certificate if they are missing, and writes the login. */
+  void prepare(List<Member> controllers) throws IOException {
+    if (!issuer.has(CA)) {
+      Files.createDirectories(certs, mode("rwx------"));
+      new CertificateDirectory(certs, Duration.ofDays(CertificateDirectory.CA_DAYS))
+          .createAuthority();
+    }
+    if (!issuer.has(ADMIN)) {
+      issuer.issueUser(ADMIN);
+    }
+    TlsFiles login = login();
+    TextFiles.replace(
+        loginFile(),
+        export(ClientVariables.ENDPOINTS, HostFiles.endpoints(controllers))
+            + export(ClientVariables.CA, login.ca().toString())
+            + export(ClientVariables.CERT, login.cert().toString())
+            + export(ClientVariables.KEY, login.key().toString()));
+  }
+
+  /** Writes the folder of a host that has none. It appears whole or not at all. */
+  void add(HostFiles host, Optional<Path> software) throws IOException {
+    Path folder = of(host.member().host());
+    Path part = folder.resolveSibling(".part");
+    SortedMap<String, String> files = settings(host);
+    files.putAll(host.programs());
+    if (Files.exists(part)) {
+      MoreFiles.deleteRecursively(part, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+    Files.createDirectories(part.resolve("systemd"), mode("rwx------"));
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      String mode = file.getKey().equals(HostFiles.SCRIPT) ? "rwx------" : "rw-------";
+      TextFiles.replace(part.resolve(file.getKey()), file.getValue(), mode(mode));
+    }
+    if (software.isPresent()) {
+      boolean isDeb = software.get().toString().endsWith(".deb");
+      Files.copy(software.get(), part.resolve(isDeb ? "flotilla.deb" : "flotilla.tar.gz"));
+    }
+    Files.move(part, folder, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** The files of a host's existing folder that a new one would have in another form. */
+  List<String> outdated(HostFiles host) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (Map.Entry<String, String> wanted : settings(host).entrySet()) {
+      Path file = of(host.member().host()).resolve(wanted.getKey());
+      byte[] bytes = wanted.getValue().getBytes(StandardCharsets.UTF_8);
+      if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), bytes)) {
+        names.add(wanted.getKey());
+      }
+    }
+    return names;
+  }
+
+  /** The host's settings and certificates. It issues those that are missing. */
+  private SortedMap<String, String> settings(HostFiles host) throws IOException {
+    Member member = host.member();
+    SortedMap<String, String> files = host.settings();
+    if (!issuer.has(nameOf(member.id()))) {
+      issuer.issueNode(member.id(), List.of(member.host().name(), "127.0.0.1"));
+    }
+    copy(nameOf(member.id()), "node", files);
+    if (host.keepsBackups()) {
+      if (!issuer.has(BACKUP)) {
+        issuer.issueUser(BACKUP);
+      }
+      copy(BACKUP, BACKUP, files);
+    }
+    return files;
+  }
+
+  private void copy(String name, String as, Map<String, String> files) throws IOException {
+    TlsFiles own = CertificateDirectory.files(certs, name);
+    files.put("ca.crt", Files.readString(own.ca()));
+    files.put(as + ".crt", Files.readString(own.cert()));
+    files.put(as + ".key", Files.readString(own.key()));
+  }
+
+  /** A second CA in a folder that has lost its first would make hosts that no node trusts. */
+  private void requireOwn() throws IOException {
+    if (!Files.exists(dir) || issuer.has(CA)) {
+      return;
+    }
+    try (Stream<Path> all = Files.walk(dir, 2)) {
+      if (!Files.isDirectory(dir)
+          || all.anyMatch(each -> !each.equals(dir) && !each.equals(certs))) {
+        throw CommandFailure.usage(
+            "%s exists, and has no certs/ca.crt of an earlier setup; move it away, or give another --dir",
+            dir);
+      }
+    }
+  }
+
+  private static String export(String variable, String value) {
+    return "export " + variable + "=" + HostFiles.quoted(value) + "\n";
+  }
+
+  private static FileAttribute<?> mode(String permissions) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+  }
+}

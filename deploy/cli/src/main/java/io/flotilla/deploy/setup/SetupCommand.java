@@ -1,0 +1,173 @@
+package io.flotilla.deploy.setup;
+
+import static java.util.stream.Collectors.joining;
+
+import io.flotilla.base.text.Reasons;
+import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Commands;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.FlotillaCommand;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.setup.Cluster.Member;
+import io.flotilla.v1.UserChange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Writes the folders of a cluster's hosts, and creates the cluster when they run. */
+@Command(
+    name = "setup",
+    description =
+        "Write a folder for each host in FILE, with its configuration, certificates, units and an"
+            + " install script, and the first admin's login. Run it again to add a host: it"
+            + " changes no folder that exists, and replaces no key. A short FILE has the lines"
+            + " 'cluster: prod', 'hosts: [db1, db2, db3]', 'package: flotilla.deb' and"
+            + " 'backup: /var/backups/flotilla'.")
+public final class SetupCommand extends FlotillaCommand {
+  @Parameters(paramLabel = "FILE", description = "The hosts, their zones and the backup target.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Where to write (default: a folder beside FILE with the cluster's name).")
+  private Optional<Path> dir = Optional.empty();
+
+  @Option(
+      names = "--init",
+      description =
+          "Create the cluster on the installed hosts, with the users admin and backup. If it is"
+              + " interrupted, run it again.")
+  private boolean isInit;
+
+  private final Function<Shell, Commands> commands;
+
+  public SetupCommand(Shell shell, Function<Shell, Commands> commands) {
+    super(shell);
+    this.commands = commands;
+  }
+
+  @Override
+  public Integer call() {
+    try {
+      Cluster cluster = ClusterFile.read(file);
+      ClusterFolder folder = new ClusterFolder(dir.orElse(file.resolveSibling(cluster.name())));
+      List<Member> members = folder.members(cluster.hosts());
+      return isInit ? init(cluster, folder, members) : write(cluster, folder, members);
+    } catch (IOException | UncheckedIOException failure) {
+      throw CommandFailure.usage("%s", Reasons.of(failure));
+    }
+  }
+
+  private int write(Cluster cluster, ClusterFolder folder, List<Member> members)
+      throws IOException {
+    List<Member> controllers = cluster.controllers(members);
+    boolean isNew = members.stream().noneMatch(each -> Files.exists(folder.of(each.host())));
+    folder.prepare(controllers);
+    List<String> steps = new ArrayList<>();
+    for (Member member : members) {
+      HostFiles host = new HostFiles(cluster, controllers, member);
+      Path path = folder.of(member.host());
+      if (Files.exists(path)) {
+        reportKept(path, folder.outdated(host));
+        continue;
+      }
+      folder.add(host, cluster.software());
+      shell()
+          .say(
+              "wrote %s for node %d%s",
+              path, member.id(), host.keepsBackups() ? ", which also takes the backups" : "");
+      steps.add(word(path.resolve(HostFiles.SCRIPT)) + " --ssh");
+    }
+    if (isNew) {
+      String place = dir.map(given -> " --dir " + word(given)).orElse("");
+      steps.add("flotilla setup " + word(file) + place + " --init");
+      steps.add(". " + word(folder.loginFile()));
+      if (cluster.backup().isEmpty()) {
+        shell().warn(file + " has no 'backup', so no backups are scheduled");
+      }
+    }
+    shell().say("%s", steps.isEmpty() ? "every host has its folder already" : "run these next:");
+    steps.forEach(shell().out()::println);
+    return Exit.DONE;
+  }
+
+  private void reportKept(Path path, List<String> outdated) {
+    if (!outdated.isEmpty()) {
+      shell()
+          .warn(
+              path
+                  + " stays as it is, but a new one would differ in "
+                  + String.join(", ", outdated)
+                  + "; to get that, delete the folder and run setup again");
+    }
+  }
+
+  private int init(Cluster cluster, ClusterFolder folder, List<Member> members) {
+    List<Member> controllers = cluster.controllers(members);
+    for (Member each : controllers) {
+      if (!Files.exists(folder.of(each.host()))) {
+        throw CommandFailure.usage(
+            "%s is missing; run setup without --init, and install the hosts first",
+            folder.of(each.host()));
+      }
+    }
+    TlsFiles login = folder.login();
+    // The shell's variables may hold the login of another cluster.
+    Shell clean = new Shell(shell().in(), shell().out(), shell().err(), Map.of(), false);
+    int exit =
+        commands
+            .apply(clean)
+            .run(
+                parser -> {},
+                "init",
+                "--controllers="
+                    + controllers.stream().map(Member::asController).collect(joining(",")),
+                "--name=" + cluster.name(),
+                "--replicas=" + cluster.replicas(),
+                "--shards=" + cluster.shards(),
+                "--ca=" + login.ca(),
+                "--cert=" + login.cert(),
+                "--key=" + login.key());
+    if (exit == Exit.DONE) {
+      ClientConfig config = ClientConfig.of(controllers.stream().map(Member::endpoint).toList());
+      try (FlotillaClient client =
+          FlotillaClient.connect(config.withTls(login.ca(), login.cert(), login.key()))) {
+        allowBackups(client.admin());
+      }
+      shell().say("the cluster is ready; log in with: . %s", word(folder.loginFile()));
+    }
+    return exit;
+  }
+
+  /** A cluster without backups gets the user too, so that they can be added by the file alone. */
+  private static void allowBackups(AdminClient admin) {
+    UserChange change = UserChange.newBuilder().setName(ClusterFolder.BACKUP).build();
+    if (Await.end(admin.users()).getUsersList().stream()
+        .noneMatch(user -> user.getName().equals(ClusterFolder.BACKUP))) {
+      Await.end(
+          admin.changeUser(change.toBuilder().setAdd(UserChange.Add.getDefaultInstance()).build()));
+    }
+    Await.end(admin.changeUser(change.toBuilder().setMayBackUp(true).build()));
+  }
+
+  /** A path that can be pasted into a shell, and is not taken for an option. */
+  private static String word(Path path) {
+    String text = path.toString().startsWith("-") ? "./" + path : path.toString();
+    return text.matches("[\\w./-]+") ? text : HostFiles.quoted(text);
+  }
+}

@@ -1,0 +1,208 @@
+package io.flotilla.deploy.setup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.flotilla.base.tls.Pem;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.config.ServerConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The folders that setup writes. deploy/packaging/checks/setup installs such folders. */
+final class SetupCommandTest {
+  private static final String THREE =
+      "cluster: prod\nbackup: /srv/backups\nhosts: [db1, db2, db3]\n";
+
+  @TempDir private Path temp;
+
+  @Test
+  void aServerAcceptsEachFolderOfAFileThatWindowsSaved() throws Exception {
+    setup(
+            "\ufeffcluster: prod\r\n\r\nhosts:\r\n- DB1 \r\n- {name: 192.0.2.2, zone: no}\r\n"
+                + "- name: '[2001:DB8:0::3]'\r\n  zone: 01\r\n")
+        .succeeded();
+
+    assertThat(config("db1").advertised().peer()).isEqualTo("db1:7301");
+    assertThat(config("192.0.2.2").zone()).isEqualTo("no");
+    ServerConfig third = config("2001:db8::3");
+    assertThat(third.node()).isEqualTo(3);
+    assertThat(third.zone()).isEqualTo("01");
+    assertThat(third.controllers().values())
+        .map(Object::toString)
+        .containsExactlyInAnyOrder("db1:7101", "192.0.2.2:7101", "[2001:db8::3]:7101");
+    assertThat(third.tls().orElseThrow().isRequired()).isTrue();
+  }
+
+  @Test
+  void aHostGetsOnlyItsOwnKeysAndThePackagedUnits() throws IOException {
+    Files.writeString(temp.resolve("flotilla_1_all.deb"), "package");
+    setup(THREE + "package: flotilla_1_all.deb").succeeded();
+
+    assertThat(files().keySet())
+        .filteredOn(name -> name.matches("hosts/.*\\.key"))
+        .containsExactly(
+            "hosts/db1/backup.key",
+            "hosts/db1/node.key",
+            "hosts/db2/node.key",
+            "hosts/db3/node.key");
+    assertThat(Pem.isOpenToAll(host("db1").resolve("backup.key"))).isFalse();
+    assertThat(host("db2").resolve("flotilla.deb")).hasContent("package");
+    assertThat(host("db1").resolve("systemd/flotilla-backup.timer"))
+        .hasSameTextualContentAs(Path.of("../packaging/systemd/flotilla-backup.timer"));
+  }
+
+  @Test
+  void anotherHostAddsOnlyItsFilesAndTakesNoOldId() throws Exception {
+    setup(THREE.replace("db3", "db3, gone")).succeeded();
+    Map<String, String> before = files();
+
+    CommandResult again = setup(THREE.replace("db1, db2", "new, db2, db1")).succeeded();
+
+    assertThat(files()).containsAllEntriesOf(before);
+    assertThat(again.out()).hasLineCount(1).contains("hosts/new/install");
+    assertThat(again.err()).doesNotContain("warning");
+    assertThat(config("new").node()).isEqualTo(5);
+    assertThat(config("new").controllers()).isEqualTo(config("db1").controllers());
+  }
+
+  @Test
+  void aChangedHostIsReportedAndKeepsItsKeyInANewFolder() throws Exception {
+    setup(THREE).succeeded();
+    Map<String, String> before = files();
+    String zoned = THREE.replace("db2", "{name: db2, zone: b}");
+
+    assertThat(setup(zoned).succeeded().err()).contains("db2 stays", "flotilla.yaml");
+    assertThat(files()).isEqualTo(before);
+    MoreFiles.deleteRecursively(host("db2"), RecursiveDeleteOption.ALLOW_INSECURE);
+    setup(zoned).succeeded();
+
+    assertThat(config("db2").zone()).isEqualTo("b");
+    assertThat(host("db2").resolve("node.key")).hasContent(before.get("certs/node2.key"));
+  }
+
+  @Test
+  void aFolderWithoutItsCaIsLeftAlone() throws IOException {
+    setup(THREE).succeeded();
+    MoreFiles.deleteRecursively(temp.resolve("prod/certs"), RecursiveDeleteOption.ALLOW_INSECURE);
+    Map<String, String> before = files();
+
+    setup(THREE).refused("prod exists", "--dir");
+
+    assertThat(files()).isEqualTo(before);
+  }
+
+  @Test
+  void namesStayTextInShellsAndInYaml() throws Exception {
+    String hostile = "a b $(exit 7) `exit 7`; #: {x} $1";
+    Path dir = temp.resolve("it's " + hostile);
+    Files.writeString(temp.resolve("bucket.env"), "\ufeffexport AWS_REGION=here\r\n");
+    String file =
+        THREE
+                .replace("/srv/backups", "'s3://bucket/" + hostile + "'")
+                .replace("db2", "{name: db2, zone: \"it's " + hostile + "\"}")
+            + "backup-secrets: bucket.env";
+    setup(file).succeeded();
+    String steps = setup(file, "--dir", dir.toString()).succeeded().out();
+
+    assertThat(config("db2").zone()).isEqualTo("it's " + hostile);
+    assertThat(valueAfter(". " + host("db1") + "/backup.env", "BACKUP_DIR"))
+        .isEqualTo("s3://bucket/" + hostile);
+    assertThat(host("db1").resolve("backup-secrets.env")).content().isEqualTo("AWS_REGION=here\n");
+    assertThat(valueAfter(steps.lines().toList().get(4), "FLOTILLA_KEY"))
+        .isEqualTo(dir + "/certs/admin.key");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          db3            | DB1                  | :3: the host db1 appears twice
+          ~, db3~        | ~~                   | :3: 3 replicas need 3 hosts, and the file has 2
+          db3            | 'db3; reboot'        | not an IP address or a name
+          db3            | ../db3               | not an IP address or a name
+          db3            | '*.example.com'      | not an IP address or a name
+          db3            | 'db3:7101'           | no port
+          db3            | "db\\e[2J"           | not an IP address or a name
+          db3            | localhost            | other hosts cannot reach
+          db3            | {host: db3}          | the keys here are name, zone
+          db3            | {name: a, zone: "\\a"} | control character
+          [db1, db2, db3]| db1 db2 db3          | must be a list
+          prod           | ../prod              | :1: 'cluster' takes
+          cluster: prod  | ~~                   | 'cluster' is missing
+          ~backup: ~     | backup=              | found '='
+          backup         | cluster              | duplicate key
+          /srv/backups   | backups              | absolute path or s3://
+          /srv/backups   | gs://bucket          | absolute path or s3://
+          /srv/backups   | /srv/../tmp/x        | cannot be kept in /tmp/x
+          /srv/backups   | /srv/100%            | percent
+          backup         | package              | names no file
+          backup         | replicas             | whole number
+          """)
+  void aMistakeGetsOneLineAndNothingIsWritten(String right, String wrong, String cause)
+      throws IOException {
+    CommandResult result =
+        setup(THREE.replaceFirst(Pattern.quote(right), Matcher.quoteReplacement(wrong)));
+
+    result.refused("cluster.yaml:", cause);
+    assertThat(result.err()).doesNotContain("\u001b");
+    assertThat(temp.resolve("prod")).doesNotExist();
+  }
+
+  @Test
+  void initNeedsTheFolders() throws IOException {
+    setup(THREE, "--init").refused("without --init");
+  }
+
+  private CommandResult setup(String text, String... options) throws IOException {
+    Path file = Files.writeString(temp.resolve("cluster.yaml"), text);
+    return CommandResult.run(
+        Stream.concat(Stream.of("setup", file.toString()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private Path host(String name) {
+    return temp.resolve("prod/hosts").resolve(name);
+  }
+
+  /** Reads the folder as its server would, which also checks the certificate. */
+  private ServerConfig config(String name) throws Exception {
+    String text = Files.readString(host(name).resolve("flotilla.yaml"));
+    Path file = temp.resolve("node.yaml");
+    Files.writeString(file, text.replace("/etc/flotilla", host(name).toString()));
+    return ConfigReader.read(file, Map.of(), List.of("node.dir=" + temp.resolve("data")));
+  }
+
+  private Map<String, String> files() throws IOException {
+    Path dir = temp.resolve("prod");
+    Map<String, String> files = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(dir)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        files.put(dir.relativize(file).toString(), Files.readString(file));
+      }
+    }
+    return files;
+  }
+
+  private static String valueAfter(String command, String variable) throws IOException {
+    String script = command + " && printf %s \"$" + variable + "\"";
+    Process shell = new ProcessBuilder("sh", "-c", script).redirectErrorStream(true).start();
+    return new String(shell.getInputStream().readAllBytes(), UTF_8);
+  }
+}
