@@ -40,8 +40,8 @@ public final class DoctorCommand extends TlsCommand {
   private static final long FILES_MIN = 4_096;
   private static final Path MAPPINGS_MAX = Path.of("/proc/sys/vm/max_map_count");
 
-  /** Half of a full table, because a table may have a values file. */
-  private static final long MAPPING_BYTES = 32 << 20;
+  /** Merges leave a file of large values alone if it has this size. */
+  private static final long MAPPING_BYTES = 16 << 20;
 
   private static final long NANOS_A_MILLI = 1_000_000;
 
