@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DrillCommandTest {
   @TempDir Path temp;
 
-  /** The old distribution is this release, held at the first feature level. */
+  /** The old distribution is this release, held at the fourth feature level. */
   @Test
   @Tag("process")
   void upgradeWithOneDowngradeLosesNothing() throws IOException {
