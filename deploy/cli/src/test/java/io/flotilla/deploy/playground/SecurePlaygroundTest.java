@@ -12,6 +12,8 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.client.request.RangeDelete;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.internal.v1.RegisterRequest;
@@ -79,6 +81,24 @@ final class SecurePlaygroundTest {
   }
 
   @Test
+  void aRangeDeleteIsListedUnderItsCallerWhateverNameItGives() {
+    TlsFiles admin = certificates.ofAdmin();
+    ClientConfig config =
+        ClientConfig.of(layout.endpoints()).withTls(admin.ca(), admin.cert(), admin.key());
+    ByteString key = ByteString.copyFromUtf8("{gone}");
+    try (FlotillaClient client =
+        FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(1)))) {
+      client.put(key, key).join();
+      new RangeDelete(client, new CompletableFuture<>())
+          .onBehalfOf("user:other", true)
+          .start(Range.prefix(key))
+          .join();
+    }
+    assertThat(run("ctl", "events", "--cert=" + admin.cert(), "--key=" + admin.key()))
+        .containsPattern("delete-range +user:admin +1 +prefix \\{gone}");
+  }
+
+  @Test
   void aSecretAmongTheArgumentsIsNotRepeated() {
     for (String given :
         List.of("--password=s3cret", "--token=s3cret", "--endpoints=ada:s3cret@127.0.0.1:1")) {
@@ -118,7 +138,8 @@ final class SecurePlaygroundTest {
 
     assertThat(status(anonymous, "/livez")).isEqualTo(200);
     assertThat(status(anonymous, "/readyz")).isIn(200, 503);
-    for (String path : List.of("/", "/metrics", "/api/status", "/api/health", "/api/events")) {
+    for (String path :
+        List.of("/", "/metrics", "/api/status", "/api/health", "/api/events", "/api/top")) {
       assertThat(status(anonymous, path)).as(path).isEqualTo(401);
       assertThat(status(playground.tls().httpsContext(), path)).as(path).isEqualTo(200);
     }
@@ -135,6 +156,7 @@ final class SecurePlaygroundTest {
 
     expect(browser, logins, "/metrics", 200);
     expect(browser, logins, "/api/status", 403);
+    expect(browser, logins, "/api/top", 403);
     expect(
         browser,
         List.of(basic("ops:s3cret"), basic("s3cret:ops"), "Bearer s3cret", "Basic !"),
@@ -144,6 +166,7 @@ final class SecurePlaygroundTest {
         .startsWith("2 ");
     asAdmin("ctl user grant ops admin", "");
     expect(browser, logins, "/api/status", 200);
+    expect(browser, logins.subList(0, 1), "/api/top", 200);
     asAdmin("ctl user remove", "ops");
     expect(browser, logins, "/metrics", 401);
 
