@@ -5,10 +5,7 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.Objects;
@@ -52,17 +49,14 @@ final class Duplicate implements Scenario {
             + " because it sees two separate commands.",
         naive.value());
 
-    story.part("With sessions: Flotilla's state machine, the same log");
-    ByteString command =
-        KvCommandCodec.encode(
-            new KvCommand.Mutate(
-                KvText.SHARD,
-                new OpId(1L << OpId.OFFSET_BITS, 1, 1),
-                KvText.KEY,
-                new Change.Append(ByteString.copyFromUtf8("x"))));
+    story.part("With sessions: Flotilla's state machine, the same crash");
+    story.say(
+        "A client opens a session and numbers its writes, as in section 8 of the paper. (Entries 2"
+            + " and 3 only give the group the shard that holds the key.)");
+    ByteString command = KvText.write(new Change.Append(ByteString.copyFromUtf8("x")));
     End once = retry(story, seed, KvText::new, KvText.serving(), command);
     story.because(
-        "Both copies carry (session 1, operation 1). The first to be applied writes the value and,"
+        "Both copies carry (session 1, write 1). The first to be applied writes the value and,"
             + " in the same step, its answer; the second finds that answer. The value is \"%s\", on"
             + " every replica and after every restart, since it all happens in apply.",
         once.value());
@@ -87,17 +81,17 @@ final class Duplicate implements Scenario {
     String answer = group.replica(1).answers().get(first);
     story.step(
         group,
-        "A client appends x; S1 has it on a majority at entry %d, applies it, and",
+        "A client appends \"x\" to an empty value. S1 commits that as entry %d, and applies it.",
         first.index());
     group.crash(1);
-    story.step(group, "crashes before the answer leaves. The client cannot know what happened.");
+    story.step(group, "S1 crashes before the answer leaves. The client cannot know what happened.");
     group.until(5_000, () -> group.replica(2).leads());
     LogPosition second = group.propose(2, command);
     group.until(5_000, () -> group.replica(2).answers().containsKey(second));
     group.runMillis(150);
     story.step(
         group,
-        "S2 leads, with entry %d. The client tries again: entry %d.",
+        "S2 leads, and it has entry %d. The client sends its append again, which becomes entry %d.",
         first.index(),
         second.index());
     LabReplica replica = group.replica(2);

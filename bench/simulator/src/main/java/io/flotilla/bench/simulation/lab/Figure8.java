@@ -47,9 +47,8 @@ final class Figure8 implements Scenario {
 
   Outcome play(Story story, long seed) {
     story.say(
-        "Five servers. An entry appears in the log as its term; every leader's first entry of its"
-            + " term is a no-op. Each message carries one entry, so that the network can lose"
-            + " them one by one.");
+        "Five servers play figure 8 of the paper, with its letters (a) to (e). Each message carries"
+            + " one entry, so that the network can lose them one by one.");
     story.gap();
     LabGroup group = toC(story, seed);
     long holders = group.replicas().stream().filter(replica -> has(replica, OF_TERM_2)).count();
@@ -88,7 +87,10 @@ final class Figure8 implements Scenario {
     other.crash(1);
     other.until(1_500, () -> other.replica(5).leads());
     boolean couldWin = other.replica(5).leads();
-    story.step(other, "S1 crashes, S5 asks for votes.");
+    story.step(
+        other,
+        "S1 crashes, and S5 is the first to ask for votes. Now %s leads.",
+        other.leader().map(id -> "S" + id).orElse("nobody"));
     story.because(
         "Only S4 would vote for S5. S2 and S3 have an entry of term 4, and S5 has none: no server"
             + " without entry 3 can get a majority any more.");

@@ -10,9 +10,11 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
@@ -26,9 +28,8 @@ import java.util.List;
 
 /** The product's own state machine of a data group, in memory, with one shard and one key. */
 final class KvText implements LabMachine {
-  static final int SHARD = 0;
-  static final ByteString KEY = ByteString.copyFromUtf8("k");
-
+  private static final int SHARD = 0;
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final GroupId GROUP = new GroupId(1, 1);
 
   private final KvMachine machine;
@@ -59,6 +60,12 @@ final class KvText implements LabMachine {
     return List.of(
         KvCommandCodec.encode(new KvCommand.BeginImport(List.of(first), 0)),
         KvCommandCodec.encode(new KvCommand.Activate(List.of(first))));
+  }
+
+  /** The first write of session 1, to the key. */
+  static ByteString write(Change change) {
+    return KvCommandCodec.encode(
+        new KvCommand.Mutate(SHARD, new OpId(1L << OpId.OFFSET_BITS, 1, 1), KEY, change));
   }
 
   @Override

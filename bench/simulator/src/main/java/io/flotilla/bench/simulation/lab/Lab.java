@@ -7,6 +7,8 @@ import java.util.Optional;
 public final class Lab {
   private static final List<Scenario> SCENARIOS =
       List.of(
+          new Election(),
+          new OnePut(),
           new Spof(),
           new SplitBrain(),
           new SplitVote(),
@@ -15,7 +17,11 @@ public final class Lab {
           new Figure8(),
           new MinorityLeader(),
           new Duplicate(),
-          new Timeouts());
+          new Timeouts(),
+          new ShardMove(),
+          new StaleMap(),
+          new MoveRetry(),
+          new ControllerCrash());
 
   private Lab() {}
 

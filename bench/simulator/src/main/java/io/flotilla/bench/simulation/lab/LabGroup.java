@@ -3,12 +3,13 @@ package io.flotilla.bench.simulation.lab;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.Entry;
-import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.core.CoreConfig;
+import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.core.Outbound;
 import io.flotilla.raft.core.ProposeOutcome;
+import io.flotilla.raft.core.Ready;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +40,9 @@ final class LabGroup {
   private final TreeMap<Long, Entry> firstApplied = new TreeMap<>();
   private final TreeMap<Long, Integer> leaderOfTerm = new TreeMap<>();
   private Loss loss = Loss.NONE;
-  private double lossRate;
   private long delayMin = MILLI;
   private long delayMax = MILLI;
-  private long alarms;
+  private Optional<Transcript> transcript = Optional.empty();
 
   /** A group without a state machine. */
   LabGroup(Simulation simulation, int size, CoreConfig config) {
@@ -81,9 +81,9 @@ final class LabGroup {
     return simulation.now();
   }
 
-  /** How often a follower has timed out and started a pre-vote. */
-  long alarms() {
-    return alarms;
+  /** Tells {@code story} each message, each write to a disk and each applied entry from now on. */
+  void transcribe(Story story) {
+    transcript = Optional.of(new Transcript(story, simulation));
   }
 
   LabMachine newMachine() {
@@ -95,11 +95,10 @@ final class LabGroup {
     loss = rule;
   }
 
-  /** Sets the message delay and the rate of random loss. */
-  void network(long delayMinNanos, long delayMaxNanos, double rate) {
+  /** Sets the message delay. */
+  void network(long delayMinNanos, long delayMaxNanos) {
     delayMin = delayMinNanos;
     delayMax = delayMaxNanos;
-    lossRate = rate;
   }
 
   /** Gives {@code id} the shortest timeout and the others the longest, from the next reset on. */
@@ -165,8 +164,8 @@ final class LabGroup {
   }
 
   void send(int from, Outbound out) {
-    boolean isRandomLoss = lossRate > 0 && network.nextDouble() < lossRate;
-    if (isRandomLoss || loss.loses(from, out.to(), out.message())) {
+    transcript.ifPresent(lines -> lines.sent(from, out));
+    if (loss.loses(from, out.to(), out.message())) {
       return;
     }
     long delay = delayMin == delayMax ? delayMin : network.nextLong(delayMin, delayMax);
@@ -186,8 +185,13 @@ final class LabGroup {
     simulation.at(SYNC, "sync", action);
   }
 
+  void stored(int id, HardState before, Ready ready) {
+    transcript.ifPresent(lines -> lines.stored(id, before, ready));
+  }
+
   /** State machine safety (figure 3). */
   void applied(int id, Entry entry) {
+    transcript.ifPresent(lines -> lines.applied(id, entry));
     Entry before = firstApplied.putIfAbsent(entry.index(), entry);
     Check.that(
         before == null || before.equals(entry),
@@ -200,9 +204,7 @@ final class LabGroup {
   private void tick() {
     for (LabReplica replica : replicas) {
       if (replica.isUp()) {
-        boolean isFollower = replica.status().role() == Role.FOLLOWER;
         replica.tick();
-        alarms += isFollower && replica.status().role() != Role.FOLLOWER ? 1 : 0;
       }
       if (replica.leads()) {
         electionSafety(replica);

@@ -139,6 +139,7 @@ final class LabReplica {
     if (life != began) {
       return;
     }
+    group.stored(id, hardState, ready);
     ready.hardState().ifPresent(state -> hardState = state);
     for (Entry entry : ready.entries()) {
       durable.tailMap(entry.index(), true).clear();

@@ -29,7 +29,7 @@ final class LogsA implements Scenario {
   }
 
   Outcome play(Story story, long seed) {
-    story.say("Can three logs look like this?");
+    story.say("Can three logs look like this? The columns are indexes, and the cells are terms.");
     story.table(
         List.of("", "10", "11"),
         List.of(List.of("S1", "3", "."), List.of("S2", "3", "3"), List.of("S3", "3", "3")));
@@ -58,8 +58,8 @@ final class LogsA implements Scenario {
         "Heartbeats still pass. S3 sees that S1 answers but has not acknowledged entry 11, asks it"
             + " where its log ends, and sends what is missing.");
     story.because(
-        "The leader never changes its own log; it makes the followers' logs match. S1 learns that"
-            + " 11 is committed from a later message.");
+        "The leader never overwrites its own log; it makes the followers' logs match. S1 learns"
+            + " that 11 is committed from a later message.");
     return new Outcome(tails, committed, LogTails.of(group, 1, 10));
   }
 }

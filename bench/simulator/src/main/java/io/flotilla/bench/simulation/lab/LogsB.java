@@ -36,7 +36,9 @@ final class LogsB implements Scenario {
   }
 
   Outcome play(Story story, long seed) {
-    story.say("Can three logs look like this, and what becomes of entries 11 and 12?");
+    story.say(
+        "Can three logs look like this, and what becomes of entries 11 and 12? The columns are"
+            + " indexes, and the cells are terms.");
     story.table(
         List.of("", "10", "11", "12"),
         List.of(
@@ -83,8 +85,11 @@ final class LogsB implements Scenario {
     group.runMillis(5);
     story.step(
         group,
-        "S3 is back, S2 crashes. S3 wins term 5 with the vote of S1 (its log ends in term 3,"
-            + " entry 11), and appends its own entry 12. It reaches no follower either.");
+        "S3 is back, S2 crashes. S3 wins term 5, again with the vote of S1, and appends its own"
+            + " entry 12. It reaches no follower either.");
+    story.because(
+        "S3's commit index has gone back, because a restart finds only the last one that was saved."
+            + " Entry 11 is committed all the same.");
     group.crash(3);
     story.step(group, "S3 crashes.");
     return group;
@@ -100,10 +105,11 @@ final class LogsB implements Scenario {
       group.crash(1);
       group.replicas().forEach(replica -> group.restart(replica.id()));
       group.runMillis(600);
-      story.step(group, "S1 asks S2 and S3 first whether they would vote for it.");
+      story.step(group, "S1 has asked S2 and S3 whether they would vote for it, and has given up.");
       story.because(
           "It gets no vote: S2 (last entry of term 4) and S3 (term 5) are more up to date than S1"
-              + " (term 3), by the term of the last entry, whatever the lengths (5.4.1).");
+              + " (term 3), by the term of the last entry, whatever the lengths (section 5.4.1 of"
+              + " the paper).");
       return new Ending(group.replica(1).leads(), List.of());
     }
     group.restart(next);

@@ -71,7 +71,8 @@ final class MinorityLeader implements Scenario {
     boolean majority = group.replica(3).status().commitIndex() >= won.index();
     story.step(
         group,
-        "S3 times out, wins term 2 with S4 and S5, and commits entries %d and %d.",
+        "S3 times out and wins term 2 with S4 and S5. It commits its no-op as entry %d, and a"
+            + " client's write as entry %d.",
         lost.index(),
         won.index());
     story.because(
@@ -87,7 +88,10 @@ final class MinorityLeader implements Scenario {
     story.because("S1 steps down at once; its messages of term 1 are now ignored.");
     group.until(5_000, group::isSettled);
     group.runMillis(150);
-    story.step(group, "S3 makes the logs of S1 and S2 match its own; entry 'lost' is gone.");
+    story.step(
+        group,
+        "S3 makes the logs of S1 and S2 match its own. Their entry %d of term 1 is gone.",
+        lost.index());
     boolean same =
         group.replicas().stream()
             .allMatch(replica -> replica.commands().equals(List.of("before", "won")));
@@ -107,8 +111,8 @@ final class MinorityLeader implements Scenario {
         "S1 steps down by itself after %d ms in which no majority answered.",
         (group.nowNanos() - cut) / LabGroup.MILLI);
     story.because(
-        "It could not commit anyway, and now its clients are sent elsewhere instead of waiting"
-            + " (thesis 6.2).");
+        "It could not commit anyway, and now its clients are sent elsewhere instead of waiting."
+            + " The paper does not have this rule; it is from section 6.2 of Ongaro's thesis.");
     return stepped;
   }
 

@@ -51,8 +51,11 @@ final class SplitBrain implements Scenario {
 
     Ending end(Story story) {
       Verdict verdict = LinearizabilityChecker.check(operations, CheckBudget.DEFAULT);
-      story.say("      The checker, on what the clients saw:");
-      story.quote(verdict.text());
+      story.because(
+          "%s",
+          verdict.isLinearizable()
+              ? "The checker finds these calls linearizable: one server could have acted so."
+              : "The checker finds these calls NOT linearizable: one server could never act so.");
       return new Ending(winners, answered, verdict.isLinearizable());
     }
   }
@@ -105,9 +108,9 @@ final class SplitBrain implements Scenario {
       seen.add("C" + client, call, call + 5, answer);
       story.event(
           call * LabGroup.MILLI,
-          "C%d: test-and-set -> %s      (S1 %s, S2 %s)",
+          "C%d: test-and-set -> %s (the lock on S1: %s; on S2: %s)",
           client,
-          answer.orElse("no answer, still waiting"),
+          answer.orElse("no answer yet"),
           servers.state(1),
           servers.state(2));
     }
@@ -141,6 +144,8 @@ final class SplitBrain implements Scenario {
     LabClient.Reply second = new LabClient(group, List.of(2, 3)).call("C2", 5_000);
     seen.add("C2", secondCall, group.nowNanos(), second.answer());
     story.step(group, "S2 and S3 are a majority and elect S2. C2 asks: test-and-set -> %s", second);
+    story.because(
+        "S1 has not heard of the new term. It still acts as leader, but commits nothing.");
     group.loses(Loss.NONE);
     group.until(5_000, group::isSettled);
     long thirdCall = group.nowNanos();

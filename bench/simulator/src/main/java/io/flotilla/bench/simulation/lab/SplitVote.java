@@ -63,7 +63,7 @@ final class SplitVote implements Scenario {
     TreeMap<Long, Integer> terms = new TreeMap<>();
     for (int at = 0; at < GROUPS; at++) {
       LabGroup group = new LabGroup(new Simulation(seed + at), 3, config);
-      group.network(DELAY_MIN, DELAY_MAX, 0);
+      group.network(DELAY_MIN, DELAY_MAX);
       group.until(TIMEOUT_MILLIS, () -> group.leader().isPresent());
       long needed = group.leader().map(id -> group.replica(id).status().term()).orElse(0L);
       terms.merge(needed, 1, Integer::sum);

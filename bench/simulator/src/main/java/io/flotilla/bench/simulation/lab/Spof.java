@@ -45,9 +45,10 @@ final class Spof implements Scenario {
 
   Outcome play(Story story, long seed) {
     story.say(
-        "MapReduce has one master, GFS one master that picks primaries, VM-FT one test-and-set"
-            + " server. While it is up, all decisions are consistent; while it is down, none are"
-            + " made.");
+        "A service keeps one lock. The clients C1, C2 and C3 try to take it with test-and-set,"
+            + " which sets the lock and returns its old value: 0 means \"you have it\", and 1 means"
+            + " \"it was taken\". A client waits %d s for its answer.",
+        DEADLINE_MILLIS / 1_000);
     LabGroup one = group(1, seed);
     story.part("One server");
     boolean served = call(story, one, "C1").answer().isPresent();
@@ -55,10 +56,11 @@ final class Spof implements Scenario {
     story.step(one, "S1 crashes.");
     boolean down = call(story, one, "C2").answer().isPresent();
     one.restart(1);
+    story.event(one.nowNanos(), "S1 restarts.");
     boolean back = call(story, one, "C2").answer().stream().allMatch(TestAndSet.LOST::equals);
     story.because(
         "One machine's failure stops every client. The decision itself was on disk, so it came"
-            + " back with the server: %s.",
+            + " back with the server: the lock is %s.",
         one.replica(1).machine().state());
 
     LabGroup three = group(3, seed);
@@ -80,6 +82,7 @@ final class Spof implements Scenario {
             + " others are dead or cut off and deciding without it.");
     three.restart(leader);
     three.restart(second);
+    story.event(three.nowNanos(), "S%d and S%d restart.", leader, second);
     LabClient.Reply last = call(story, three, "C3");
     boolean kept = back && last.answer().stream().allMatch(TestAndSet.LOST::equals);
     story.because("2f+1 servers survive f failures, wait through more, and forget nothing.");

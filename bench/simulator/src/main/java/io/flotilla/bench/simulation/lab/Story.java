@@ -15,8 +15,19 @@ public final class Story {
 
   private static final String INDENT = "      ";
 
+  private static final String LEGEND =
+      "How to read the tables: each row is a server. \"vote\" is its vote in its term, and"
+          + " \"commit\" is its commit index. The numbers after \"log:\" are the last indexes, and"
+          + " below each is the term of the entry there. A star means that this server knows the"
+          + " entry to be committed, and a dot that it has no entry. Each new leader first appends"
+          + " an empty entry, a no-op. A pre-candidate asks whether it could win, before it starts"
+          + " a term. A server that is down shows what is on its disk. All times are simulated.";
+
   private final PrintStream out;
   private int steps;
+  private boolean hasLegend;
+  private boolean isAfterGap = true;
+  private boolean isAfterMessage;
 
   /** Prints to {@code out}. */
   public Story(PrintStream out) {
@@ -33,15 +44,39 @@ public final class Story {
   @FormatMethod
   void part(String format, Object... arguments) {
     String title = text(format, arguments);
-    out.println();
-    out.println(title);
-    out.println("-".repeat(title.length()));
+    gap();
+    print(title);
+    print("-".repeat(title.length()));
+    isAfterGap = true;
     steps = 0;
   }
 
-  /** An empty line. */
+  /** An empty line, unless there is one already. */
   void gap() {
-    out.println();
+    if (!isAfterGap) {
+      print("");
+    }
+  }
+
+  /** Explains the tables that follow, once in a story. */
+  void legend(String text) {
+    if (!hasLegend) {
+      hasLegend = true;
+      gap();
+      wrapped("", "", text);
+      gap();
+    }
+  }
+
+  /** Prints one of the small things that happen between two steps. */
+  @FormatMethod
+  void message(long nowNanos, String who, String format, Object... arguments) {
+    if (!isAfterMessage) {
+      gap();
+    }
+    String head = text("%s%.4f s  %-16s  ", INDENT, nowNanos / 1e9, who);
+    wrapped(head, " ".repeat(head.length()), text(format, arguments));
+    isAfterMessage = true;
   }
 
   /** Prints a paragraph. */
@@ -53,6 +88,7 @@ public final class Story {
   /** Prints an event and the state of all servers after it. */
   @FormatMethod
   void step(LabGroup group, String format, Object... arguments) {
+    legend(LEGEND);
     event(group.nowNanos(), text(format, arguments));
     stands(group);
   }
@@ -85,16 +121,12 @@ public final class Story {
       for (int at = 0; at < widths.length; at++) {
         text.append(line.get(at)).append(" ".repeat(widths[at] - line.get(at).length() + 2));
       }
-      out.println(text.toString().stripTrailing());
+      print(text.toString().stripTrailing());
     }
   }
 
-  /** Quotes the output of another component. */
-  void quote(String lines) {
-    lines.lines().forEach(line -> wrapped(INDENT + "| ", INDENT + "|   ", line));
-  }
-
   private void event(long nowNanos, String text) {
+    gap();
     steps++;
     String head = String.format(Locale.ROOT, "%3d   ", steps);
     long millis = nowNanos / LabGroup.MILLI;
@@ -152,14 +184,20 @@ public final class Story {
     boolean isEmpty = true;
     for (String word : text.split(" ", -1)) {
       if (!isEmpty && line.length() + 1 + word.length() > COLUMNS) {
-        out.println(line.toString().stripTrailing());
+        print(line.toString().stripTrailing());
         line = new StringBuilder(rest);
         isEmpty = true;
       }
       line.append(isEmpty ? "" : " ").append(word);
       isEmpty = false;
     }
-    out.println(line.toString().stripTrailing());
+    print(line.toString().stripTrailing());
+  }
+
+  private void print(String line) {
+    out.println(line);
+    isAfterGap = line.isEmpty();
+    isAfterMessage = false;
   }
 
   private static String text(String format, Object... arguments) {

@@ -1,60 +1,41 @@
 package io.flotilla.bench.simulation.lab;
 
+import io.flotilla.base.check.Check;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 
 /** broadcast time << election timeout << mean time between failures (5.6), measured. */
 final class Timeouts implements Scenario {
-  private static final int TRIALS = 25;
-  private static final long CALM_MILLIS = 20_000;
+  /** With this many, a count is also a percentage. */
+  private static final int TRIALS = 100;
+
+  private static final long STALL_MILLIS_MAX = 400;
   private static final long DELAY_MIN = 5 * LabGroup.MILLI;
-  private static final long DELAY_MAX = 40 * LabGroup.MILLI;
-  private static final double LOSS = 0.15;
-  private static final long[] WIDTHS_MILLIS = {0, 5, 20, 50, 150, 400};
+  private static final long DELAY_MAX = 15 * LabGroup.MILLI;
+  private static final long ELECTION_MILLIS_MAX = 600_000;
 
   /**
-   * One setting of the timers.
+   * One length of the timeout, which is drawn from {@code min} to twice that.
    *
-   * @param medianMillis from a leader's crash to the next leader
-   * @param worstMillis the longest of these
-   * @param alarms follower timeouts per minute, with slow and lost messages but no crash
-   * @param elections new terms per minute
+   * @param deposed the percentage of stalls that ended the term of a leader
    */
-  record Setting(
-      long heartbeat,
-      long min,
-      long max,
-      long medianMillis,
-      long worstMillis,
-      double alarms,
-      double elections) {}
+  record Length(long min, int deposed, Crashes crashes) {}
 
   /**
-   * One width of the range timeouts are drawn from.
+   * What the crashes of leaders have cost.
    *
-   * @param medianMillis from a leader's crash to the next leader
-   * @param splits elections that needed more than one term, in percent
+   * @param medianMillis from a crash to the next leader
+   * @param slowMillis the 90th percentile of that
+   * @param splits the percentage of elections that needed more than one term
    */
-  record Width(long widthMillis, long medianMillis, long worstMillis, long splits) {}
+  record Crashes(long medianMillis, long slowMillis, int splits) {}
 
-  /** The measurements, and whether an election timeout below three heartbeats is refused. */
-  record Outcome(List<Setting> settings, List<Width> widths, boolean shortIsRefused) {}
-
-  /** The sorted durations of the trials, and how many needed more than one term. */
-  private record Failovers(List<Long> millis, int split) {
-    long median() {
-      return millis.get(millis.size() / 2);
-    }
-
-    long worst() {
-      return millis.get(millis.size() - 1);
-    }
-  }
+  /** The rows of the two tables: by growing length, and by growing range. */
+  record Outcome(List<Length> lengths, List<Crashes> ranges) {}
 
   @Override
   public String name() {
@@ -73,141 +54,128 @@ final class Timeouts implements Scenario {
 
   Outcome play(Story story, long seed) {
     story.say(
-        "There are two timers: a leader sends periodic heartbeats, and a follower that receives"
-            + " none for its election timeout asks for votes. Five servers; every message takes 5"
-            + " to 40 ms and %d %% are lost.",
-        Math.round(LOSS * 100));
-    story.part("How long the timeout is");
-    List<Setting> settings = new ArrayList<>();
-    settings.add(setting(seed, 20, 60, 120));
-    settings.add(setting(seed, 50, 150, 300));
-    settings.add(setting(seed, 100, 400, 800));
-    settings.add(setting(seed, 500, 2_000, 4_000));
-    settings.add(setting(seed, 500, 8_000, 16_000));
+        "A follower that hears no heartbeat for its election timeout asks for votes. It draws that"
+            + " timeout at random from a range. Here five servers try several ranges. A message"
+            + " takes 5 to 15 ms, and a leader sends four heartbeats in the shortest timeout.");
+    return new Outcome(lengths(story, seed), ranges(story, seed));
+  }
+
+  private static List<Length> lengths(Story story, long seed) {
+    story.part("How long should the timeout be?");
+    story.say(
+        "For each row, the leader falls silent %d times for up to %d ms, as on a busy machine. An"
+            + " election is needless then, because it comes back. Then %d leaders really crash.",
+        TRIALS, STALL_MILLIS_MAX, TRIALS);
+    List<Length> lengths = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
-    for (Setting each : settings) {
+    for (long min : new long[] {50, 100, 200, 400, 1_600}) {
+      LabGroup group = group(seed, min, 2 * min);
+      Length each = new Length(min, stalls(group), crashes(group));
+      lengths.add(each);
       rows.add(
           List.of(
-              each.heartbeat() + " ms",
-              each.min() + "-" + each.max() + " ms",
-              each.medianMillis() + " ms",
-              each.worstMillis() + " ms",
-              String.format(Locale.ROOT, "%.0f", each.alarms()),
-              String.format(Locale.ROOT, "%.0f", each.elections())));
+              min + "-" + 2 * min + " ms",
+              each.deposed() + " %",
+              each.crashes().medianMillis() + " ms"));
     }
+    story.gap();
     story.table(
-        List.of(
-            "heartbeat",
-            "timeout",
-            "without leader: median",
-            "worst",
-            "false alarms/min",
-            "new terms/min"),
+        List.of("timeout", "silences that cause an election", "no leader after a crash (median)"),
         rows);
     story.because(
-        "With a short timeout, lost or late heartbeats look like a crash. A follower holds a"
-            + " pre-vote before it starts a term, so most false alarms end there. With a long"
-            + " timeout, a real crash causes a long outage. The timeout must be much longer than"
-            + " a round trip and much shorter than the time between failures.");
-    boolean refused = isRefused();
-    story.because(
-        "A timeout below three heartbeats is %s as a setting: one lost heartbeat must never be"
-            + " enough.",
-        refused ? "refused" : "accepted");
+        "One column falls as the other rises, because a follower cannot tell a slow leader from a"
+            + " dead one. A good timeout just covers a healthy leader's silence plus the usual gap"
+            + " between two heartbeats. It must be far above a round trip, and far below the time"
+            + " between crashes. Flotilla's default is %d to %d ms.",
+        RaftConfig.DEFAULT.electionMinNanos() / LabGroup.MILLI,
+        RaftConfig.DEFAULT.electionMaxNanos() / LabGroup.MILLI);
+    return lengths;
+  }
 
-    story.part("How wide the range is (timeouts from 400 ms on, every message 5 to 40 ms)");
-    List<Width> widths = new ArrayList<>();
-    List<List<String>> lines = new ArrayList<>();
-    for (long width : WIDTHS_MILLIS) {
-      Failovers found = failovers(seed, config(100, 400, 800), width);
-      Width each = new Width(width, found.median(), found.worst(), found.split() * 100L / TRIALS);
-      widths.add(each);
-      lines.add(
+  private static List<Crashes> ranges(Story story, long seed) {
+    story.part("How wide should the range be?");
+    story.say("For each row, %d leaders crash, as in figure 16 of the paper.", TRIALS);
+    List<Crashes> ranges = new ArrayList<>();
+    List<List<String>> rows = new ArrayList<>();
+    for (long max : new long[] {150, 175, 200, 300, 1_200}) {
+      Crashes each = crashes(group(seed, 150, max));
+      ranges.add(each);
+      rows.add(
           List.of(
-              width + " ms",
+              "150-" + max + " ms",
+              each.splits() + " %",
               each.medianMillis() + " ms",
-              each.worstMillis() + " ms",
-              each.splits() + " %"));
+              each.slowMillis() + " ms"));
     }
-    story.table(List.of("range", "without leader: median", "worst", "more than one term"), lines);
+    story.gap();
+    story.table(
+        List.of("timeout", "split votes", "no leader (median)", "no leader (90th percentile)"),
+        rows);
     story.because(
-        "If the range is narrower than a round trip, a second server times out before the first"
-            + " has its votes.");
-    return new Outcome(settings, widths, refused);
+        "In a narrow range, other servers time out before the first has its votes, and each split"
+            + " vote costs another timeout. A range of several round trips makes that rare. A much"
+            + " wider one only makes everybody wait.");
+    return ranges;
   }
 
-  private static Setting setting(long seed, long heartbeat, long min, long max) {
-    CoreConfig config = config(heartbeat, min, max);
-    Failovers found = failovers(seed, config, max - min);
-    LabGroup group = group(seed, config);
-    group.until(120_000, () -> group.leader().isPresent());
-    long before = highestTerm(group);
-    long alarms = group.alarms();
-    group.runMillis(CALM_MILLIS);
-    double minutes = CALM_MILLIS / 60_000.0;
-    return new Setting(
-        heartbeat,
-        min,
-        max,
-        found.median(),
-        found.worst(),
-        (group.alarms() - alarms) / minutes,
-        (highestTerm(group) - before) / minutes);
+  /** Silences the leader for longer and longer, and counts how often that starts a new term. */
+  private static int stalls(LabGroup group) {
+    int deposed = 0;
+    for (int trial = 1; trial <= TRIALS; trial++) {
+      int leader = calm(group, trial);
+      long term = group.replica(leader).status().term();
+      group.loses((from, to, message) -> from == leader);
+      group.runMillis(STALL_MILLIS_MAX * trial / TRIALS);
+      group.loses(Loss.NONE);
+      deposed += group.replica(calm(group, trial)).status().term() > term ? 1 : 0;
+    }
+    return deposed;
   }
 
-  private static Failovers failovers(long seed, CoreConfig config, long widthMillis) {
+  private static Crashes crashes(LabGroup group) {
     List<Long> millis = new ArrayList<>();
-    int split = 0;
-    for (int trial = 0; trial < TRIALS; trial++) {
-      LabGroup group = group(seed + trial, config);
-      group.replicas().forEach(replica -> replica.draws().between(0, widthMillis * LabGroup.MILLI));
-      group.until(120_000, () -> group.leader().isPresent());
-      group.runMillis(2 * config.electionMinNanos() / LabGroup.MILLI);
-      group.until(120_000, () -> group.leader().isPresent());
-      int leader = group.leader().orElseThrow();
-      long term = highestTerm(group);
+    int splits = 0;
+    for (int trial = 1; trial <= TRIALS; trial++) {
+      int leader = calm(group, trial);
+      long term = group.replica(leader).status().term();
       group.crash(leader);
       long crashed = group.nowNanos();
-      group.until(120_000, () -> group.leader().isPresent());
+      group.until(ELECTION_MILLIS_MAX, () -> group.leader().isPresent());
       millis.add((group.nowNanos() - crashed) / LabGroup.MILLI);
-      split += highestTerm(group) > term + 1 ? 1 : 0;
+      splits += group.replica(group.leader().orElseThrow()).status().term() > term + 1 ? 1 : 0;
+      group.restart(leader);
     }
     Collections.sort(millis);
-    return new Failovers(millis, split);
+    return new Crashes(millis.get(TRIALS / 2), millis.get(TRIALS * 9 / 10 - 1), splits);
   }
 
-  private static LabGroup group(long seed, CoreConfig config) {
-    LabGroup group = new LabGroup(new Simulation(seed), 5, config);
-    group.network(DELAY_MIN, DELAY_MAX, LOSS);
-    return group;
+  /** Waits for a leader that all follow. Each trial begins elsewhere between two heartbeats. */
+  private static int calm(LabGroup group, int trial) {
+    Check.that(group.until(ELECTION_MILLIS_MAX, group::isSettled), "no leader");
+    group.runMillis(50 + group.config().heartbeatNanos() / LabGroup.MILLI * trial / TRIALS);
+    Check.that(group.until(ELECTION_MILLIS_MAX, group::isSettled), "no leader");
+    return group.leader().orElseThrow();
   }
 
-  private static long highestTerm(LabGroup group) {
-    return group.replicas().stream().mapToLong(each -> each.status().term()).max().orElse(0);
-  }
-
-  private static boolean isRefused() {
-    try {
-      config(100, 200, 400);
-      return false;
-    } catch (AssertionError refused) {
-      return true;
-    }
-  }
-
-  private static CoreConfig config(long heartbeat, long min, long max) {
+  private static LabGroup group(long seed, long min, long max) {
     CoreConfig usual = CoreConfig.from(RaftConfig.DEFAULT);
-    return new CoreConfig(
-        heartbeat * LabGroup.MILLI,
-        min * LabGroup.MILLI,
-        max * LabGroup.MILLI,
-        usual.maxEntriesPerMessage(),
-        usual.maxBytesPerMessage(),
-        usual.maxInflightMessages(),
-        usual.maxInflightBytes(),
-        usual.maxUnappliedBytes(),
-        usual.maxCommittedBytes(),
-        usual.tailBytes(),
-        false);
+    // The core refuses an empty range, so the lab narrows the draws instead.
+    CoreConfig config =
+        new CoreConfig(
+            min * LabGroup.MILLI / 4,
+            min * LabGroup.MILLI,
+            Math.max(max, 2 * min) * LabGroup.MILLI,
+            usual.maxEntriesPerMessage(),
+            usual.maxBytesPerMessage(),
+            usual.maxInflightMessages(),
+            usual.maxInflightBytes(),
+            usual.maxUnappliedBytes(),
+            usual.maxCommittedBytes(),
+            usual.tailBytes(),
+            false);
+    LabGroup group = new LabGroup(new Simulation(seed), 5, config);
+    group.replicas().forEach(each -> each.draws().between(0, (max - min) * LabGroup.MILLI));
+    group.network(DELAY_MIN, DELAY_MAX);
+    return group;
   }
 }

@@ -1,5 +1,9 @@
 /**
- * The textbook situations of consensus for {@code flotilla lab}. They run on the production core in
- * the simulator, and print each step with the logs and an explanation.
+ * The labs of {@code flotilla lab}. Each is a {@link io.flotilla.bench.simulation.lab.Scenario}
+ * that runs production code in the simulator, and tells what it observes to a {@code Story}.
+ *
+ * <p>The labs on Raft script a {@code LabGroup} of bare cores, whose messages a {@code Transcript}
+ * prints. The labs on shards script {@code TwoGroups}, a whole cluster under all judges, and {@code
+ * ClientTap} prints the messages of its client.
  */
 package io.flotilla.bench.simulation.lab;

@@ -2,9 +2,11 @@ package io.flotilla.bench.simulation.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.v1.Refusal;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +26,8 @@ final class LabTest {
   void scenarioNamesAreTheDocumentedOnes() {
     assertThat(names())
         .containsExactly(
+            "election",
+            "put",
             "spof",
             "split-brain",
             "split-vote",
@@ -32,7 +36,11 @@ final class LabTest {
             "figure-8",
             "minority-leader",
             "duplicate",
-            "timeouts");
+            "timeouts",
+            "move",
+            "stale-map",
+            "move-retry",
+            "controller-crash");
   }
 
   @Test
@@ -47,6 +55,26 @@ final class LabTest {
 
     assertThat(told(name)).isEqualTo(once);
     assertThat(once.lines()).isNotEmpty().allSatisfy(line -> assertThat(line).hasSizeLessThan(101));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"election", "logs-b", "move", "controller-crash"})
+  void theTablesAreExplainedOnce(String name) {
+    assertThat(told(name)).containsOnlyOnce("How to read the tables");
+  }
+
+  @Test
+  void anElectionTakesTwoRoundTripsAndTwoWritesAndItsLeaderStays() {
+    assertThat(new Election().play(Story.silent(), 1)).isEqualTo(new Election.Outcome(1, 5, 1));
+    assertThat(told("election"))
+        .containsSubsequence(
+            "PreVote,", "vote for S1 on its disk", "RequestVote,", "granted", "AppendEntries,");
+  }
+
+  @Test
+  void aPutIsAnsweredAfterOneFollowerHasItAndBeforeAnyAppliesIt() {
+    assertThat(new OnePut().play(Story.silent(), 1))
+        .isEqualTo(new OnePut.Outcome(1, List.of("x", "", ""), List.of("x", "x", "x")));
   }
 
   @ParameterizedTest
@@ -134,12 +162,70 @@ final class LabTest {
   void shortTimeoutsCauseNeedlessElectionsAndLongOnesOutages() {
     Timeouts.Outcome outcome = new Timeouts().play(Story.silent(), 1);
 
-    List<Timeouts.Setting> settings = outcome.settings();
-    assertThat(settings.get(0).alarms()).isGreaterThan(settings.get(2).alarms());
-    assertThat(settings.get(4).medianMillis()).isGreaterThan(10 * settings.get(2).medianMillis());
-    assertThat(outcome.widths().get(0).splits())
-        .isGreaterThan(outcome.widths().get(outcome.widths().size() - 1).splits());
-    assertThat(outcome.shortIsRefused()).isTrue();
+    List<Timeouts.Length> lengths = outcome.lengths();
+    assertThat(lengths)
+        .extracting(Timeouts.Length::deposed)
+        .isSortedAccordingTo(Comparator.reverseOrder())
+        .endsWith(0);
+    assertThat(lengths.get(0).deposed()).isGreaterThan(50);
+    assertThat(lengths).extracting(each -> each.crashes().medianMillis()).isSorted();
+    List<Timeouts.Crashes> ranges = outcome.ranges();
+    Timeouts.Crashes equal = ranges.get(0);
+    Timeouts.Crashes usual = ranges.get(3);
+    assertThat(ranges)
+        .extracting(Timeouts.Crashes::splits)
+        .isSortedAccordingTo(Comparator.reverseOrder());
+    assertThat(equal.splits()).isGreaterThan(50);
+    assertThat(usual.splits()).isLessThan(25);
+    assertThat(usual.medianMillis())
+        .isLessThan(equal.medianMillis())
+        .isLessThan(ranges.get(4).medianMillis());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aMoveCarriesAWriteThatItsCopyMissedAndHoldsOneToTheFrozenShard(long seed) {
+    assertThat(new ShardMove().play(Story.silent(), seed))
+        .isEqualTo(new ShardMove.Outcome("x", "xy", true, "xyz"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aStaleMapCostsOneDetourAndGivesNoOldValue(long seed) {
+    StaleMap.Outcome outcome = new StaleMap().play(Story.silent(), seed);
+
+    ClientTap.Exchange first = outcome.first().get(0);
+    assertThat(first.request().getGroup()).isEqualTo(1);
+    assertThat(first.answer().getRefusal().getCode()).isEqualTo(Refusal.Code.WRONG_OWNER);
+    assertThat(outcome.value()).isEqualTo("new");
+    assertThat(outcome.second()).extracting(each -> each.request().getGroup()).containsExactly(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void bothGroupsGiveOneAnswerToAWriteThatCountsOnce(long seed) {
+    MoveRetry.Outcome outcome = new MoveRetry().play(Story.silent(), seed);
+
+    List<ClientTap.Exchange> done = outcome.done();
+    assertThat(done).extracting(each -> each.request().getGroup()).containsExactly(1, 2);
+    assertThat(done.get(1).request().getOp()).isEqualTo(done.get(0).request().getOp());
+    assertThat(done.get(1).answer().getAppend()).isEqualTo(done.get(0).answer().getAppend());
+    assertThat(outcome.afterRetry()).isEqualTo("xy");
+    assertThat(outcome.afterNewCall()).isEqualTo("xyy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void onlyTheFrozenShardWaitsForTheControllerWhichFinishesTheMove(long seed) {
+    ControllerCrash.Outcome outcome = new ControllerCrash().play(Story.silent(), seed);
+
+    for (ControllerCrash.Ending ending : List.of(outcome.ofLeader(), outcome.ofAll())) {
+      assertThat(ending.otherMillis()).isLessThan(20);
+      assertThat(ending.owner()).isEqualTo(2);
+      assertThat(ending.value()).isEqualTo("xy");
+    }
+    assertThat(outcome.ofLeader().frozenMillis()).isBetween(20L, 3_000L);
+    assertThat(outcome.ofAll().frozenMillis()).isGreaterThan(10_000);
   }
 
   private static String told(String name) {

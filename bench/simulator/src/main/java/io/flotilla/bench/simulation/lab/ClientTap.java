@@ -1,0 +1,155 @@
+package io.flotilla.bench.simulation.lab;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.ForwardingRpc;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.bench.simulation.cluster.InterceptedRpc;
+import io.flotilla.client.request.PublicApi;
+import io.flotilla.v1.BatchResponse;
+import io.flotilla.v1.OpId;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+
+/** Sits on a client's network. It prints gets and appends with their answers, and can lose one. */
+final class ClientTap {
+  /** A request and what the node has answered, even if that was lost. */
+  record Exchange(Operation request, Outcome answer) {}
+
+  private final LongSupplier clock;
+  private final List<Operation> requests = new ArrayList<>();
+  private final List<Exchange> exchanges = new ArrayList<>();
+  private final List<OpId> writes = new ArrayList<>();
+  private Story story = Story.silent();
+  private boolean losesAnswer;
+
+  ClientTap(LongSupplier clock) {
+    this.clock = clock;
+  }
+
+  /** Prints to {@code listener} from now on, and forgets the earlier exchanges. */
+  void tell(Story listener) {
+    story = listener;
+    exchanges.clear();
+  }
+
+  void loseNextAnswer() {
+    losesAnswer = true;
+  }
+
+  List<Exchange> exchanges() {
+    return List.copyOf(exchanges);
+  }
+
+  Rpc around(Rpc network) {
+    return new ForwardingRpc() {
+      @Override
+      public Rpc inner() {
+        return network;
+      }
+
+      @Override
+      public RpcStream open(String address, String method, RpcStream.Listener listener) {
+        if (!method.equals(PublicApi.Kv.BATCH.name())) {
+          return network.open(address, method, listener);
+        }
+        String node = address.substring(0, address.indexOf(':'));
+        InterceptedRpc.Interceptor printer =
+            (request, send) -> {
+              requests.add(request);
+              story.message(clock.getAsLong(), "client -> " + node, "%s", text(request));
+              send.accept(request);
+            };
+        return new InterceptedRpc(network, printer)
+            .open(address, method, new Answers(node, listener));
+      }
+    };
+  }
+
+  private String text(Operation request) {
+    String route = " at group " + request.getGroup();
+    if (!request.hasAppend()) {
+      return "get " + request.getGet().getKey().toStringUtf8() + route;
+    }
+    // The real ids are long numbers, so the lab counts them in the order of their appearance.
+    OpId id = request.getOp().toBuilder().clearFirstIncomplete().build();
+    if (!writes.contains(id)) {
+      writes.add(id);
+    }
+    return String.format(
+        Locale.ROOT,
+        "append \"%s\" to %s%s, as write %d of my session",
+        request.getAppend().getValue().toStringUtf8(),
+        request.getAppend().getKey().toStringUtf8(),
+        route,
+        writes.indexOf(id) + 1);
+  }
+
+  private static String text(Outcome answer) {
+    if (answer.hasGet()) {
+      return "the value is \"" + answer.getGet().getValue().toStringUtf8() + "\"";
+    } else if (answer.hasAppend()) {
+      return "done, the key has version " + answer.getAppend().getVersion();
+    }
+    Refusal refusal = answer.getRefusal();
+    return refusal.getCode()
+        + (refusal.getLeader() == 0 ? "" : ": try node" + refusal.getLeader())
+        + (refusal.getOwner() == 0
+            ? ""
+            : ": group " + refusal.getOwner() + " has it, in epoch " + refusal.getOwnerEpoch());
+  }
+
+  private final class Answers implements RpcStream.Listener {
+    private final String node;
+    private final RpcStream.Listener client;
+
+    Answers(String node, RpcStream.Listener client) {
+      this.node = node;
+      this.client = client;
+    }
+
+    @Override
+    public void onFrame(ByteString frame, Runnable taken) {
+      boolean isLost = false;
+      for (Outcome answer : answersIn(frame)) {
+        isLost |= losesAnswer;
+        losesAnswer = false;
+        requests.stream()
+            .filter(request -> request.getCall() == answer.getCall())
+            .forEach(request -> exchanges.add(new Exchange(request, answer)));
+        story.message(
+            clock.getAsLong(), node + " -> client", "%s%s", isLost ? "LOST: " : "", text(answer));
+      }
+      if (isLost) {
+        taken.run();
+      } else {
+        client.onFrame(frame, taken);
+      }
+    }
+
+    @Override
+    public void onReady() {
+      client.onReady();
+    }
+
+    @Override
+    public void onClosed(RpcFailure reason) {
+      client.onClosed(reason);
+    }
+  }
+
+  private static List<Outcome> answersIn(ByteString frame) {
+    try {
+      return BatchResponse.parseFrom(frame).getOutcomesList();
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new AssertionError("malformed batch", malformed);
+    }
+  }
+}
