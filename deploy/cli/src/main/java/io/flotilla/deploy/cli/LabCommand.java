@@ -17,13 +17,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows the textbook consensus scenarios as step tables. */
+/** Lists the labs on Raft and on shards, or plays one. */
 @Command(
     name = "lab",
     description =
-        "Play a situation on the real code in simulation and print it step by step: the"
-            + " leader, each log, and the reason for the outcome. Without a name, list the"
-            + " situations.")
+        "Learn Raft and sharding from situations that the real code plays in simulation. Each is"
+            + " printed step by step, with the reason for its outcome. Without a name, list the"
+            + " situations. docs/start/labs.md leads through them.")
 final class LabCommand extends FlotillaCommand {
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "the situation")
   private Optional<String> name = Optional.empty();
