@@ -17,7 +17,7 @@ redis:
 # Only the id, the zone and `advertise` differ between hosts.
 
 #cluster: prod # Keeps an empty node from joining another cluster.
-#tls: # See docs/run/certificates.md.
+#tls: # See docs/run/security.md#certificates.
 #  ca: /etc/flotilla/ca.crt
 #  cert: /etc/flotilla/node.crt
 #  key: /etc/flotilla/node.key

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real nodes follow the steps of docs/run/certificates.md, and take writes after each. */
+/** Three real nodes follow the steps of docs/run/security.md, and take writes after each. */
 @Tag("process")
 final class TlsRolloutTest {
   private static final int POLLS_MAX = 100;

@@ -73,8 +73,7 @@ final class MetricsTest {
         "../../docs/run/resources.md",
         "../../docs/run/runbook.md",
         "../../docs/run/security.md",
-        "../../docs/run/troubleshooting.md",
-        "../../docs/run/users.md"
+        "../../docs/run/troubleshooting.md"
       })
   void everyMetricThatAFileNamesExists(String file) throws IOException {
     assertThat(names(Files.readString(Path.of(file)))).isNotEmpty().isSubsetOf(names(exported));
