@@ -12,6 +12,8 @@ import java.util.List;
  *
  * <p>Files of obsolete segments are reused. A new file would have to be filled with zeros first,
  * which writes every byte twice.
+ *
+ * <p>Segments are written through the page cache, because bypassing it hardly shortens a sync.
  */
 final class SegmentFiles {
   private static final String UNINITIALIZED = "next";

@@ -24,7 +24,14 @@ import java.util.TreeSet;
 /** Rules about nodes and groups. A refused command changes nothing: checks come before effects. */
 final class GroupRules {
   static final int NODES_MAX = 1_024;
+
+  /**
+   * All replicas must refuse the same requests, so a higher limit needs a feature level. The whole
+   * map must also fit into a message of 4 MiB, each plan reads all groups in one task of the loop,
+   * and a group needs a shard.
+   */
   static final int GROUPS_MAX = 4_096;
+
   static final int VOTERS_MAX = 15;
   private static final long INCARNATIONS_PER_REBUILD = 1_000_000;
   private static final int ZONE_CHARS_MAX = 255;

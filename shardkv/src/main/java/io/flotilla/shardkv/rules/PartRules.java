@@ -10,7 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Evaluates and applies the parts of transactions. Pure over states and rows. */
+/**
+ * Evaluates and applies the parts of transactions. Pure over states and rows.
+ *
+ * <p>A transaction depends on a range by the number of its keys and their highest version. Every
+ * write gives a higher version, so these two numbers show whether the range is unchanged.
+ */
 public final class PartRules {
   /**
    * The result of a read without locks.

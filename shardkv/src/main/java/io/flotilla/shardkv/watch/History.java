@@ -11,6 +11,9 @@ import java.util.TreeMap;
  * its shard and the removal of its replica. Owned by the loop.
  *
  * <p>An address is a page's number in the high half and an offset in the low half.
+ *
+ * <p>A change is copied. A reference would keep its log entry alive, which costs the garbage
+ * collector more.
  */
 final class History {
   private static final int PAGE_BYTES_MAX = 256 << 10;

@@ -69,7 +69,7 @@ public final class Demands {
   /** docs/ARCHITECTURE.md: a node that rests after a cut may owe "up to 20 s in all". */
   private static final long REST_NANOS = 20 * SECOND;
 
-  /** docs/ARCHITECTURE.md: a copy "is always allowed one piece in 20 ms". */
+  /** docs/ARCHITECTURE.md: the rests of a copy "always allow one piece in 20 ms". */
   private static final long PIECE_NANOS = 20 * MILLI;
 
   /** docs/guarantees.md: with right clocks, keys end "on time, or when the group has a leader". */
