@@ -9,11 +9,7 @@ import java.util.Map;
 /** Replaces the text between the markers of a section, and leaves the rest of the pages alone. */
 record Manual(Path root, Path out) {
   static final List<String> PAGES =
-      List.of(
-          "README.md",
-          "docs/understand/performance.md",
-          "docs/understand/scale.md",
-          "docs/understand/large-stores.md");
+      List.of("README.md", "docs/understand/performance.md", "docs/reference/measurements.md");
 
   private static final String END = "<!-- end -->";
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Results reach the pages between their markers, and nowhere else. */
 final class ManualTest {
   private static final Path CHECKOUT = Path.of("../..");
-  private static final String PAGE = "docs/understand/performance.md";
+  private static final String PAGE = "docs/reference/measurements.md";
 
   @TempDir Path temp;
 
@@ -67,6 +67,23 @@ final class ManualTest {
     assertThat(names).allMatch(name -> pages.indexOf("the result of " + name + ".") >= 0);
   }
 
+  /** A second copy of a block, or one on another page, would keep its old figures. */
+  @Test
+  void everyBlockStandsOnceOnAPageThatIsRewritten() throws IOException {
+    List<String> markers = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(CHECKOUT.resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        List<String> found =
+            Files.readString(page).lines().filter(l -> l.startsWith("<!-- bench/run ")).toList();
+        if (!found.isEmpty()) {
+          assertThat(Manual.PAGES).contains(CHECKOUT.relativize(page).toString());
+        }
+        markers.addAll(found);
+      }
+    }
+    assertThat(markers).isNotEmpty().doesNotHaveDuplicates();
+  }
+
   @Test
   void everyJmhClassHasARowAndEveryRowItsBenchmark() throws IOException {
     Path sources = CHECKOUT.resolve("bench/jmh/src/main/java/io/flotilla/bench/jmh");
@@ -107,8 +124,8 @@ final class ManualTest {
 
   private Path checkout(String page) throws IOException {
     Path root = temp.resolve("root");
-    Files.createDirectories(root.resolve(PAGE).getParent());
     for (String each : Manual.PAGES) {
+      Files.createDirectories(root.resolve(each).getParent());
       Files.writeString(root.resolve(each), each.equals(PAGE) ? page : "");
     }
     return root;
