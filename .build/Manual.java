@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Copies the manual and every file that it links to, so that no link in a package is dead.
- * Arguments: the checkout, and the folder to fill.
+ * Copies the manual and every file that it links to, so that no link in a package is dead. A
+ * package gets a README of its own, because that of the checkout is about building. Arguments: the
+ * checkout, and the folder to fill.
  */
 final class Manual {
   private static final Pattern RELATIVE_LINK = Pattern.compile("]\\(([^):#\\s]+)[)#]");
@@ -26,6 +27,7 @@ final class Manual {
     Manual manual =
         new Manual(Path.of(arguments[0]).toAbsolutePath().normalize(), Path.of(arguments[1]));
     manual.clear();
+    manual.addReadme();
     for (Path each : children(manual.root)) {
       if (each.toString().endsWith(".md") || each.endsWith("docs")) {
         manual.add(each);
@@ -40,6 +42,15 @@ final class Manual {
         Files.delete(each);
       }
     }
+  }
+
+  /** Its links lead to the root of the checkout, which is where the copy lies in a package. */
+  private void addReadme() throws IOException {
+    Path readme = root.resolve("deploy/packaging/doc/README.md");
+    Files.createDirectories(target);
+    Files.writeString(
+        target.resolve("README.md"), Files.readString(readme).replace("](../../../", "]("));
+    addLinks(readme);
   }
 
   private void add(Path source) throws IOException {
