@@ -15,7 +15,10 @@ public final class FeatureLevel {
   /** Release 0.3.0: users, expiry, transactions, increments and conditional deletes. */
   public static final int THIRD = 3;
 
-  /** Release 0.4.0: the commands that docs/run/upgrades.md lists for this level. */
+  /**
+   * Release 0.4.0: cuts with their feeds, views and backups, range deletes, increments and ranges
+   * in transactions, compressed files, and several nodes in one process.
+   */
   public static final int FOURTH = 4;
 
   /** Release 0.5.0: the commands that docs/run/upgrades.md lists for this level. */

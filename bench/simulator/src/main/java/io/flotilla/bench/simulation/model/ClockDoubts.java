@@ -151,7 +151,7 @@ public final class ClockDoubts {
     return within(jumps, fromMillis, toMillis).sum();
   }
 
-  /** Below level 5, "they stay late by the error of the clock" (docs/run/upgrades.md). */
+  /** Below level 5, they "stay late by the error of the clock" (docs/run/upgrades.md). */
   private long uncorrected(long fromMillis, long toMillis) {
     return disputed(fromMillis, toMillis, absence -> !absence.isProvisional);
   }
