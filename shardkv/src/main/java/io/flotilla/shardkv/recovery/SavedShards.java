@@ -18,7 +18,8 @@ import java.util.Optional;
  * The saved shards of lost groups: pages of rows in one file, and a plan that says where each shard
  * is. The plan is written last, so rows without a plan are from a run that has changed nothing.
  *
- * <p>A page is its length and its CRC32C, 4 bytes each, and then a {@link BackupRows} message.
+ * <p>A page is its length and its CRC32C, 4 bytes each, and then a {@link BackupRows} message. The
+ * plan is a {@link RecoveryPlan} message in a {@link SealedFile}.
  */
 public final class SavedShards implements AutoCloseable {
   private static final String LOCK = "recovery.lock";
