@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Runs the archiver until it is stopped, and reports its progress to the cluster. */
 @Command(
     name = "archive",
+    header = "Keep every change, so that a restore can go to any time.",
     description =
         "Keep every change beside the backups in TARGET, so that ctl restore --to can go to any"
             + " time. It runs until it is stopped, and goes on where it was. It takes a backup if"

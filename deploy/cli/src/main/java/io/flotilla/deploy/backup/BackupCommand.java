@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Writes all data into a directory or a bucket. */
 @Command(
     name = "backup",
+    header = "Save all keys and users to a directory or to S3.",
     description =
         "Save all records at one moment, and the users, into DIR: a directory or"
             + " s3://BUCKET/PATH that is empty or absent. The cluster keeps serving. Exit code 1"

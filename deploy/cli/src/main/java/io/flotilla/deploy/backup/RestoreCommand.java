@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Restores a backup into a new cluster, or one prefix of it into a running cluster. */
 @Command(
     name = "restore",
+    header = "Bring back all keys, or some, from a backup.",
     description =
         "Load the backup in SOURCE, or the newest good one below it, into a new cluster, which may"
             + " have other nodes, groups and shards. It brings back keys, deadlines and users, and"

@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 /** Reads a backup as a restore would, without a cluster. */
 @Command(
     name = "verify-backup",
+    header = "Check that a backup is whole and readable.",
     description =
         "Read all of the backup in SOURCE, or of the newest good one below it, and print its"
             + " moment, records and size. Also read the archive below SOURCE, and print the times"

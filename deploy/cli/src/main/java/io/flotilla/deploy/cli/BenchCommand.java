@@ -34,6 +34,7 @@ import picocli.CommandLine.Option;
 /** Runs a benchmark and prints its results. */
 @Command(
     name = "bench",
+    header = "Measure throughput and latency.",
     description =
         "Measure throughput and latency: a closed loop with N operations outstanding,"
             + " or an open loop at --rate. Several N are measured one after the other, over"

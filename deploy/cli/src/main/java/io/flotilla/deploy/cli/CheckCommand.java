@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Checks a history for linearizability. */
 @Command(
     name = "check",
+    header = "Check whether a recorded history is linearizable.",
     description =
         "Check whether a recorded history is linearizable: exit code 0 yes, 1 no (the"
             + " smallest offending key is explained), 5 undecided.")

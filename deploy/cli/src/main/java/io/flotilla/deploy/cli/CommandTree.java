@@ -249,6 +249,7 @@ public final class CommandTree implements Commands {
             root.addSubcommand(name, command.apply(shell));
           }
         });
+    CommandGroups.showIn(root);
     root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
     root.registerConverter(Path.class, TypedPath::convert);
     root.setCaseInsensitiveEnumValuesAllowed(true);

@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
 /** Prints the configuration reference, and checks a file. */
 @Command(
     name = "config",
+    header = "Explain the settings of a server, or check its file.",
     description = "List the configuration keys of a server, or explain one key or section.")
 public final class ConfigCommand extends FlotillaCommand {
   @Parameters(arity = "0..1", paramLabel = "KEY", description = "A key or a section.")
@@ -111,6 +112,7 @@ public final class ConfigCommand extends FlotillaCommand {
 
   @Command(
       name = "check",
+      header = "Check a file, and print the values in force.",
       description = "Read FILE and the variables as a server would, and print the values in force.")
   private final class CheckFile extends FlotillaCommand {
     @Parameters(paramLabel = "FILE")

@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
 /** Initializes a cluster. */
 @Command(
     name = "init",
+    header = "Initialize a new cluster.",
     description =
         "Initialize a new cluster on its first controllers and create its groups."
             + " If it is interrupted, run the same command again.")

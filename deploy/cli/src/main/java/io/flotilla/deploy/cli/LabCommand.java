@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the labs on Raft and on shards, or plays one. */
 @Command(
     name = "lab",
+    header = "Play a lesson on the real code, step by step.",
     description =
         "Learn Raft and sharding from situations that the real code plays in simulation. Each is"
             + " printed step by step, with the reason for its outcome. Without a name, list the"

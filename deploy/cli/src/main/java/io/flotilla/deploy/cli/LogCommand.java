@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Lists a node's write-ahead log. */
 @Command(
     name = "log",
+    header = "List and verify the log of a stopped node.",
     description =
         "Decode and list the log of a stopped node, and verify every checksum. Changes"
             + " nothing. Exit code 1 if it is damaged: the node would fetch what is missing"

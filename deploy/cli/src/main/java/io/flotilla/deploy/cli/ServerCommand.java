@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 /** Runs the nodes of one configuration. */
 @Command(
     name = "server",
+    header = "Run a node.",
     description =
         "Run a node, or node.count of them, until INT or TERM. Every key of the file can also be"
             + " given by --set or as a variable: node.id is FLOTILLA_NODE_ID.")

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** Whole clusters in deterministic simulation. */
 @Command(
     name = "sim",
+    header = "Simulate whole clusters with faults, from a seed.",
     description =
         "Run whole clusters under load, faults and moves in virtual time, each in one"
             + " thread and from its seed; exit code 0 if all passed, 1 if any failed. A"

@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 /** Writes the JVM's ahead-of-time cache (JEP 514 and 515). The start script names the file. */
 @Command(
     name = "train",
+    header = "Record a cache that lets servers warm up faster.",
     description =
         "Record a cache of classes and profiles, so that this host's servers warm up faster."
             + " It runs a temporary cluster under full load, and needs Java 25 or later.")

@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Writes a {@link Bundle} to a file. */
 @Command(
     name = "bundle",
+    header = "Collect a zip file for a bug report.",
     description =
         "Collect health, status, events, configuration, metrics and logs of all nodes in a zip"
             + " file for a bug report. It needs no leader, and lists what it could not get.")

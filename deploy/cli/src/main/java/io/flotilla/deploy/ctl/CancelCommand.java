@@ -10,6 +10,7 @@ import picocli.CommandLine.Parameters;
 /** Cancels an uncommitted move. */
 @Command(
     name = "cancel",
+    header = "Cancel the move of a shard.",
     description = "Cancel a move that is not committed; its shard stays where it is.")
 final class CancelCommand extends ClientCommand {
   @Parameters(paramLabel = "MOVE")

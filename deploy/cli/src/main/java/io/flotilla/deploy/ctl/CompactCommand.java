@@ -18,6 +18,7 @@ import picocli.CommandLine.Mixin;
 /** Makes every node free the space of dead data now. */
 @Command(
     name = "compact",
+    header = "Free the space of deleted data now.",
     description =
         "Have every node free the space of deleted, overwritten and expired data now, log"
             + " included. Nodes also do this by themselves. Exit code 1 if a node failed, 3 if none"

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Moves all replicas off a node. */
 @Command(
     name = "drain",
+    header = "Move every replica away from a node.",
     description =
         "Move every replica from NODE to other nodes, that of the controller too, and give it no"
             + " new ones. The first node of a process stands for all its nodes. With --wait, it returns when NODE may be stopped for good.")

@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 /** Turns automatic placement on. */
 @Command(
     name = "enable",
+    header = "Turn automatic placement on.",
     description =
         "Turn automatic placement on, also for groups and leaders that were placed by hand.")
 final class EnablePlacementCommand extends NestedCommand {

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
 /** What was done to the cluster. It asks the nodes, and needs no leader. */
 @Command(
     name = "events",
+    header = "List range deletes, restores and other drastic events.",
     description =
         "List the range deletes, flushes, restores, changes of role and forced recoveries of the"
             + " whole cluster, oldest first. The time of a delete lies before its first key went,"

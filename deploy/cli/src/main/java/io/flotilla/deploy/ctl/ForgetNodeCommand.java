@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a node that is gone for good. */
 @Command(
     name = "forget",
+    header = "Remove a stopped node from the cluster.",
     description =
         "Remove NODE, which is stopped and has no replicas. If it starts again, it is a new node.")
 final class ForgetNodeCommand extends NestedCommand {

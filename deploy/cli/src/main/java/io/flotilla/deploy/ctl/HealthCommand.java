@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
 /** What needs an operator. It asks the nodes, and needs no leader. */
 @Command(
     name = "health",
+    header = "Show what needs attention, and how to mend it.",
     description =
         "One line on the cluster, then its problems in the order of urgency, each with its remedy."
             + " It covers nodes, groups, space, certificates, backups, the archive, a standby,"

@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Adds a group. */
-@Command(name = "join", description = "Create group GID on these nodes and rebalance shards to it.")
+@Command(
+    name = "join",
+    header = "Create a group, and move shards to it.",
+    description = "Create group GID on these nodes and rebalance shards to it.")
 final class JoinCommand extends WaitingCommand {
   @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
   private boolean hold;

@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a group. */
 @Command(
     name = "leave",
+    header = "Move a group's shards away, and remove the group.",
     description = "Take group GID out of the cluster once its shards have moved away.")
 final class LeaveCommand extends WaitingCommand {
   @Option(names = "--no-rebalance", description = "Leave the shards where they are.")

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 /** The question before each step of a rolling restart. It asks the nodes, and needs no leader. */
 @Command(
     name = "may-stop",
+    header = "Tell by the exit code whether a node may stop now.",
     description =
         "Exit with 0 if every group keeps a majority of ready, caught-up voters without the process"
             + " of NODE, and with 1 if not. Only --wait reserves the stop.")

@@ -8,7 +8,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Moves one shard to a group. */
-@Command(name = "move", description = "Move SHARD to group GID.")
+@Command(
+    name = "move",
+    header = "Move a shard to another group.",
+    description = "Move SHARD to group GID.")
 final class MoveCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "SHARD", converter = ShardNumber.class)
   private int shard;

@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 /** Moves under way and done. */
 @Command(
     name = "moves",
+    header = "List the moves of shards or replicas.",
     description =
         "List shard moves and their progress, or with --replicas the replica replacements.")
 final class MovesCommand extends ListingCommand {

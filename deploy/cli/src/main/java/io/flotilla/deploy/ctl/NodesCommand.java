@@ -8,7 +8,10 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 
 /** The nodes that have registered. */
-@Command(name = "nodes", description = "The nodes of the cluster and the groups on them.")
+@Command(
+    name = "nodes",
+    header = "List the nodes, or forget one.",
+    description = "The nodes of the cluster and the groups on them.")
 final class NodesCommand extends ListingCommand {
   NodesCommand(Shell shell) {
     super(shell);

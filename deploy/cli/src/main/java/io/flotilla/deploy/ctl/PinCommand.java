@@ -8,7 +8,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Excludes a shard from rebalancing. */
-@Command(name = "pin", description = "Exclude SHARD from rebalancing.")
+@Command(
+    name = "pin",
+    header = "Exclude a shard from rebalancing.",
+    description = "Exclude SHARD from rebalancing.")
 final class PinCommand extends ClientCommand {
   @Parameters(paramLabel = "SHARD", converter = ShardNumber.class)
   private int shard;

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
 /** Shows the placement and its plan. */
 @Command(
     name = "placement",
+    header = "Show automatic placement, or turn it on or off.",
     description =
         "Show how replicas and leaders are spread, with warnings and the planned steps. Changes nothing.")
 final class PlacementCommand extends ListingCommand {

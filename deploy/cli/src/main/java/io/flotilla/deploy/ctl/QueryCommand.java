@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /** One version of the map. */
 @Command(
     name = "query",
+    header = "Show which group owns each shard.",
     description =
         "Map version N: target, owner and epoch of every shard. -1 or too high: the latest"
             + " (default); 0: the empty map.")

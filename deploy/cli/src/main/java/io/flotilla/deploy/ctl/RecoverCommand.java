@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
 /** Inspects and recovers groups that have lost their majority. */
 @Command(
     name = "recover",
+    header = "Plan or force the recovery of a group.",
     description =
         "Show each group's reachable replicas, its most advanced log, and the risk of"
             + " data loss or split brain if it continued without the others; exit code 1 if"

@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
 /** Rebuilds a controller that has lost its majority. */
 @Command(
     name = "recover-controller",
+    header = "Plan or force the recovery of the controller.",
     description =
         "Show how a controller without a majority would be rebuilt from what the nodes hold;"
             + " exit code 1 if it has none. Changes nothing without --force.")

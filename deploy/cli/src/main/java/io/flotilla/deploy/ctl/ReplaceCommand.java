@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
 /** Moves one replica to another node. */
 @Command(
     name = "replace",
+    header = "Replace one node of a group with another.",
     description =
         "Replace node OLD with node NEW in group GID; 0 is the controller's group. The"
             + " group keeps serving, and OLD is removed when NEW has caught up.")

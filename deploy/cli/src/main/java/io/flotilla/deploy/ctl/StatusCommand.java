@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
 /** The cluster at a glance. */
 @Command(
     name = "status",
+    header = "Show the leader and the positions of each group.",
     description = "The cluster, its controller's leader, and each group's leader and positions.")
 final class StatusCommand extends ListingCommand {
   StatusCommand(Shell shell) {

@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 /** Names the hottest keys and tags. */
 @Command(
     name = "top",
+    header = "Show the busiest keys.",
     description =
         "Sample the calls of all nodes for a few seconds, and show the keys and {tags} with the"
             + " most reads, writes, bytes and conflicts. Exit code 3 if a node's calls are missing.")

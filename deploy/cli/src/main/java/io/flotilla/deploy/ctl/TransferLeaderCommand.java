@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 /** Transfers the leadership of one group. */
 @Command(
     name = "transfer-leader",
+    header = "Make a node the leader of a group.",
     description =
         "Make NODE lead group GID until it fails, its disk is slow, or another is chosen; 0 is the"
             + " controller's group.")

@@ -8,7 +8,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Includes a pinned shard in rebalancing again. */
-@Command(name = "unpin", description = "Let a pinned SHARD move again.")
+@Command(
+    name = "unpin",
+    header = "Let a pinned shard move again.",
+    description = "Let a pinned SHARD move again.")
 final class UnpinCommand extends ClientCommand {
   @Parameters(paramLabel = "SHARD", converter = ShardNumber.class)
   private int shard;

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
 /** Shows how far an upgrade is, and finishes it. */
 @Command(
     name = "upgrade",
+    header = "Show the state of an upgrade, or finish it.",
     description =
         "Show the feature level, and what an unfinished upgrade waits for. Changes nothing.")
 final class UpgradeCommand extends ClientCommand {
@@ -55,6 +56,7 @@ final class UpgradeCommand extends ClientCommand {
 
   @Command(
       name = "finish",
+      header = "Turn on the features of the new release, for good.",
       description =
           "Turn on the features of the new release. After this, no node can go back to the old one."
               + " Exit code 1 if a node is in the way.")

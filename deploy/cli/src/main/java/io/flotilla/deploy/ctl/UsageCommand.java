@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 /** Shows which prefixes take the space. */
 @Command(
     name = "usage",
+    header = "Show the keys and bytes of each prefix.",
     description =
         "Show the keys and bytes of each prefix, like du, and the largest values. A large store is"
             + " estimated from a sample. Exit code 3 if shards are missing.")

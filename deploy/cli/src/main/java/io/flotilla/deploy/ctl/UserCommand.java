@@ -97,6 +97,7 @@ final class UserCommand extends FlotillaCommand {
 
   @Command(
       name = "add",
+      header = "Add a user.",
       description =
           "Add a user. The certificate user:NAME logs in as this user. The first user turns the checks on.")
   static final class Add extends Hashing {
@@ -207,6 +208,7 @@ final class UserCommand extends FlotillaCommand {
 
   @Command(
       name = "password",
+      header = "Set or remove a user's password.",
       description =
           "Set or remove a user's password. A user who logs in by password may set its own.")
   static final class Password extends Hashing {
@@ -251,6 +253,7 @@ final class UserCommand extends FlotillaCommand {
 
   @Command(
       name = "token",
+      header = "Print a new token for a user, or revoke one.",
       description = "Print a new token for a user, or revoke one. A token is shown only once.")
   static final class Token extends Change {
     @Option(

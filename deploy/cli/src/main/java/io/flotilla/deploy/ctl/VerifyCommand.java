@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
 /** Compares the full state of all replicas. */
 @Command(
     name = "verify",
+    header = "Check that the replicas of each shard agree.",
     description =
         "Have every replica read all it holds, and compare rows, sessions and counters of every"
             + " shard. The cluster serves meanwhile. Exit code 1 if replicas differ, 3 if none do"

@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 /** Adds to the end of a value. */
 @Command(
     name = "append",
+    header = "Add to the end of a key's value.",
     description = "Add VALUE to the end of KEY's value; - reads it from standard input.")
 public final class AppendCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY")

@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /** Sets a key if its value is as expected. */
 @Command(
     name = "cas",
+    header = "Set a key only if it has the expected value.",
     customSynopsis = {
       "flotilla cas [OPTIONS] KEY EXPECTED VALUE",
       "flotilla cas [OPTIONS] KEY --absent VALUE"

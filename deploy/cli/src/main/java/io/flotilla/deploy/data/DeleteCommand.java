@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a key, or the keys of a range. */
 @Command(
     name = "delete",
+    header = "Remove a key, or a range of keys.",
     description =
         "Remove KEY; exit code 1 if it was not there. Or remove a range, and print the count.")
 public final class DeleteCommand extends ClientCommand {

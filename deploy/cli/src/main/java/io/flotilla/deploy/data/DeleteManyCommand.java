@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
 /** Removes several keys. */
 @Command(
     name = "delete-many",
+    header = "Remove several keys, not atomically.",
     description = "Remove the keys, not atomically, and print how many existed.")
 public final class DeleteManyCommand extends ClientCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY")

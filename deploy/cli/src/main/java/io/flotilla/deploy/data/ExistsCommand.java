@@ -8,7 +8,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Says whether a key exists. */
-@Command(name = "exists", description = "Exit with 0 if KEY exists, and with 1 if not.")
+@Command(
+    name = "exists",
+    header = "Tell by the exit code whether a key exists.",
+    description = "Exit with 0 if KEY exists, and with 1 if not.")
 public final class ExistsCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";

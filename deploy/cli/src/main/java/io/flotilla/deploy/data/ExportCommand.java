@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 /** Writes every record as jsonl, sorted by the unsigned bytes of its key. */
 @Command(
     name = "export",
+    header = "Write the keys of one moment as JSON Lines.",
     description =
         "Write every record of one moment as a line of JSON, sorted by the unsigned bytes of the"
             + " key; import reads this format.")

@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
 /** Prints changes and cuts until it is stopped. */
 @Command(
     name = "feed",
+    header = "Print all changes, with the cuts between them.",
     description =
         "Print all changes, and the cuts between them, as lines of JSON. Exits with 1 if the changes are no longer kept.")
 public final class FeedCommand extends ClientCommand {

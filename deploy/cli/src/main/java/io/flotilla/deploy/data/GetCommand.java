@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
 /** Writes the value of a key to standard output, byte for byte. */
 @Command(
     name = "get",
+    header = "Print the value of a key.",
     description = "Write the value of KEY as it is; exit code 1 if there is none.")
 public final class GetCommand extends ClientCommand {
   @Parameters(paramLabel = "KEY")

@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Reads several keys. */
 @Command(
     name = "get-many",
+    header = "Print the values of several keys.",
     description = "List the given keys as scan does; exit code 1 if one is absent.")
 public final class GetManyCommand extends ClientCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY")

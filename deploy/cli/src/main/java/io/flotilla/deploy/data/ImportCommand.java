@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Puts every record of a file. */
 @Command(
     name = "import",
+    header = "Load keys from a TSV, CSV or JSON Lines file.",
     description =
         "Put every record of FILE (- is standard input). tsv and csv: key and value. jsonl:"
             + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"

@@ -15,6 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Adds to a number. */
 @Command(
     name = "incr",
+    header = "Add a number to a counter.",
     description = "Add N to the decimal integer in KEY and print the sum; no key counts as 0.")
 public final class IncrCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY")

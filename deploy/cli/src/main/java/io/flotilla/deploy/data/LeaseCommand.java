@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Grants, keeps and revokes leases. A lease is written as {@code ID@KEY}. */
-@Command(name = "lease", description = "Grant, keep alive or revoke a lease, which keys end with.")
+@Command(
+    name = "lease",
+    header = "Manage leases, which let keys expire together.",
+    description = "Grant, keep alive or revoke a lease, which keys end with.")
 public final class LeaseCommand extends FlotillaCommand {
   static final Pattern NAME = Pattern.compile("([0-9]{1,18})@(.+)", Pattern.DOTALL);
 
@@ -84,6 +87,7 @@ public final class LeaseCommand extends FlotillaCommand {
 
   @Command(
       name = "keep-alive",
+      header = "Renew a lease.",
       description = "Start the TTL of LEASE again; exit code 1 if it is gone.")
   private static final class KeepAlive extends ClientCommand {
     @Parameters(paramLabel = "LEASE")

@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Sets a key. */
-@Command(name = "put", description = "Set KEY to VALUE; - reads the value from standard input.")
+@Command(
+    name = "put",
+    header = "Set the value of a key.",
+    description = "Set KEY to VALUE; - reads the value from standard input.")
 public final class PutCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";

@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Sets several keys. */
-@Command(name = "put-many", description = "Set each KEY to its VALUE, not atomically.")
+@Command(
+    name = "put-many",
+    header = "Set several keys, not atomically.",
+    description = "Set each KEY to its VALUE, not atomically.")
 public final class PutManyCommand extends ClientCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY VALUE")
   private List<String> pairs = new ArrayList<>();

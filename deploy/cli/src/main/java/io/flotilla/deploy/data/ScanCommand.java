@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** Lists keys with their values, in order of unsigned bytes. */
 @Command(
     name = "scan",
+    header = "List keys and their values in order.",
     description =
         "List keys and values in order of unsigned bytes, a tab between them; bytes that are not"
             + " printable are shown as \\xHH, and a backslash as \\\\.")

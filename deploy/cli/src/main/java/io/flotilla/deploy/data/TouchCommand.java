@@ -15,6 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Replaces the lifetime of a key. */
 @Command(
     name = "touch",
+    header = "Give a key a new lifetime.",
     description = "Give KEY a new lifetime and version; exit code 1 if it is absent.")
 public final class TouchCommand extends ClientCommand {
   @Parameters(paramLabel = "KEY")

@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
 /** Runs one transaction. */
 @Command(
     name = "txn",
+    header = "Change several keys atomically.",
     description =
         "Change several keys atomically, as the JSON in FILE says. Exit code 0 if all conditions"
             + " held, 1 if not or if a lease is gone. Prints a line of JSON for each key that it reads.",

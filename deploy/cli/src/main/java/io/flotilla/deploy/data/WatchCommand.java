@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
 /** Prints the changes of a key or a prefix until it is stopped. */
 @Command(
     name = "watch",
+    header = "Print each change of a key or a prefix.",
     description =
         "Print each change of a key or a prefix as a line of JSON. Exits with 1 if the changes are no longer kept.")
 public final class WatchCommand extends ClientCommand {

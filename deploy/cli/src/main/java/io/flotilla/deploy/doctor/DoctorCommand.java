@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
 /** Checks whether this machine is fit to run a node, and suggests settings. */
 @Command(
     name = "doctor",
+    header = "Check whether a host is fit to run a node.",
     description =
         "Check ports, clock, file limits, fsync and round-trip times, and whether"
             + " broadcast time << election timeout holds. Exit code 1 if something is wrong.")

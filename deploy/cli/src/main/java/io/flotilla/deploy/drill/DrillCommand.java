@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
 /** Changes and faults under client load, with a verdict. */
 @Command(
     name = "drill",
+    header = "Inject faults under load, and check the outcome.",
     description =
         "Reconfigure a cluster and inject faults under client load, then check the"
             + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"

@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
 /** Runs a program while it holds a lock, and ends the program if the lock is lost. */
 @Command(
     name = "lock",
+    header = "Run a program while holding a lock.",
     description = {
       "Wait for the lock NAME, run COMMAND, and release the lock. Write -- before COMMAND.",
       "COMMAND gets the fencing token in FLOTILLA_LOCK_TOKEN, and its exit code is passed on. If"

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 /** Closes a primary to all writers. */
 @Command(
     name = "demote",
+    header = "Make a primary refuse all writes.",
     description =
         "Make a primary refuse all writes, also after restarts. Its leases end, and their keys stay until their deadlines."
             + " ctl promote --if-demoted undoes it, and ctl switch-over hands over to a standby.")

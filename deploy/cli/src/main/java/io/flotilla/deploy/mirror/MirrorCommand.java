@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 /** Keeps a standby up to date until it is stopped. */
 @Command(
     name = "mirror",
+    header = "Keep a standby cluster up to date.",
     description =
         "Keep the cluster at --endpoints, the standby, at the newest cut of the cluster at --from, and print each cut."
             + " The standby must be empty at first, and then refuses other writers until ctl promote."

@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
 /** Opens a standby or a demoted cluster to all writers. */
 @Command(
     name = "promote",
+    header = "Open a standby to writers when its primary is lost.",
     description =
         "Open a standby to all writers, and print the moment of the primary that it has reached."
             + " Later writes of the primary are lost, so use ctl switch-over while that is healthy."

@@ -17,6 +17,7 @@ import picocli.CommandLine.Mixin;
 /** Makes a primary and its standby change places. */
 @Command(
     name = "switch-over",
+    header = "Swap the primary and the standby, and lose no write.",
     description =
         "Make the standby at --endpoints the primary, and the primary at --from its standby."
             + " It loses no write, and pauses writers briefly. Java clients follow, and a running mirror turns round."

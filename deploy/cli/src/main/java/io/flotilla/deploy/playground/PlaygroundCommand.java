@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 /** Starts a whole cluster on this machine. */
 @Command(
     name = "playground",
+    header = "Start a whole cluster on this machine.",
     description =
         "Start a whole cluster on 127.0.0.1. Node i has its clients at base-port + i,"
             + " its admin page at base-port + 100 + i, its peers at base-port + 200 + i, and its"

@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
 /** Writes the folders of a cluster's hosts, and creates the cluster when they run. */
 @Command(
     name = "setup",
+    header = "Write the files that install a cluster on its hosts.",
     description =
         "Write a folder for each host in FILE, with its configuration, certificates, units and an"
             + " install script, and the first admin's login. Run it again to add a host: it"

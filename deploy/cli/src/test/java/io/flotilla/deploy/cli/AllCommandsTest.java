@@ -2,6 +2,7 @@ package io.flotilla.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -130,6 +132,43 @@ final class AllCommandsTest {
     CommandResult result = run(line.replace("SECRET", secret));
     result.refused("flotilla: ");
     assertThat(result.err()).doesNotContain(secret);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "ctl"})
+  void everyCommandOfALongListHasAGroup(String parent) {
+    assertThat(run(parent, "--help").succeeded().out())
+        .as("add the commands under this heading to a group in CommandGroups")
+        .doesNotContain("Commands:");
+  }
+
+  @Test
+  void helpListsEveryCommandInOneShortLine() {
+    for (CommandSpec parent : below(new CommandTree(Shell.real()).parser()).toList()) {
+      for (String command : parent.subcommands().keySet()) {
+        assertThat(parent.commandLine().getUsageMessage(Ansi.OFF).lines())
+            .filteredOn(line -> line.startsWith("  " + command + "  "))
+            .as("%s %s needs a short header", parent.qualifiedName(), command)
+            .singleElement(STRING)
+            .endsWith(".")
+            .hasSizeLessThanOrEqualTo(80);
+      }
+    }
+  }
+
+  @Test
+  void aCommandsOwnHelpKeepsTheDetails() {
+    assertThat(run("ctl --help").out()).contains("Move every replica").doesNotContain("--wait");
+    assertThat(run("ctl drain --help").out())
+        .containsIgnoringWhitespaces("The first node of a process stands for all its nodes.");
+  }
+
+  @Test
+  void helpOfTheShellHasOnlyItsOwnGroups() {
+    byte[] help = "help".getBytes(StandardCharsets.UTF_8);
+    assertThat(CommandResult.run(env(), help, "shell").succeeded().out())
+        .contains("Single keys:")
+        .doesNotContain("Getting started:", "playground");
   }
 
   @Test

@@ -1,8 +1,11 @@
 package io.flotilla.deploy.docs;
 
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.deploy.cli.CommandGroups;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -10,12 +13,14 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -33,7 +38,7 @@ final class CommandReferenceTest {
           "TlsCommand", "login",
           "LoginOptions", "login");
 
-  private final CommandLine root = new CommandTree(Shell.real()).parser();
+  private final CommandSpec root = new CommandTree(Shell.real()).parser().getCommandSpec();
 
   @Test
   void pageDescribesEveryCommandAndOption() throws IOException {
@@ -53,21 +58,79 @@ final class CommandReferenceTest {
 
   private String part(String name) {
     return switch (name) {
-      case "index" -> index();
-      case "commands" -> below(root).map(CommandReferenceTest::section).collect(joining());
-      default -> options(root.getSubcommands().get("get").getCommandSpec(), Optional.of(name));
+      case "exceptions" -> exceptions();
+      case "index" -> eachGroup(CommandReferenceTest::index);
+      case "commands" -> eachGroup(CommandReferenceTest::chapter);
+      default -> options(root.subcommands().get("get").getCommandSpec(), Optional.of(name));
     };
   }
 
-  private String index() {
-    return GeneratedParts.table(
-        List.of("command", "what it does"),
-        below(root).map(command -> List.of(link(command), summary(command))).toList());
+  /** The groups of the help, and then those of ctl. A nested command follows its parent. */
+  private Map<String, List<CommandSpec>> groups() {
+    CommandSpec ctl = root.subcommands().get("ctl").getCommandSpec();
+    Map<String, List<CommandSpec>> groups = new LinkedHashMap<>(CommandGroups.of(root));
+    CommandGroups.of(ctl).forEach((heading, commands) -> groups.put("ctl: " + heading, commands));
+    groups.replaceAll(
+        (heading, commands) ->
+            commands.stream()
+                .flatMap(each -> each.equals(ctl) ? Stream.of(each) : withNested(each))
+                .toList());
+    return groups;
   }
 
-  private static Stream<CommandSpec> below(CommandLine parent) {
-    return parent.getSubcommands().values().stream()
-        .flatMap(child -> Stream.concat(Stream.of(child.getCommandSpec()), below(child)));
+  private static Stream<CommandSpec> withNested(CommandSpec command) {
+    return Stream.concat(
+        Stream.of(command),
+        command.subcommands().values().stream().flatMap(each -> withNested(each.getCommandSpec())));
+  }
+
+  private String eachGroup(BiFunction<String, List<CommandSpec>, String> text) {
+    return groups().entrySet().stream()
+        .map(group -> text.apply(group.getKey(), group.getValue()))
+        .collect(joining());
+  }
+
+  private static String index(String heading, List<CommandSpec> commands) {
+    List<List<String>> rows =
+        commands.stream()
+            .map(each -> List.of(link(each), markdown(CommandGroups.summary(each))))
+            .toList();
+    return GeneratedParts.table(List.of(heading, "what it does"), rows) + "\n";
+  }
+
+  private static String chapter(String heading, List<CommandSpec> commands) {
+    return commands.stream()
+        .map(CommandReferenceTest::section)
+        .collect(joining("", "## " + heading + "\n\n", ""));
+  }
+
+  /** The commands that lack a shared list of options. */
+  private String exceptions() {
+    Map<String, String> links =
+        groups().values().stream()
+            .flatMap(List::stream)
+            .filter(each -> !onlyNests(each) && !lacking(each).isEmpty())
+            .collect(
+                groupingBy(
+                    CommandReferenceTest::lacking,
+                    TreeMap::new,
+                    mapping(CommandReferenceTest::link, joining(", "))));
+    return GeneratedParts.table(
+        List.of("options", "commands without them"),
+        links.entrySet().stream().map(each -> List.of(each.getKey(), each.getValue())).toList());
+  }
+
+  private static String lacking(CommandSpec command) {
+    List<String> taken =
+        command.options().stream().flatMap(option -> sharedList(option).stream()).toList();
+    return Stream.of("connection", "login")
+        .filter(list -> !taken.contains(list))
+        .collect(joining(" and "));
+  }
+
+  private static boolean onlyNests(CommandSpec command) {
+    return !command.subcommands().isEmpty()
+        && command.args().stream().allMatch(each -> sharedList(each).isPresent());
   }
 
   private static String link(CommandSpec command) {
@@ -75,27 +138,13 @@ final class CommandReferenceTest {
     return "[" + name.substring(name.indexOf(' ') + 1) + "](#" + name.replace(' ', '-') + ")";
   }
 
-  /** The description up to the end of its first sentence or clause. */
-  private static String summary(CommandSpec command) {
-    return markdown(command.usageMessage().description()[0].split("[.;:]( |$)", 2)[0] + ".");
-  }
-
   private static String section(CommandSpec command) {
-    List<String> shared =
-        command.options().stream()
-            .flatMap(option -> sharedList(option).stream())
-            .filter(list -> !list.equals("general"))
-            .distinct()
-            .sorted()
-            .map(list -> "[" + list + " options](#" + list + "-options)")
-            .toList();
     return Stream.of(
             "### " + command.qualifiedName(),
             synopsis(command).map(line -> "    " + line).collect(joining("\n")),
             paragraphs(command.usageMessage().description()),
             options(command, Optional.empty()),
-            paragraphs(command.usageMessage().footer()),
-            shared.isEmpty() ? "" : "It takes the " + String.join(" and the ", shared) + ".")
+            paragraphs(command.usageMessage().footer()))
         .filter(text -> !text.isBlank())
         .map(text -> text.stripTrailing() + "\n\n")
         .collect(joining());
@@ -114,8 +163,7 @@ final class CommandReferenceTest {
       return Stream.of(own);
     }
     String nested = command.qualifiedName() + " COMMAND";
-    boolean onlyNests = command.args().stream().allMatch(each -> sharedList(each).isPresent());
-    return onlyNests ? Stream.of(nested) : Stream.of(own, nested);
+    return onlyNests(command) ? Stream.of(nested) : Stream.of(own, nested);
   }
 
   private static String inSynopsis(PositionalParamSpec parameter) {
