@@ -186,9 +186,9 @@ final class BackupSeriesTest {
   private static String addEmpty(Place parent, boolean isGood, int keep) throws IOException {
     try (BackupSeries series = BackupSeries.join(parent, new ShellSeams(Shell.real()))) {
       series.home(isGood).write(Checksums.NAME, new byte[0]);
-      Place saved = series.commit(isGood);
+      String saved = series.commit(isGood);
       series.prune(keep);
-      return Path.of(saved.toString()).getFileName().toString();
+      return saved;
     }
   }
 }

@@ -66,12 +66,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       BackupSeries.newestReadable(parent).ifPresent(last -> requireCluster(last, cluster));
       long pieces = Replay.lastPiece(parent);
       BackupWriter writer = series.begin(base(BackupSeries.newest(parent), cluster, parent));
-      boolean isGood = take(cluster, writer, pieces, series::home);
-      Place home = series.commit(isGood);
-      SavedBackup saved =
-          SavedBackup.find(home)
-              .orElseThrow(
-                  () -> CopyFailure.unavailable("%s: a later backup has pruned this one", home));
+      SavedBackup saved = series.finish(take(cluster, writer, pieces, series::home));
       if (keep.isPresent()) {
         Cleanup.ifAllowed(seams, () -> series.prune(keep.get()));
       }

@@ -2,7 +2,9 @@ package io.flotilla.copies.backup;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.archive.CutOrder;
 import io.flotilla.copies.storage.Damaged;
@@ -130,8 +132,22 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** Where to seal it. */
   abstract Place home(boolean isGood) throws IOException;
 
-  /** Returns the sealed backup, which is now a durable part of the series. */
-  abstract Place commit(boolean isGood) throws IOException;
+  /** Makes the sealed backup a durable part of the series, and returns its name. */
+  abstract String commit(boolean isGood) throws IOException;
+
+  /** Commits the sealed backup. It is removed again if somebody has deleted a file of it. */
+  final SavedBackup finish(boolean isGood) throws IOException {
+    String name = commit(isGood);
+    Place home = parent.child(name);
+    try {
+      return SavedBackup.find(home)
+          .orElseThrow(
+              () -> CopyFailure.unavailable("%s: a later backup has pruned this one", home));
+    } catch (Damaged damage) {
+      Cleanup.ifAllowed(seams, () -> delete(name));
+      throw CopyFailure.unavailable("the new backup %s", Reasons.of(damage));
+    }
+  }
 
   /** Deletes a backup. No interruption leaves a part of it that looks complete. */
   abstract void delete(String name) throws IOException;

@@ -40,10 +40,10 @@ final class LinkedSeries extends BackupSeries {
   }
 
   @Override
-  Place commit(boolean isGood) throws IOException {
+  String commit(boolean isGood) throws IOException {
     String name = nextName(isGood);
     directory.rename(PARTIAL, name);
-    return parent.child(name);
+    return name;
   }
 
   @Override

@@ -56,8 +56,8 @@ final class PooledSeries extends BackupSeries {
   }
 
   @Override
-  Place commit(boolean isGood) {
-    return parent.child(name);
+  String commit(boolean isGood) {
+    return name;
   }
 
   @Override

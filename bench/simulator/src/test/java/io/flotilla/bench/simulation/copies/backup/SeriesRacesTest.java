@@ -58,16 +58,25 @@ final class SeriesRacesTest {
   @Test
   void archiverReplacesDeletedBackupsBeforeItReportsAgain() {
     Reports reports = new Reports();
-    SimProcess archiver =
-        scene.start(
-            (job, series) ->
-                new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), reports)
-                    .run());
+    SimProcess archiver = startArchiver(reports);
     scene.until("the first report", () -> reports.count == 1);
 
     scene.bucket.deleteAll(path -> path.startsWith("series/00000001-"));
     scene.put("first", "changed");
     scene.until("the next report", () -> reports.count == 2);
+    archiver.kill();
+
+    assertThat(recordsOfBackups()).containsExactly(1L);
+  }
+
+  @Test
+  void archiverReplacesABackupThatIsDeletedWhileItIsWritten() {
+    Reports reports = new Reports();
+    SimProcess archiver = startArchiver(reports);
+    scene.until("only the list is left", () -> writtenWith("backup.json").findAny().isPresent());
+
+    scene.bucket.deleteAll(path -> path.startsWith("series/00000001-"));
+    scene.until("the first report", () -> reports.count == 1);
     archiver.kill();
 
     assertThat(recordsOfBackups()).containsExactly(1L);
@@ -88,6 +97,12 @@ final class SeriesRacesTest {
     }
 
     assertThat(recordsOfBackups()).containsExactly(1L);
+  }
+
+  private SimProcess startArchiver(Reports reports) {
+    return scene.start(
+        (job, series) ->
+            new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), reports).run());
   }
 
   private Stream<String> writtenWith(String part) {
