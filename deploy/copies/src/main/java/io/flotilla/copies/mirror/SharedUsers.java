@@ -29,6 +29,7 @@ public final class SharedUsers {
   private final AdminClient standby;
   private final List<String> shared;
   private final Map<String, UserRecord> wanted;
+  private final List<String> removedNames;
   private final Consumer<String> warn;
 
   private SharedUsers(
@@ -36,6 +37,7 @@ public final class SharedUsers {
     this.standby = standby;
     this.shared = shared;
     this.wanted = byName(primary);
+    this.removedNames = primary.getRemovedNamesList();
     this.warn = warn;
   }
 
@@ -77,7 +79,7 @@ public final class SharedUsers {
 
   private CompletableFuture<List<String>> adopt(
       Map<String, UserRecord> own, Optional<String> self) {
-    UserList.Builder lacking = UserList.newBuilder();
+    UserList.Builder lacking = UserList.newBuilder().addAllRemovedNames(removedNames);
     List<String> names = new ArrayList<>();
     for (UserRecord user : wanted.values()) {
       UserRecord namesake = own.get(user.getName());
@@ -89,7 +91,7 @@ public final class SharedUsers {
       }
     }
     CompletableFuture<?> done =
-        lacking.getUsersCount() == 0
+        lacking.getUsersCount() == 0 && removedNames.isEmpty()
             ? Steps.done()
             : standby.changeUser(UserChange.newBuilder().setRestore(lacking).build());
     return done.thenCompose(
@@ -147,6 +149,12 @@ public final class SharedUsers {
     if (to == null) {
       // SAFETY removed-users-stay-removed: a switch back would bring their logins back
       changes.add(UserChange.newBuilder().setRemove(true));
+      return changes;
+    }
+    if (to.getBarsCertificates() && !from.getBarsCertificates()) {
+      // The primary has given the name to another user, whom the old certificates must not reach.
+      changes.add(UserChange.newBuilder().setRemove(true));
+      changes.add(UserChange.newBuilder().setRestore(UserList.newBuilder().addUsers(to)));
       return changes;
     }
     for (Grant lost : minus(from.getGrantsList(), to.getGrantsList())) {

@@ -59,6 +59,18 @@ final class SharedUsersTest {
   }
 
   @Test
+  void certificatesOfUsersThatThePrimaryRemovedStayOut() {
+    have(ROOT, reader("ada"));
+    UserRecord namesake = user("ada", Grant.Role.WRITE, "w/").setBarsCertificates(true).build();
+    UserList primary = list(ROOT, namesake).toBuilder().addRemovedNames("gone").build();
+
+    scene.await(SharedUsers.adopt(admin, List.of("ada"), primary, warnings::add));
+
+    assertThat(users()).containsExactly(namesake, ROOT);
+    assertThat(scene.await(admin.exportUsers()).getRemovedNamesList()).containsExactly("gone");
+  }
+
+  @Test
   void promotingUserStaysWithAWarning() {
     have(ROOT);
     UserRecord heir = user("heir", Grant.Role.ADMIN, "").build();
