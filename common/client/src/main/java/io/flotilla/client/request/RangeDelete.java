@@ -1,6 +1,7 @@
 package io.flotilla.client.request;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -68,9 +69,15 @@ public final class RangeDelete {
     this.result = result;
   }
 
-  /** Names the caller for whom a node deletes. Call it before the start. */
-  public RangeDelete onBehalfOf(String user, boolean isFlush) {
-    origin = DeleteRangeRequest.Step.newBuilder().setForUser(user).setForFlush(isFlush).build();
+  /**
+   * Names the caller for whom a node deletes. Call it before the start.
+   *
+   * @param level the cluster's; below 5, a leader may refuse a step with a field it does not know
+   */
+  public RangeDelete onBehalfOf(String user, boolean isFlush, int level) {
+    if (level >= FeatureLevel.FIFTH) {
+      origin = DeleteRangeRequest.Step.newBuilder().setForUser(user).setForFlush(isFlush).build();
+    }
     return this;
   }
 

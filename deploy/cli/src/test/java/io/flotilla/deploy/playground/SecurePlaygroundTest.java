@@ -3,6 +3,7 @@ package io.flotilla.deploy.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Caller;
@@ -90,7 +91,7 @@ final class SecurePlaygroundTest {
         FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(1)))) {
       client.put(key, key).join();
       new RangeDelete(client, new CompletableFuture<>())
-          .onBehalfOf("user:other", true)
+          .onBehalfOf("user:other", true, FeatureLevel.LATEST)
           .start(Range.prefix(key))
           .join();
     }

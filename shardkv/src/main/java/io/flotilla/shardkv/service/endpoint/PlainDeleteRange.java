@@ -53,7 +53,8 @@ final class PlainDeleteRange {
     running++;
     CompletableFuture<Long> deleted = new CompletableFuture<>();
     RangeDelete delete =
-        new RangeDelete(client, deleted).onBehalfOf(reply.call().access().name(), false);
+        new RangeDelete(client, deleted)
+            .onBehalfOf(reply.call().access().name(), false, operations.level());
     Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
     reply.bytes().onCancelled(() -> deleted.cancel(false));
     var unused =

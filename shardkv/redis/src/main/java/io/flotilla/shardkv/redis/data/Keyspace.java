@@ -191,7 +191,8 @@ final class Keyspace {
               + " keep a cache in one of the databases 1 to 15, and use FLUSHDB there");
     }
     RangeDelete delete =
-        new RangeDelete(store.client(), store.loop().newFuture()).onBehalfOf(access.name(), true);
+        new RangeDelete(store.client(), store.loop().newFuture())
+            .onBehalfOf(access.name(), true, store.level().getAsInt());
     store.when(
         prefix.isEmpty() ? delete.startEverything() : delete.start(Range.prefix(prefix)),
         count -> done.accept(Reply.OK),
