@@ -12,6 +12,8 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
@@ -33,6 +35,8 @@ public final class HttpPort implements AutoCloseable {
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("flotilla-admin-loop", true), NioIoHandler.newFactory());
+  private final ChannelGroup connections =
+      new DefaultChannelGroup(loop.next(), /* stayClosed= */ true);
   private final Tls tls;
   private final PortGuard guard;
   private final Consumer<Exchange> handler;
@@ -61,10 +65,12 @@ public final class HttpPort implements AutoCloseable {
     // A loop that is told to stop in the middle of a turn may end without closing its channels.
     listening.ifPresent(SocketPort::close);
     listening = Optional.empty();
+    var unused = connections.close().awaitUninterruptibly(5, TimeUnit.SECONDS);
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
   }
 
   private void serve(Channel channel, InboundConnection connection) {
+    connections.add(channel);
     channel
         .pipeline()
         .addLast(
