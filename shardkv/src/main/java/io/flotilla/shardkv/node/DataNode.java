@@ -131,10 +131,14 @@ public final class DataNode {
     this.localClients =
         () ->
             FlotillaClient.over(new ClientSeams(seams.loop(), local, seams.random()), clientConfig);
+    clocks.bind(server);
+    bindServices(clientSeams, scans);
+  }
+
+  private void bindServices(ClientSeams clientSeams, FlotillaClient scans) {
     new ReplicaService(node.host(), operations, chains).bind(server);
     new TransferService(operations).bind(server);
     new MembersService(operations).bind(server);
-    clocks.bind(server);
     moves.bind(seams.server());
     sessions.bind(server);
     chains.bind(server);

@@ -164,7 +164,7 @@ public final class Sessions {
     endpoints.answered();
     long now = seams.loop().nanoTime();
     sessions.removeIf(old -> old.needsRenewal(now));
-    long firstSeq = 1 + seams.random().nextInt(FIRST_SEQ_MAX);
+    long firstSeq = 1L + seams.random().nextInt(FIRST_SEQ_MAX);
     sessions.add(
         new Session(session.getSession(), firstSeq, asked + span / 2, asked + span / 4 * 3));
     onOpened.run();
