@@ -31,7 +31,7 @@ final class Prefetch {
   private final Runnable then;
   private final ArrayList<RowKey> rows = new ArrayList<>();
 
-  /** The rows that plain puts replace. Their values are not needed. */
+  /** The rows that plain puts, a restore or a mirror replace. Their values are not needed. */
   private final ArrayList<RowKey> replaced = new ArrayList<>();
 
   /** Pending read-aheads, plus one for the row fetch. */
@@ -142,7 +142,7 @@ final class Prefetch {
     ShardState state = states.get(command.shard());
     if (state.phase().serves() && command.step() instanceof ReservedStep.Write write) {
       Namespace namespace = state.namespace(command.shard());
-      write.entries().forEach(entry -> rows.add(new RowKey(namespace, RowKind.DATA, entry.key())));
+      write.entries().forEach(entry -> replaced.add(new RowKey(namespace, RowKind.DATA, entry.key())));
     }
   }
 

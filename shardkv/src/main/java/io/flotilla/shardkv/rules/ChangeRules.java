@@ -92,7 +92,7 @@ final class ChangeRules {
     Answer replace(ByteString value) throws StoreDamage {
       return value.size() > KeyLimits.VALUE_BYTES_MAX
           ? Answer.of(Kind.VALUE_LIMIT)
-          : new Answer(Kind.WRITTEN, keys.put(shard, key, value));
+          : new Answer(Kind.WRITTEN, keys.put(shard, key, value, Lifetime.FOREVER));
     }
 
     /** Sets value and lifetime, and answers {@code kind} with the new version. */

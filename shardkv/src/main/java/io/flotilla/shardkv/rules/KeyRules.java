@@ -56,9 +56,12 @@ final class KeyRules {
   }
 
   /** Writes a key without reading its old value, and returns its new version. */
-  long put(int shard, ByteString key, ByteString value) throws StoreDamage {
-    return replace(
-        shard, key, rows.head(states.get(shard).namespace(shard), key), value, Lifetime.FOREVER);
+  long put(int shard, ByteString key, ByteString value, Lifetime lifetime) throws StoreDamage {
+    return replace(shard, key, head(shard, key), value, lifetime);
+  }
+
+  private Optional<RowHead> head(int shard, ByteString key) throws StoreDamage {
+    return rows.head(states.get(shard).namespace(shard), key);
   }
 
   private long replace(
@@ -90,6 +93,14 @@ final class KeyRules {
   /** Removes a key whose current row is {@code before}. */
   void remove(int shard, ByteString key, Row before) throws StoreDamage {
     drop(shard, key, before.head(), false);
+  }
+
+  /** Removes a key if it exists, without reading its value. */
+  void remove(int shard, ByteString key) throws StoreDamage {
+    Optional<RowHead> before = head(shard, key);
+    if (before.isPresent()) {
+      drop(shard, key, before.get(), false);
+    }
   }
 
   /** Removes a key that {@link #first} has just found. */

@@ -145,12 +145,10 @@ final class ReservationRules {
       return BUSY;
     }
     for (ReservedStep.Entry entry : entries) {
-      Optional<Row> before = keys.get(shard, entry.key());
       if (entry.value().isPresent()) {
-        Lifetime lifetime = new Lifetime(entry.expiresAt(), 0);
-        keys.put(shard, entry.key(), before, entry.value().get(), lifetime);
-      } else if (before.isPresent()) {
-        keys.remove(shard, entry.key(), before.get());
+        keys.put(shard, entry.key(), entry.value().get(), new Lifetime(entry.expiresAt(), 0));
+      } else {
+        keys.remove(shard, entry.key());
       }
     }
     return DONE;

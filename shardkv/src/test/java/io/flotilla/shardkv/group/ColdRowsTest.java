@@ -19,6 +19,7 @@ import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.ReservedStep;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 class ColdRowsTest {
   private static final GroupId GROUP = new GroupId(1, 1);
   private static final long HOUR = 3_600_000_000_000L;
+  private static final ByteString LARGE = ByteString.copyFrom(new byte[50_000]);
 
   private final Simulation simulation = new Simulation(1);
   private final EventLoop loop = simulation.node("n1").loop("main");
@@ -68,6 +70,10 @@ class ColdRowsTest {
     Stamp stamp = new Stamp(1, SHARD, 1, GROUP);
     apply(new KvCommand.BeginImport(List.of(stamp), 0), new KvCommand.Activate(List.of(stamp)));
     apply(put("a", 1), put("b", 2));
+    checkpointAndReopen();
+  }
+
+  private void checkpointAndReopen() {
     machine.checkpoint(
         new SnapshotHeader(machine.applied(), Membership.of(List.of(1))),
         new StateMachine.CheckpointDone() {
@@ -100,6 +106,23 @@ class ColdRowsTest {
     simulation.runFor(HOUR);
     assertThat(heard).containsExactly("fetched");
     assertThat(machine.prefetch(commands, () -> heard.add("again"))).isFalse();
+  }
+
+  @Test
+  void aMirrorLoadsNoLargeValueToRemoveItsKey() {
+    apply(onLargeKey(new Change.Put(LARGE)));
+    checkpointAndReopen();
+    ReservedStep.Entry removal = new ReservedStep.Entry(bytes("large"), Optional.empty(), 0);
+    KvCommand write =
+        new KvCommand.Reserved(SHARD, OpId.NONE, 1, new ReservedStep.Write(List.of(removal)));
+    assertThat(machine.prefetch(entries(write), () -> heard.add("fetched"))).isTrue();
+    readLoop.run();
+    simulation.runFor(HOUR);
+
+    assertThat(heard).containsExactly("fetched");
+    assertThat(machine.prefetch(entries(onLargeKey(new Change.Append(bytes("x")))), () -> {}))
+        .as("the value is still only in its file")
+        .isTrue();
   }
 
   @Test
@@ -177,6 +200,10 @@ class ColdRowsTest {
   private static KvCommand put(String key, long seq) {
     return new KvCommand.Mutate(
         SHARD, new OpId(EARLY, seq, seq), bytes(key), new Change.Put(bytes("value")));
+  }
+
+  private static KvCommand onLargeKey(Change change) {
+    return new KvCommand.Mutate(SHARD, OpId.NONE, bytes("large"), change);
   }
 
   private List<Entry> entries(KvCommand... commands) {
