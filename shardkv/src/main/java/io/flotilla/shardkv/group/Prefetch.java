@@ -142,7 +142,9 @@ final class Prefetch {
     ShardState state = states.get(command.shard());
     if (state.phase().serves() && command.step() instanceof ReservedStep.Write write) {
       Namespace namespace = state.namespace(command.shard());
-      write.entries().forEach(entry -> replaced.add(new RowKey(namespace, RowKind.DATA, entry.key())));
+      write
+          .entries()
+          .forEach(entry -> replaced.add(new RowKey(namespace, RowKind.DATA, entry.key())));
     }
   }
 

@@ -29,7 +29,7 @@ public final class HotKeys {
   /** Each takes up to 3 MB. */
   private static final int ASKERS_MAX = 8;
 
-  private static final long NANOS_A_SAMPLE = 200_000;
+  private static final long NANOS_A_SAMPLE = 500_000;
 
   /** The share is adjusted after so many samples. */
   private static final int ROUND_SAMPLES = 1_024;

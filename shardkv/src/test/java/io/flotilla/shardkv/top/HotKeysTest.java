@@ -50,7 +50,7 @@ final class HotKeysTest {
   void aKeyThatTurnsHotLateIsNotCrowdedOutByEarlierOnes() {
     Asker asker = new Asker(20_001);
 
-    load(10_000, 4, call -> put("early" + call % 250, 10));
+    load(40_000, 1, call -> put("early" + call % 250, 10));
     load(10_000, 4, call -> put(call % 25 == 0 ? "hot" : "k" + call, 10));
 
     Heat first = asker.await().getKeys(0);
