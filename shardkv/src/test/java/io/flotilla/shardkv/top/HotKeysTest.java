@@ -48,10 +48,10 @@ final class HotKeysTest {
 
   @Test
   void aKeyThatTurnsHotLateIsNotCrowdedOutByEarlierOnes() {
-    Asker asker = new Asker(20_001);
+    Asker asker = new Asker(80_001);
 
     load(40_000, 1, call -> put("early" + call % 250, 10));
-    load(10_000, 4, call -> put(call % 25 == 0 ? "hot" : "k" + call, 10));
+    load(40_000, 1, call -> put(call % 25 == 0 ? "hot" : "k" + call, 10));
 
     Heat first = asker.await().getKeys(0);
     assertThat(first.getName().toStringUtf8()).isEqualTo("hot");
