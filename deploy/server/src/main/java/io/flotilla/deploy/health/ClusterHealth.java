@@ -85,12 +85,16 @@ public final class ClusterHealth implements JsonText {
     if (nodes.isEmpty() && !notReady.isEmpty()) {
       problems.add("this node is not ready: " + notReady);
     }
+    // A drain cannot replace the replicas of a group without a majority.
+    boolean canDrain = groups.stream().allMatch(GroupHealth::hasMajority);
     down.forEach(
         (node, address) ->
             add(
                 Urgency.WARNING,
                 "node " + node + " (" + address + ") does not answer",
-                "start it; if it is lost for good: flotilla ctl drain " + node));
+                canDrain
+                    ? "start it; if it is lost for good: flotilla ctl drain " + node
+                    : "start it"));
     nodes.values().forEach(this::addProblems);
     addGroupProblems();
   }

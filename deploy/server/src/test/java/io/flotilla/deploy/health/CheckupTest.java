@@ -92,6 +92,16 @@ final class CheckupTest {
   }
 
   @Test
+  void aDeadNodeIsToBeDrainedOnlyWhileEveryGroupHasAMajority() {
+    node.getTopologyBuilder().putNodes(2, "n2");
+    assertThat(checkup().problems()).anyMatch(each -> each.remedy().endsWith("ctl drain 2"));
+
+    node.getTopologyBuilder().addGroupsBuilder().setGid(2).addReplicas(2);
+    assertThat(checkup().problems().get(0).remedy()).endsWith("ctl recover");
+    assertThat(checkup().problems()).noneMatch(each -> each.remedy().contains("drain"));
+  }
+
+  @Test
   void silenceDoesNotPassForHealth() {
     assertThat(new Checkup(reports(), Optional.empty(), Optional.empty(), NOW).status())
         .isEqualTo(Status.DEGRADED);
