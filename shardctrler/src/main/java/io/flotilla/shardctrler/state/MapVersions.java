@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -79,7 +80,7 @@ final class MapVersions {
     return false;
   }
 
-  private static void mark(TreeSet<Integer> gids, int gid, boolean isMember) {
+  private static void mark(Set<Integer> gids, int gid, boolean isMember) {
     if (isMember) {
       gids.add(gid);
     } else {
