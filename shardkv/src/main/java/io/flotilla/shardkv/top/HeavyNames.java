@@ -28,7 +28,7 @@ final class HeavyNames {
     final long[] paid = new long[MEASURES.size()];
 
     long credit(Measure measure) {
-      return measure.of(heat) - paid[measure.ordinal()];
+      return measure.of(heat) - paid[MEASURES.indexOf(measure)];
     }
 
     boolean hasCredit() {
@@ -69,7 +69,7 @@ final class HeavyNames {
     Arrays.sort(credits);
     long price = credits[credits.length - KEPT];
     for (Entry entry : entries.values()) {
-      entry.paid[measure.ordinal()] += Math.min(price, entry.credit(measure));
+      entry.paid[MEASURES.indexOf(measure)] += Math.min(price, entry.credit(measure));
     }
   }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
@@ -128,7 +129,7 @@ final class TopPart {
   }
 
   private static void usage(
-      Lab lab, SoloNode node, String prefix, TreeMap<String, long[]> truth, Table table)
+      Lab lab, SoloNode node, String prefix, NavigableMap<String, long[]> truth, Table table)
       throws Exception {
     long start = System.nanoTime();
     String output = command(lab, node, "ctl", "usage", "--prefix=" + prefix, "--output=json");

@@ -152,9 +152,9 @@ final class MayStopCommand extends ClientCommand {
    */
   private Optional<String> keeper(NodeReports reports) {
     return reports.processOf(node).stream()
-        .filter(reports.byNode()::containsKey)
+        .filter(each -> reports.byNode().containsKey(each))
         .min(Integer::compare)
-        .map(reports.addresses()::get);
+        .map(first -> reports.addresses().get(first));
   }
 
   /** Reports leave out drained nodes. A mistyped id must not get a yes. */

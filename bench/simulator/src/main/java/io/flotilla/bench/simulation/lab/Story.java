@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.lab;
 
 import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
 import io.flotilla.raft.Entry;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -70,7 +71,7 @@ public final class Story {
 
   /** Prints one of the small things that happen between two steps. */
   @FormatMethod
-  void message(long nowNanos, String who, String format, Object... arguments) {
+  void message(long nowNanos, String who, @FormatString String format, Object... arguments) {
     if (!isAfterMessage) {
       gap();
     }
