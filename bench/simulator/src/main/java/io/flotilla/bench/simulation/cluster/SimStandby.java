@@ -20,14 +20,15 @@ import java.util.function.UnaryOperator;
 public final class SimStandby {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** The default of the command, which is enough to get past two silent nodes. */
-  private static final Duration PROMOTION_DEADLINE = Duration.ofSeconds(10);
+  /** The default of the commands, which is enough to get past two silent nodes. */
+  private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(10);
 
   private final SimCluster primary;
   private final SimCluster standby;
   private final String site;
   private int processes;
   private boolean withUsers;
+  private Duration deadline = DEADLINE;
 
   /**
    * A command on a machine of its own.
@@ -67,6 +68,11 @@ public final class SimStandby {
   /** Later commands carry the users over, as they do between clusters with TLS. */
   public void carryUsers() {
     withUsers = true;
+  }
+
+  /** Later commands wait as long as the real ones, and not only for one silent node. */
+  public void useDefaultDeadline() {
+    deadline = DEFAULT_DEADLINE;
   }
 
   /** Starts {@code flotilla mirror}. */
@@ -122,7 +128,7 @@ public final class SimStandby {
   private Promotion promotion(
       SimNode machine, SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
     return new Promotion(
-        client(machine, cluster, cluster.addresses(), PROMOTION_DEADLINE),
+        client(machine, cluster, cluster.addresses(), DEFAULT_DEADLINE),
         endpoints -> client(machine, cluster == standby ? primary : standby, endpoints, DEADLINE),
         machine.loop("mirror"),
         primary::trueMillis,
@@ -159,8 +165,8 @@ public final class SimStandby {
         listener);
   }
 
-  private static FlotillaClient client(SimNode machine, SimCluster cluster) {
-    return client(machine, cluster, cluster.addresses(), DEADLINE);
+  private FlotillaClient client(SimNode machine, SimCluster cluster) {
+    return client(machine, cluster, cluster.addresses(), deadline);
   }
 
   private static FlotillaClient client(

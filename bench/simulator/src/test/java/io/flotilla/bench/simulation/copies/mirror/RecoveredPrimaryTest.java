@@ -22,6 +22,7 @@ final class RecoveredPrimaryTest extends TwoSites {
     east.nodes().subList(3, 5).forEach(node -> node.process().crash(true));
     assertThat(new RecoveryTool(east, "tool").run()).isEmpty();
     await(east.operator().delete("a"));
+    commands.useDefaultDeadline();
 
     assertRefused(commands.mirror(INTERVAL, this), "either promote the standby, or");
     assertThat(rows(west)).containsExactly("a=before");
