@@ -41,6 +41,8 @@ final class ReturnedNode implements Scenario {
     int returning = leader == 6 ? 4 : 6;
 
     scene.simulation().network().partition(List.of(scene.node(cutOff)), scene.others(cutOff));
+    // A change that is sent to the node that is cut off has an unknown outcome. A read moves on.
+    scene.await(scene.operator().admin().status());
     replace(scene, returning, ELSEWHERE);
     scene.await(client.append(KEY, VALUE));
     replace(scene, ELSEWHERE, returning);
