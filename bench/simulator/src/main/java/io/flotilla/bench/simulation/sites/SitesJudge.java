@@ -63,6 +63,15 @@ final class SitesJudge implements Site.Listener {
   }
 
   void endDisaster(Site survivor) {
+    if (!survivor.equals(primary)) {
+      // An overruled successor has opened last, so the floor is still the survivor's own version.
+      floor =
+          primary.changes().stream()
+              .filter(Change::isOwn)
+              .mapToLong(Change::version)
+              .max()
+              .orElse(0);
+    }
     standby = other(survivor);
     primary = survivor;
     isDisaster = false;
