@@ -260,6 +260,23 @@ final class OtherHistoryTest {
   }
 
   @Test
+  void anUndoneBackupIsNotContinuedByNewPiecesAroundItsCounters() {
+    ForkedCluster.Copy copy = begin(true);
+    try (ForkSeries series = new ForkSeries(site)) {
+      series.archive();
+      series.stopArchiver();
+      site.put(KEY, "undone");
+      series.backUp();
+      site.goBack(copy);
+      List.of("1", "2").forEach(key -> site.put(KEY + key, "new"));
+      Moment beforeTheNewBackup = new Moment(series.archive().time());
+
+      assertThatThrownBy(() -> series.requireRestored(beforeTheNewBackup, site.rows()))
+          .hasMessageContaining("the archive has a gap");
+    }
+  }
+
+  @Test
   void aBackupOfIdleDisksIsNotContinuedByTheUndonePieces() {
     ForkedCluster.Copy copy = begin(true);
     try (ForkSeries series = new ForkSeries(site)) {
