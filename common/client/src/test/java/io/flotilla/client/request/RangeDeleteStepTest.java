@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-final class RangeDeleteTest {
+final class RangeDeleteStepTest {
   @Test
   void aStepNamesItsCallerOnlyIfEveryLeaderKnowsThoseFields() {
     DeleteRangeRequest.Step old = firstStep(FeatureLevel.FOURTH);
