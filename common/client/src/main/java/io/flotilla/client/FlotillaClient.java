@@ -183,7 +183,7 @@ public final class FlotillaClient implements KeyValueStore {
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
     return observed(
-        "scan", own -> core.scans.scan(own, Requests.scan(prefix, limit, token), ScanRows::page));
+        "scan", own -> core.scans.page(own, Requests.scan(prefix, limit, token), ScanRows::page));
   }
 
   @Override
@@ -193,7 +193,7 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return observed("scan", own -> core.scans.scan(own, request, core.scans::response));
+    return observed("scan", own -> core.scans.response(own, request));
   }
 
   @Override

@@ -42,25 +42,24 @@ final class ScanCalls {
     this.pending = pending;
   }
 
-  /** On the loop, once a call has been answered. */
-  ScanResponse response(ScanRows rows) {
-    return rows.response(watch.cluster(), router.map().orElseThrow().shardCount());
-  }
-
-  <T> CompletableFuture<T> scan(
-      CallOptions options, ScanRequest request, Function<ScanRows, T> result) {
-    CompletableFuture<T> page = seams.loop().newFuture();
+  /** A page with its watch token. */
+  CompletableFuture<ScanResponse> response(CallOptions options, ScanRequest request) {
+    CompletableFuture<ScanResponse> page = seams.loop().newFuture();
+    Consumer<ScanRows> answer =
+        rows ->
+            page.complete(rows.response(watch.cluster(), router.map().orElseThrow().shardCount()));
     return read(
-        options,
-        request,
-        page,
-        deadline ->
-            new Scan(ranges, deadline, request, page, rows -> page.complete(result.apply(rows))));
+        options, request, page, deadline -> new Scan(ranges, deadline, request, page, answer));
   }
 
   CompletableFuture<ScanPage> page(CallOptions options, ScanRequest request) {
+    return page(options, request, rows -> ScanPage.of(rows.message().build()));
+  }
+
+  CompletableFuture<ScanPage> page(
+      CallOptions options, ScanRequest request, Function<ScanRows, ScanPage> result) {
     CompletableFuture<ScanPage> page = seams.loop().newFuture();
-    Consumer<ScanRows> answer = rows -> page.complete(ScanPage.of(response(rows)));
+    Consumer<ScanRows> answer = rows -> page.complete(result.apply(rows));
     return read(
         options,
         request,

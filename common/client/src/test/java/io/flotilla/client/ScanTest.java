@@ -89,6 +89,35 @@ final class ScanTest {
   }
 
   @Test
+  void groupsAreAskedForLittleMoreThanTheirShareOfAPage() {
+    FakeCluster cluster = new FakeCluster(1, 3);
+    for (int i = 0; i < 3_000; i++) {
+      cluster.rows.put(text("k" + i), VALUE);
+    }
+    assertThat(scanAll(cluster, text("k"), 100, () -> {})).isEqualTo(keys(cluster, text("k")));
+    assertThat(cluster.valueBytesSent).isLessThan(3_000 * 3 / 2);
+    assertThat(cluster.received).hasSizeLessThan(30 * 3 + 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {7, 40, 150})
+  void pagesAreFullAlsoWhereFewTagsHaveAllKeys(int keysOfTag) {
+    FakeCluster cluster = new FakeCluster(1, 3);
+    for (int i = 0; i < 600; i++) {
+      cluster.rows.put(text("k{%03d}%03d".formatted(i / keysOfTag, i)), VALUE);
+    }
+    List<ByteString> keys = keys(cluster, text("k"));
+    FlotillaClient client = cluster.client();
+    for (int first = 0; first < 500; first += 50) {
+      Range range = Range.prefix("k").after(keys.get(first)).pageSize(100);
+      assertThat(cluster.await(client.scan(range)).join().rows())
+          .extracting(ScanPage.Row::key)
+          .isEqualTo(keys.subList(first + 1, first + 101));
+    }
+    assertThat(cluster.valueBytesSent).as("less than a page a group").isLessThan(10 * 100 * 3);
+  }
+
+  @Test
   void groupsThatSendLessThanTheLimitHideNothing() {
     FakeCluster cluster = new FakeCluster(1, 3);
     for (int i = 0; i < 300; i++) {

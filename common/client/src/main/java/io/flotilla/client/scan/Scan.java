@@ -3,6 +3,7 @@ package io.flotilla.client.scan;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.request.RangeRequests;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.List;
@@ -10,15 +11,18 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Fetches one page of a scan: queries each owner for its shards, retries shards that have moved,
  * and merges the rows. Owned by the loop.
  *
- * <p>Each owner contributes only part of the page, so the owners share one page's budget for
- * values. If the first row exceeds its owner's share, the keys determine the page's end, and the
- * affected shards are read again up to there with all values. The rows of one shard thus always
- * come from a single read.
+ * <p>Each owner contributes only part of the page, so it is first asked for a little more than its
+ * likely share of the rows. One that may have more rows within the page is read again.
+ *
+ * <p>The owners also share one page's budget for values. If the first row exceeds its owner's
+ * share, the keys determine the page's end, and the affected shards are read again up to there with
+ * all values. The rows of one shard thus always come from a single read.
  */
 public final class Scan extends RangeCall {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -29,6 +33,7 @@ public final class Scan extends RangeCall {
   private ScanRows rows;
   private boolean wantsAllValues;
   private int underWay;
+  private int rereadsMax;
   private boolean needsToken = true;
 
   /**
@@ -58,9 +63,17 @@ public final class Scan extends RangeCall {
   void begin() {
     rows = new ScanRows(request);
     wantsAllValues = false;
+    rereadsMax = 1;
+    ByteString prefix = RangeRequests.prefixOf(request);
     missing.clear();
-    missing.addAll(shardsOf(needsToken ? ByteString.EMPTY : request.getPrefix()));
-    askOwners();
+    missing.addAll(shardsOf(needsToken ? ByteString.EMPTY : prefix));
+    askOwners(KeySlot.hasTag(prefix) ? any -> request.getLimit() : this::shareOf);
+  }
+
+  /** The hash spreads the keys, so few owners exceed their mean by two standard deviations. */
+  private int shareOf(int shards) {
+    double mean = (double) request.getLimit() * shards / shardCount();
+    return (int) Math.min(request.getLimit(), Math.ceil(mean + 2 * Math.sqrt(mean)) + 1);
   }
 
   private boolean isForKeys() {
@@ -68,6 +81,10 @@ public final class Scan extends RangeCall {
   }
 
   private void askOwners() {
+    askOwners(any -> request.getLimit());
+  }
+
+  private void askOwners(IntUnaryOperator limitOfShards) {
     SortedMap<Integer, List<Integer>> byOwner = byOwner(missing).tailMap(1);
     underWay = byOwner.size();
     ScanRequest.Builder scan = scan();
@@ -76,7 +93,10 @@ public final class Scan extends RangeCall {
     } else if (underWay > 1 && !wantsAllValues) {
       scan.setValueBytes(ScanRows.BYTES_MAX / underWay);
     }
-    byOwner.values().forEach(shards -> ask(scan, shards, this::take));
+    for (List<Integer> shards : byOwner.values()) {
+      int limit = limitOfShards.applyAsInt(shards.size());
+      ask(scan.setLimit(limit), shards, response -> take(response, limit));
+    }
     if (byOwner.isEmpty()) {
       retry(missing.first(), this::askOwners);
     }
@@ -92,20 +112,32 @@ public final class Scan extends RangeCall {
         .orElse(scan);
   }
 
-  private void take(ScanResponse response) {
+  private void take(ScanResponse response, int limit) {
     Check.that(underWay > 0, "an answer too many");
-    rows.add(response);
+    rows.add(response, limit);
     if (!response.getMore() || response.getRowsCount() > 0) {
       response.getCoveredList().forEach(missing::remove);
     }
     if (--underWay > 0) {
       return;
     }
+    if (!missing.isEmpty()) {
+      retry(missing.first(), this::askOwners);
+      return;
+    }
+    // Where keys share tags, the earliest owner often fills the page, and the others need no read.
+    missing.addAll(rows.takeShortShares(rereadsMax));
     if (missing.isEmpty()) {
       merged();
     } else {
-      retry(missing.first(), this::askOwners);
+      rereadsMax *= 2;
+      readAgain();
     }
+  }
+
+  private void readAgain() {
+    rows.remove(key -> missing.contains(KeySlot.shard(key, shardCount())));
+    askOwners();
   }
 
   private void merged() {
@@ -113,8 +145,7 @@ public final class Scan extends RangeCall {
     if (!keys.isEmpty()) {
       wantsAllValues = true;
       keys.forEach(key -> missing.add(KeySlot.shard(key, shardCount())));
-      rows.remove(key -> missing.contains(KeySlot.shard(key, shardCount())));
-      askOwners();
+      readAgain();
     } else if (rows.isEmpty() && rows.end().isPresent()) {
       start(); // The page's rows were deleted before their values were read.
     } else {

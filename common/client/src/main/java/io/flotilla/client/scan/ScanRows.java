@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -20,7 +21,8 @@ import java.util.stream.IntStream;
 
 /**
  * Merges the owners' responses into one page. A truncated response says nothing about keys after
- * its last row, so the page ends at the earliest such row. Not thread-safe.
+ * its last row, so the page ends at the earliest such row, unless the owner was only asked for a
+ * share of the rows and is read again. Not thread-safe.
  */
 public final class ScanRows {
   /** Bytes of the rows of one page; a single row may be larger. */
@@ -32,6 +34,10 @@ public final class ScanRows {
   private final List<ScanResponse> positions = new ArrayList<>();
 
   private final TreeMap<ByteString, KeyValue> rows;
+
+  /** The shards of the responses that have filled their share, by their last key. */
+  private final TreeMap<ByteString, List<Integer>> fullShares;
+
   private final Comparator<ByteString> order;
   private final int bytesMax;
   private Optional<ByteString> end = Optional.empty();
@@ -40,6 +46,7 @@ public final class ScanRows {
     this.request = request;
     this.order = request.getReverse() ? KeyOrder.UNSIGNED.reversed() : KeyOrder.UNSIGNED;
     this.rows = new TreeMap<>(order);
+    this.fullShares = new TreeMap<>(order);
     this.bytesMax =
         request.getLimitBytes() > 0 ? Math.min(request.getLimitBytes(), BYTES_MAX) : BYTES_MAX;
   }
@@ -53,8 +60,8 @@ public final class ScanRows {
     return rows.isEmpty();
   }
 
-  /** Adds one owner's response. */
-  void add(ScanResponse response) {
+  /** Adds one owner's response to a request for {@code limit} rows. */
+  void add(ScanResponse response, int limit) {
     positions.add(response.toBuilder().clearRows().build());
     boolean hasMore = response.getMore();
     for (KeyValue row : response.getRowsList()) {
@@ -65,11 +72,30 @@ public final class ScanRows {
       }
     }
     if (hasMore && response.getRowsCount() > 0) {
-      endAt(response.getRows(response.getRowsCount() - 1).getKey());
+      ByteString last = response.getRows(response.getRowsCount() - 1).getKey();
+      if (limit < request.getLimit() && response.getRowsCount() == limit) {
+        fullShares.put(last, response.getCoveredList());
+      } else {
+        endAt(last);
+      }
     }
     if (rows.size() > request.getLimit()) {
       endAt(keyAt(request.getLimit()));
     }
+  }
+
+  /**
+   * The shards of the first {@code max} owners whose share ends within the page. The page is whole
+   * only when all such shards have been read again.
+   */
+  List<Integer> takeShortShares(int max) {
+    NavigableMap<ByteString, List<Integer>> within =
+        end.map(last -> fullShares.headMap(last, false)).orElse(fullShares);
+    List<Integer> shards = new ArrayList<>();
+    for (int i = 0; i < max && !within.isEmpty(); i++) {
+      shards.addAll(within.pollFirstEntry().getValue());
+    }
+    return shards;
   }
 
   /** Removes the rows whose keys match. */
@@ -114,15 +140,21 @@ public final class ScanRows {
     return new ScanPage(page, end);
   }
 
-  /**
-   * The page as one message, with the values that fit the request's budget. It is cut at {@link
-   * #BYTES_MAX}, because the merged rows of many groups could exceed the message size limit.
-   */
+  /** The {@link #message} for a caller without a map, with its watch token. */
   public ScanResponse response(String cluster, int shardCount) {
-    ScanResponse.Builder response =
-        ScanResponse.newBuilder().setMore(end.isPresent()).setRanged(Requests.isRanged(request));
+    ScanResponse.Builder response = message();
     IntStream.range(0, shardCount).forEach(response::addCovered);
     token(cluster, shardCount).ifPresent(token -> response.setWatchToken(token.toString()));
+    return response.build();
+  }
+
+  /**
+   * The rows as one message, with the values that fit the request's budget. It is cut at {@link
+   * #BYTES_MAX}, because the merged rows of many groups could exceed the message size limit.
+   */
+  public ScanResponse.Builder message() {
+    ScanResponse.Builder response =
+        ScanResponse.newBuilder().setMore(end.isPresent()).setRanged(Requests.isRanged(request));
     long room =
         request.hasValueBytes() ? Integer.toUnsignedLong(request.getValueBytes()) : Long.MAX_VALUE;
     long bytes = 0;
@@ -134,11 +166,11 @@ public final class ScanRows {
               : row.toBuilder().clearValue().setOmittedBytes(row.getValue().size()).build();
       bytes += (long) sent.getKey().size() + sent.getValue().size();
       if (bytes > bytesMax && response.getRowsCount() > 0) {
-        return response.setMore(true).build();
+        return response.setMore(true);
       }
       response.addRows(sent);
     }
-    return response.build();
+    return response;
   }
 
   /** Empty if a server of a release without watches has answered. */
