@@ -24,6 +24,7 @@ import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -32,6 +33,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -178,6 +180,11 @@ public final class PinnedGroup implements AutoCloseable {
     }
     List<ShardState.Tally> tallies = shards.stream().map(shard -> shard(shard).tally()).toList();
     return new ScanPage(found, page.hasMore(), shards, tallies);
+  }
+
+  /** See {@link ShardStates#keys}. */
+  public OptionalInt keys(List<Integer> shards, KeyRange range) {
+    return states.keys(shards, range);
   }
 
   /** The row of a key of a served shard. A leased row has the deadline of its lease. */

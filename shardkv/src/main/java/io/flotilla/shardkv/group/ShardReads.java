@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardState.Tally;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
@@ -26,6 +27,7 @@ import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -175,6 +177,29 @@ public final class ShardReads {
             return listener.isGone();
           }
         });
+  }
+
+  /**
+   * The keys of a range, by the tallies.
+   *
+   * @param covered the requested shards that are served here
+   * @param nextDue none of the keys is due before this time
+   */
+  public record Tallied(List<Integer> covered, int keys, long nextDue) {}
+
+  /** Counts without reading rows, if {@link ShardStates#keys} can. */
+  public Optional<Tallied> tally(List<Integer> shards, KeyRange range) {
+    List<Integer> covered = served(shards).stream().map(Namespace::shard).toList();
+    OptionalInt keys = states.get().keys(covered, range);
+    if (keys.isEmpty() || guard.damage().isPresent()) {
+      return Optional.empty();
+    }
+    long nextDue = ShardTime.NEVER;
+    for (int shard : covered) {
+      ShardState.Tally tally = states.get().get(shard).tally();
+      nextDue = Math.min(nextDue, tally.rows() > 0 ? tally.time().nextDue() : ShardTime.NEVER);
+    }
+    return Optional.of(new Tallied(covered, keys.getAsInt(), nextDue));
   }
 
   /** See {@link KvStore#sample}. */

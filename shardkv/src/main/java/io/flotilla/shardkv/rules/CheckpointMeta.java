@@ -20,8 +20,8 @@ import java.io.UncheckedIOException;
  *
  * <p>Format: version byte, gid, incarnation, chain, expireBefore, number of shards, then each
  * shard's number and state in the order of the record's fields. The times of the shards that have
- * used expiry and the eras follow, each after a tag. The manifest's checksum covers these bytes, so
- * a parse error is a bug and not corruption.
+ * used expiry, the eras and the counts of lock keys follow, each after a tag. The manifest's
+ * checksum covers these bytes, so a parse error is a bug and not corruption.
  */
 public final class CheckpointMeta {
   private static final byte VERSION = 2;
@@ -29,6 +29,7 @@ public final class CheckpointMeta {
   private static final byte PROVISIONAL_TIME_TAG = 2;
   private static final byte GROUP_ERA_TAG = 3;
   private static final byte SHARD_ERAS_TAG = 4;
+  private static final byte LOCK_KEYS_TAG = 5;
 
   private CheckpointMeta() {}
 
@@ -56,6 +57,7 @@ public final class CheckpointMeta {
       writeTimes(out, states);
       // SAFETY eras-are-checkpointed: a restart would make every token one of another history
       writeEras(out, states);
+      writeLockKeys(out, states);
       out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException("a buffer in memory failed", e);
@@ -106,6 +108,11 @@ public final class CheckpointMeta {
         Eras eras = Eras.decode(in.readBytes());
         states.set(shard, states.get(shard).with(states.get(shard).tally().with(eras)));
       }
+      case LOCK_KEYS_TAG -> {
+        int shard = in.readUInt32();
+        ShardState state = states.get(shard);
+        states.set(shard, state.with(state.tally().withLockKeys(in.readUInt64())));
+      }
       default -> throw new AssertionError("checkpoint of group state has a tail");
     }
   }
@@ -121,6 +128,17 @@ public final class CheckpointMeta {
         out.writeRawByte(SHARD_ERAS_TAG);
         out.writeUInt32NoTag(shard);
         out.writeBytesNoTag(eras.encode());
+      }
+    }
+  }
+
+  private static void writeLockKeys(CodedOutputStream out, ShardStates states) throws IOException {
+    for (int shard = 0; shard < states.bound(); shard++) {
+      long lockKeys = states.get(shard).tally().lockKeys();
+      if (lockKeys != Tally.UNCOUNTED) {
+        out.writeRawByte(LOCK_KEYS_TAG);
+        out.writeUInt32NoTag(shard);
+        out.writeUInt64NoTag(lockKeys);
       }
     }
   }

@@ -70,8 +70,8 @@ final class KeyRules {
     ShardState state = states.get(shard);
     ShardState.Tally tally =
         before.isPresent()
-            ? state.tally().changed(states.era(), 0, value.size() - before.get().valueBytes())
-            : state.tally().changed(states.era(), 1, key.size() + value.size());
+            ? state.tally().changed(states.era(), key, 0, value.size() - before.get().valueBytes())
+            : state.tally().changed(states.era(), key, 1, key.size() + value.size());
     Row row = Row.of(value, tally.counter(), lifetime);
     Namespace namespace = state.namespace(shard);
     rows.put(namespace, RowKind.DATA, key, row);
@@ -117,7 +117,7 @@ final class KeyRules {
       throws StoreDamage {
     ShardState state = states.get(shard);
     ShardState.Tally tally =
-        state.tally().changed(states.era(), -1, -((long) key.size() + before.valueBytes()));
+        state.tally().changed(states.era(), key, -1, -((long) key.size() + before.valueBytes()));
     rows.remove(state.namespace(shard), RowKind.DATA, key);
     unlink(state.namespace(shard), before);
     commit(shard, key, state.with(tally));

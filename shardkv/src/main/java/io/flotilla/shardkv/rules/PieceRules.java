@@ -95,13 +95,16 @@ final class PieceRules {
       if (before.isPresent()) {
         rows.remove(namespace, RowKind.DATA, row.key());
       }
-      return tally.counting(-oldRows, -oldBytes);
+      return tally.counting(states.era(), row.key(), -oldRows, -oldBytes);
     }
     rows.put(namespace, RowKind.DATA, row.key(), row.stored());
     long newBytes = (long) row.key().size() + row.value().size();
     Tally counted =
         index.add(
-            namespace, tally.counting(1 - oldRows, newBytes - oldBytes), row.key(), row.stored());
+            namespace,
+            tally.counting(states.era(), row.key(), 1 - oldRows, newBytes - oldBytes),
+            row.key(),
+            row.stored());
     long lease = row.lifetime().lease();
     // A forced recovery from a partial copy brings keys without their lease. They must end too.
     return lease == 0
@@ -131,7 +134,8 @@ final class PieceRules {
                 come.time().nextDue(),
                 last.lastLease(),
                 come.time().provisionalUntil()),
-            last.eras());
+            last.eras(),
+            come.lockKeys());
     // SAFETY counts-must-agree: the received totals must equal the source's
     boolean whole =
         come.rows() == last.rows()

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.Epochs;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.shardkv.store.row.Namespace;
 
 /**
@@ -133,6 +134,7 @@ public record ShardState(
    * @param sessions session rows
    * @param time the replicated time
    * @param eras the history to which the counter belongs
+   * @param lockKeys how many of the rows are {@link LockKeys}; negative if they are not counted
    */
   public record Tally(
       long counter,
@@ -141,7 +143,10 @@ public record ShardState(
       long bytes,
       long sessions,
       ShardTime time,
-      Eras eras) {
+      Eras eras,
+      long lockKeys) {
+    static final long UNCOUNTED = -1;
+
     static final Tally EMPTY = new Tally(0, 0, 0, 0, 0);
 
     /** An upper bound on the changes in one epoch: three years at 10,000 per second. */
@@ -149,7 +154,7 @@ public record ShardState(
 
     /** The counters of a shard that has never used expiry. */
     public Tally(long counter, long expireBefore, long rows, long bytes, long sessions) {
-      this(counter, expireBefore, rows, bytes, sessions, ShardTime.UNUSED, Eras.NONE);
+      this(counter, expireBefore, rows, bytes, sessions, ShardTime.UNUSED, Eras.NONE, UNCOUNTED);
     }
 
     /**
@@ -160,7 +165,7 @@ public record ShardState(
       return new Tally((epoch - 1) * CHANGES_OF_EPOCH, 0, 0, 0, 0);
     }
 
-    Tally changed(int era, long rowsMore, long bytesMore) {
+    Tally changed(int era, ByteString key, long rowsMore, long bytesMore) {
       return new Tally(
           counter + 1,
           expireBefore,
@@ -168,25 +173,48 @@ public record ShardState(
           bytes + bytesMore,
           sessions,
           time,
-          eras.enter(era, counter));
+          eras.enter(era, counter),
+          lockKeysAfter(era, key, rowsMore));
     }
 
     /** Counts imported rows without advancing the modification counter. */
-    Tally counting(long rowsMore, long bytesMore) {
+    Tally counting(int era, ByteString key, long rowsMore, long bytesMore) {
       return new Tally(
-          counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions, time, eras);
+          counter,
+          expireBefore,
+          rows + rowsMore,
+          bytes + bytesMore,
+          sessions,
+          time,
+          eras,
+          lockKeysAfter(era, key, rowsMore));
+    }
+
+    /**
+     * The count begins in an empty shard. It waits for the first era, because older releases cannot
+     * read it in a checkpoint.
+     */
+    private long lockKeysAfter(int era, ByteString key, long rowsMore) {
+      long before = rows == 0 && era != 0 ? 0 : lockKeys;
+      return rowsMore != 0 && before != UNCOUNTED && LockKeys.is(key) ? before + rowsMore : before;
+    }
+
+    Tally withLockKeys(long count) {
+      return new Tally(counter, expireBefore, rows, bytes, sessions, time, eras, count);
     }
 
     Tally raisedTo(int era, long floor) {
-      return new Tally(floor, expireBefore, rows, bytes, sessions, time, eras.enter(era, counter));
+      return new Tally(
+          floor, expireBefore, rows, bytes, sessions, time, eras.enter(era, counter), lockKeys);
     }
 
     Tally withSessions(long count) {
-      return new Tally(counter, expireBefore, rows, bytes, count, time, eras);
+      return new Tally(counter, expireBefore, rows, bytes, count, time, eras, lockKeys);
     }
 
     Tally expiredBefore(long block) {
-      return new Tally(counter, Math.max(expireBefore, block), rows, bytes, sessions, time, eras);
+      return new Tally(
+          counter, Math.max(expireBefore, block), rows, bytes, sessions, time, eras, lockKeys);
     }
 
     /** The part that moves with the shard. The destination derives the next deadline. */
@@ -196,11 +224,11 @@ public record ShardState(
     }
 
     Tally with(ShardTime newTime) {
-      return new Tally(counter, expireBefore, rows, bytes, sessions, newTime, eras);
+      return new Tally(counter, expireBefore, rows, bytes, sessions, newTime, eras, lockKeys);
     }
 
     Tally with(Eras newEras) {
-      return new Tally(counter, expireBefore, rows, bytes, sessions, time, newEras);
+      return new Tally(counter, expireBefore, rows, bytes, sessions, time, newEras, lockKeys);
     }
   }
 

@@ -1,8 +1,11 @@
 package io.flotilla.shardkv.rules;
 
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The states of all shards in one group, and the group-wide counters. Mutable, on the group's loop;
@@ -58,6 +61,27 @@ public final class ShardStates {
       newest = Math.max(newest, time(shard).now());
     }
     return newest;
+  }
+
+  /**
+   * The number of keys of {@code range} in served shards, due ones included. It is empty if only
+   * the rows can tell, or if one answer cannot hold it.
+   */
+  public OptionalInt keys(List<Integer> shards, KeyRange range) {
+    if (!range.from().isEmpty() || !range.to().isEmpty()) {
+      return OptionalInt.empty();
+    }
+    long keys = 0;
+    for (int shard : shards) {
+      ShardState.Tally tally = get(shard).tally();
+      long omitted = range.omitsLockKeys() && tally.rows() > 0 ? tally.lockKeys() : 0;
+      // SAFETY uncounted-locks-need-a-scan: the rows of an older level may include keys of locks
+      if (omitted == ShardState.Tally.UNCOUNTED) {
+        return OptionalInt.empty();
+      }
+      keys += tally.rows() - omitted;
+    }
+    return keys > Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of((int) keys);
   }
 
   /** The state of {@code shard}. */

@@ -312,14 +312,44 @@ final class ExpiryGate {
     Optional<Long> arrival = timeFor(group, operation).map(now -> atArrival(operation, now));
     // SAFETY scans-see-no-due-key: the reaper may be behind
     if (arrival.isPresent() && deadlines.anyDue(arrival.get())) {
-      int gid = group.raft().id().gid();
-      await(
-          group,
-          operation,
-          () -> reaper(gid).map(reaper -> reaper.catchUp(arrival.get())).orElse(true));
+      await(group, operation, () -> isReaped(group, arrival.get()));
       return false;
     }
     return arrival.isPresent();
+  }
+
+  /**
+   * Runs {@code then} if the call arrived before {@code nextDue}. If not, the call waits for the
+   * reaper and is admitted again. It runs {@code otherwise} if the reaper has left a due key, as it
+   * does with one that a lock holds back.
+   */
+  void ifNoneIsDue(
+      OpenGroup group,
+      PendingOperation operation,
+      long nextDue,
+      Runnable then,
+      Runnable otherwise) {
+    if (nextDue == ShardTime.NEVER) {
+      then.run();
+      return;
+    }
+    Optional<Now> now = timeFor(group, operation);
+    if (now.isEmpty()) {
+      return;
+    }
+    long arrival = atArrival(operation, now.get());
+    // SAFETY tallies-count-no-due-key: the reaper may be behind
+    if (arrival < nextDue) {
+      then.run();
+    } else if (isReaped(group, arrival)) {
+      otherwise.run();
+    } else {
+      await(group, operation, () -> isReaped(group, arrival));
+    }
+  }
+
+  private boolean isReaped(OpenGroup group, long millis) {
+    return reaper(group.raft().id().gid()).map(reaper -> reaper.catchUp(millis)).orElse(true);
   }
 
   /** A read that went by the current time could be repeated forever while keys keep expiring. */

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.TransactionRows;
@@ -15,10 +16,12 @@ import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -187,9 +190,31 @@ final class Reads {
             readByIndex(group, operation);
           }
         };
-    List<Lock> writers = rows.index().writing(scans.query(operation.request().getScan()).range());
+    KeyRange range = scans.query(operation.request().getScan()).range();
     locked.await(
-        group, writers, WaitingCall.of(operation), () -> scans.read(group, operation, answer));
+        group,
+        rows.index().writing(range),
+        WaitingCall.of(operation),
+        () -> countOrRead(group, operation, range, answer));
+  }
+
+  private void countOrRead(
+      OpenGroup group, PendingOperation operation, KeyRange range, Consumer<Outcome> answer) {
+    ScanRequest scan = operation.request().getScan();
+    Runnable read = () -> scans.read(group, operation, answer);
+    Optional<ShardReads.Tallied> tallied =
+        scan.getCountOnly()
+            ? group.machine().reads().tally(scan.getShardsList(), range)
+            : Optional.empty();
+    tallied.ifPresentOrElse(
+        all ->
+            expiry.ifNoneIsDue(
+                group,
+                operation,
+                all.nextDue(),
+                () -> answer.accept(Answers.counted(scan, all.covered(), all.keys())),
+                read),
+        read);
   }
 
   private void look(OpenGroup group, PendingOperation operation) {

@@ -27,6 +27,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
@@ -193,7 +194,11 @@ public final class PinService {
       throws StoreDamage {
     ScanRequest scan = read.getScan();
     List<Integer> shards = scan.getShardsList().stream().distinct().toList();
-    return Answers.scanned(scan, group.page(shards, query, read.getShardCount()));
+    OptionalInt keys =
+        scan.getCountOnly() ? group.keys(shards, query.range()) : OptionalInt.empty();
+    return keys.isPresent()
+        ? Answers.counted(scan, shards, keys.getAsInt())
+        : Answers.scanned(scan, group.page(shards, query, read.getShardCount()));
   }
 
   /** The view of a request. If it is empty, the call has been answered. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.group.KvCommandCodec;
@@ -131,10 +132,38 @@ final class ExpiryGateTest {
     Operation.Builder count =
         Operation.newBuilder()
             .setScan(ScanRequest.newBuilder().addShards(0).setLimit(9).setCountOnly(true));
-    assertThat(call(count).getScan().getSkipped()).isEqualTo(1);
+    assertThat(call(count).getScan().getSkipped()).isEqualTo(2);
     millis += 61_000;
-    ScanResponse page = call(count).getScan();
-    assertThat(page.getSkipped() + page.getRowsCount()).isEqualTo(1);
+    assertThat(call(count).getScan().getSkipped()).isEqualTo(1);
+  }
+
+  @Test
+  void countOfAPrefixLeavesOutADueKey() {
+    call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(KEY.concat(KEY))));
+    millis += 61_000;
+    assertThat(count(ScanRequest.newBuilder().setPrefix(KEY))).isEqualTo(1);
+  }
+
+  @Test
+  void countHasADueKeyThatALockHoldsBack() {
+    assertThat(compare(1).hasVote()).isTrue();
+    millis += 61_000;
+    assertThat(count(ScanRequest.newBuilder())).isEqualTo(1);
+  }
+
+  @Test
+  void countLeavesOutTheKeyOfALockFromAnOlderLevel() {
+    ByteString lock = LockKeys.prefixOf("job").concat(ByteString.copyFromUtf8("7"));
+    call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(lock)));
+    assertThat(count(ScanRequest.newBuilder())).isEqualTo(2);
+    level = FeatureLevel.FIFTH;
+    assertThat(count(ScanRequest.newBuilder())).isEqualTo(1);
+  }
+
+  private int count(ScanRequest.Builder range) {
+    range.addShards(0).setLimit(9).setCountOnly(true);
+    ScanResponse page = call(Operation.newBuilder().setScan(range)).getScan();
+    return page.getSkipped() + page.getRowsCount();
   }
 
   @Test

@@ -10,8 +10,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts the keys of a range. Each owner counts its shards page by page and sends one key a page. A
- * shard that moves is continued at its new owner after the last key counted. Owned by the loop.
+ * Counts the keys of a range. Each owner counts its shards page by page and sends one key a page,
+ * or answers from its tallies if all keys are asked for. A shard that moves is continued at its new
+ * owner after the last key counted. Owned by the loop.
  */
 public final class Count extends RangeCall {
   private final ScanRequest request;

@@ -14,6 +14,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactionOutcome;
+import java.util.List;
 import java.util.Optional;
 
 /** Converts the state machine's answers to client outcomes. Pure. */
@@ -76,6 +77,14 @@ public final class Answers {
 
   public static Outcome withoutValue(Outcome got) {
     return Outcome.newBuilder().setGet(got.getGet().toBuilder().clearValue()).build();
+  }
+
+  /** The last page of a count. It needs no row, because nothing continues after it. */
+  public static Outcome counted(ScanRequest scan, List<Integer> covered, int keys) {
+    ScanResponse.Builder response = ScanResponse.newBuilder().addAllCovered(covered);
+    return Outcome.newBuilder()
+        .setScan(response.setSkipped(keys).setRanged(scan.getReverse()))
+        .build();
   }
 
   public static Outcome scanned(ScanRequest scan, ScanPage page) {

@@ -6,6 +6,8 @@ import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.internal.v1.Heat;
 import io.flotilla.shardkv.top.Measure;
 import io.flotilla.shardkv.top.TopReport;
@@ -77,6 +79,7 @@ record KeySurveys(RandomGenerator random) implements Activity {
     Caller caller = caller(run, "last surveyor");
     ShardMap map = run.await(run.cluster.operator().admin().query(-1));
     compareUsage(run, caller, map);
+    compareCount(run);
     countGets(run, caller, map);
   }
 
@@ -102,6 +105,22 @@ record KeySurveys(RandomGenerator random) implements Activity {
         report.lines(),
         lines.values());
     run.reached(COMPARED, 1);
+  }
+
+  /** Keys may still expire, but none is written. */
+  private static void compareCount(Run run) {
+    FlotillaClient client = run.cluster.operator();
+    // Any bound makes the servers read the rows.
+    Range read = Range.all().from(ByteString.copyFrom(new byte[1]));
+    long before = run.await(client.count(read));
+    long tallied = run.await(client.count(Range.all()));
+    long after = run.await(client.count(read));
+    Check.that(
+        after <= tallied && tallied <= before,
+        "count: the tallies have %d keys, and scans find %d and %d",
+        tallied,
+        before,
+        after);
   }
 
   private static ByteString prefixOf(ByteString key) {
