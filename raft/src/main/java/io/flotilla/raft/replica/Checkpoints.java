@@ -96,12 +96,21 @@ final class Checkpoints {
       bytesAtQuiet = applier.bytesApplied();
       ticksQuiet = 0;
     } else if (ticksQuiet >= TICKS_BEFORE_QUIET) {
+      boolean hasRested = applier.bytesApplied() - bytesAtQuiet <= quietBytes() / QUIET_SHARE;
       bytesAtQuiet = applier.bytesApplied();
       ticksQuiet = 0;
-      if (isDueInQuiet()) {
+      if (isDueInQuiet() && (hasRested || isWorthItsMerges())) {
         start();
       }
     }
+  }
+
+  /**
+   * Each of many groups is quiet on a node that is busy. Small checkpoints would have their rows
+   * merged again and again, so a group that goes on writing waits for a log as large as its files.
+   */
+  private boolean isWorthItsMerges() {
+    return logBytes() >= Math.min(machine.fileBytes(), logBytes / 2);
   }
 
   /** Whether a checkpoint is due by the threshold for quiet groups. */

@@ -20,6 +20,7 @@ public final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
   public final List<CheckpointDone> asked = new ArrayList<>();
   int requests;
   public boolean isShort;
+  public long fileBytes;
   boolean isClosed;
   public Room room = Room.ENOUGH;
   ByteString urgent = ByteString.EMPTY;
@@ -44,6 +45,11 @@ public final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
 
   @Override
   public void stop() {}
+
+  @Override
+  public long fileBytes() {
+    return fileBytes;
+  }
 
   @Override
   public SnapshotHeader recovered() {

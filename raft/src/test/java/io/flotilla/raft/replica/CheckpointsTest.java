@@ -75,6 +75,22 @@ class CheckpointsTest {
     assertThat(machine.asked).hasSize(1);
   }
 
+  @Test // each small checkpoint would have the files merged again
+  void groupThatKeepsWritingSlowlyWaitsForALogAsLargeAsItsFiles() {
+    Checkpoints large = new Checkpoints(machine, applier, this::header, 160_000, durable::add);
+    machine.fileBytes = 50_000;
+    while (machine.asked.isEmpty()) {
+      apply(2_000);
+      passTicks(large, 100);
+    }
+    assertThat(large.logBytes()).isBetween(50_000L, 53_000L);
+    machine.asked.get(0).durable();
+
+    apply(12_000);
+    passTicks(large, 200);
+    assertThat(machine.asked).as("after a rest").hasSize(2);
+  }
+
   @Test // under load a checkpoint costs throughput
   void busyGroupIsNotCheckpointedEarly() {
     for (int i = 0; i < 3; i++) {
@@ -131,15 +147,23 @@ class CheckpointsTest {
   }
 
   private void grow(int bytes) {
+    apply(bytes);
+    checkpoints.maybeStart();
+  }
+
+  private void apply(int bytes) {
     last++;
     applier.commit(
         List.of(new Entry(1, last, Entry.Kind.COMMAND, ByteString.copyFrom(new byte[bytes]))));
     applier.applySome(new TurnBudget(new SteppingLoop(0), 100_000_000));
-    checkpoints.maybeStart();
   }
 
   private void passTicks() {
-    for (int tick = 0; tick < 1_000; tick++) {
+    passTicks(checkpoints, 1_000);
+  }
+
+  private static void passTicks(Checkpoints checkpoints, int count) {
+    for (int tick = 0; tick < count; tick++) {
       checkpoints.tick();
     }
   }
