@@ -83,8 +83,8 @@ final class Checkpoint {
     return find(row.namespace(), row.kind(), row.key()).flatMap(StoredRow::head);
   }
 
-  private Optional<StoredRow> find(Namespace namespace, RowKind kind, ByteString key)
-      throws StoreDamage {
+  /** Reads no large value. */
+  Optional<StoredRow> find(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage {
     if (!namespaces.contains(namespace)) {
       return Optional.empty();
     }

@@ -13,6 +13,8 @@ import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.LayerWalk;
+import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -101,14 +103,33 @@ final class FiledRows {
     return known != null ? known : newest.head(row);
   }
 
-  /** Whether {@link #head} may have to read a file. */
+  /** Whether {@link #head} may have to wait for the disk. */
   boolean lacksHead(RowKey row) {
-    return !heads.containsKey(row) && mayContain(row);
+    return !seams.cache().isWarm()
+        && !heads.containsKey(row)
+        && newest.mayContain(row.namespace(), row.kind(), row.key());
   }
 
-  /** Whether the files may have the key, according to their filters. */
-  boolean mayContain(RowKey row) {
-    return newest.mayContain(row.namespace(), row.kind(), row.key());
+  /**
+   * The entry of a key; unknown if the read loop must fetch it. While the files are in memory, a
+   * lookup costs less than handing it to that loop and back.
+   */
+  Slot peek(RowKey row) {
+    if (!seams.cache().isWarm()) {
+      return newest.mayContain(row.namespace(), row.kind(), row.key())
+          ? Slot.UNKNOWN
+          : Slot.REMOVED;
+    }
+    try {
+      Optional<StoredRow> found = newest.find(row.namespace(), row.kind(), row.key());
+      if (found.isEmpty()) {
+        return Slot.REMOVED;
+      }
+      return found.get().elsewhere().isPresent() ? Slot.UNKNOWN : Slot.of(found.get().row());
+    } catch (StoreDamage damage) {
+      // The read loop finds it too, and reports it in a step of its own.
+      return Slot.UNKNOWN;
+    }
   }
 
   /**

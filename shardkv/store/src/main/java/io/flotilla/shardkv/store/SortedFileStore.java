@@ -157,8 +157,12 @@ public final class SortedFileStore implements KvStore {
       return true;
     }
     RowKey row = new RowKey(namespace, kind, key);
-    if (!files.mayContain(row)) {
-      reader.found(Optional.empty());
+    Slot filed = files.peek(row);
+    if (filed.isKnown()) {
+      if (filed.row().isPresent() && files.isWorthCaching()) {
+        recent.remember(namespace, kind, key, filed.row());
+      }
+      reader.found(filed.row());
       return true;
     }
     return files.read(
@@ -199,8 +203,11 @@ public final class SortedFileStore implements KvStore {
     // Many operations of one session need the same row.
     LinkedHashSet<RowKey> filed = new LinkedHashSet<>();
     for (RowKey row : recent.unknown(rows)) {
-      if (files.mayContain(row)) {
+      Slot slot = files.peek(row);
+      if (!slot.isKnown()) {
         filed.add(row);
+      } else if (slot.row().isPresent()) {
+        recent.remember(row.namespace(), row.kind(), row.key(), slot.row());
       }
     }
     List<RowKey> filedHeads = lackingHeads(heads);

@@ -19,7 +19,7 @@ import java.util.function.IntSupplier;
  * @param backlog bounds the rows between the read loop and {@code loop}
  * @param space shares the disk's free space among merges
  * @param mapped deletes files
- * @param cache bounds the memory of filters and blocks
+ * @param cache bounds the memory of filters, and knows whether the files are in memory
  * @param turns shares the file loop among merges
  * @param level the cluster's feature level; on {@code loop}
  * @param meter receives metrics
@@ -57,7 +57,7 @@ public record StoreSeams(
         new ReadBacklog(loop),
         new MergeSpace(disk),
         new MappedFiles(disk),
-        new TableCache(sizes.filterBytes(), sizes.blockBytes()),
+        new TableCache(sizes.filterBytes(), sizes.coldLookups()),
         new MergeTurns(fileLoop),
         level,
         meter);

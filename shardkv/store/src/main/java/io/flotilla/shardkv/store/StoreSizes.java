@@ -12,8 +12,13 @@ import io.flotilla.shardkv.store.table.TableFormat;
  * @param smallBytes layers up to a few times this size are always merged into the next one, to save
  *     a file
  * @param format how new tables are written from feature level 4 on
+ * @param coldLookups so many lookups in a row must find their files in memory before the groups'
+ *     loop does them itself
  */
-public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, TableFormat format) {
+public record StoreSizes(
+    long memoryBytes, long fileBytes, long smallBytes, TableFormat format, long coldLookups) {
+  private static final long COLD_LOOKUPS = 1 << 14;
+
   /** For a heap of a gigabyte. */
   public static final StoreSizes DEFAULT = of(256L << 20);
 
@@ -23,7 +28,7 @@ public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, Tabl
 
   /** Sizes with compression. */
   public StoreSizes(long memoryBytes, long fileBytes, long smallBytes) {
-    this(memoryBytes, fileBytes, smallBytes, TableFormat.COMPRESSED);
+    this(memoryBytes, fileBytes, smallBytes, TableFormat.COMPRESSED, COLD_LOOKUPS);
   }
 
   /** The same for a real node, with or without compression. */
@@ -32,17 +37,18 @@ public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, Tabl
         memoryBytes,
         fileBytes,
         smallBytes,
-        isOn ? TableFormat.NATIVELY_COMPRESSED : TableFormat.BLOCKS);
+        isOn ? TableFormat.NATIVELY_COMPRESSED : TableFormat.BLOCKS,
+        coldLookups);
+  }
+
+  /** The same with another number of {@link #coldLookups}. */
+  public StoreSizes warmAfter(long lookups) {
+    return new StoreSizes(memoryBytes, fileBytes, smallBytes, format, lookups);
   }
 
   /** The budget for the filters of all tables, beside that of the rows. */
   long filterBytes() {
     return memoryBytes / 2;
-  }
-
-  /** The budget for unpacked blocks, beside that of the rows. */
-  long blockBytes() {
-    return memoryBytes / 8;
   }
 
   /** The default file sizes with the given memory. */

@@ -71,7 +71,8 @@ public record ClusterConfig(
         new ControllerConfig(
             new MoveLimits(1 + random.nextInt(8), 1 + random.nextInt(2), 16), 60_000_000_000L),
         new MoveSizes(16 << random.nextInt(6), 60L << random.nextInt(6)),
-        new StoreSizes((64L << random.nextInt(6)) * KIB, (1L << random.nextInt(8)) * KIB, 0));
+        new StoreSizes((64L << random.nextInt(6)) * KIB, (1L << random.nextInt(8)) * KIB, 0)
+            .warmAfter(1L << random.nextInt(16)));
   }
 
   /** The same with other numbers of nodes and groups. */

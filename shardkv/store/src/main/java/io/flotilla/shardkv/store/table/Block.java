@@ -3,15 +3,17 @@ package io.flotilla.shardkv.store.table;
 import io.flotilla.base.check.Crc;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /**
  * Neighbouring records, unpacked; see docs/formats/checkpoint.md. A block knows the range of keys
  * that it answers for. So a damaged index can lead to a wrong block, but never hide a row.
- * Immutable.
+ *
+ * <p>One object reads one block after another into the same buffers, because filling new memory
+ * costs more than unpacking. What it returns are copies. Not thread-safe.
  */
 final class Block {
-  /** A block ends when it has reached this size. A get unpacks a whole block. */
+  /** A block ends when it has reached this size, at the latest. */
   static final int BYTES = 8 << 10;
 
   /** The last record may have the longest key and the longest value that stays in a table. */
@@ -20,28 +22,17 @@ final class Block {
   private static final int LENGTHS_BYTES = 2 * Short.BYTES;
   private static final int END_AT = Integer.BYTES + Short.BYTES;
 
-  /** Its key in the map, which is the start of its range. */
-  final byte[] start;
+  private final CRC32C crc = new CRC32C();
 
-  /** The start of the next block; empty for the last one. */
-  final byte[] end;
+  /** Its key in the map, which is the start of its range, and then its value there. */
+  private byte[] pair = {};
 
-  private final byte[] bytes;
-  private final char[] offsets;
-
-  private Block(byte[] start, byte[] end, byte[] bytes) {
-    this.start = start;
-    this.end = end;
-    this.bytes = bytes;
-    int count = 0;
-    for (int at = 0; at < bytes.length; at = after(at)) {
-      count++;
-    }
-    this.offsets = new char[count];
-    for (int i = 0, at = 0; i < count; i++, at = after(at)) {
-      offsets[i] = (char) at;
-    }
-  }
+  private int valueAt;
+  private int pairBytes;
+  private int endBytes;
+  private byte[] bytes = {};
+  private char[] offsets = {};
+  private int size;
 
   /** Appends a record to the unpacked bytes of a new block. */
   static void append(ByteBuffer block, byte[] key, byte[] record) {
@@ -58,33 +49,74 @@ final class Block {
     return out.putInt(0, Crc.of(start, out.array(), Integer.BYTES)).array();
   }
 
-  /** Empty if the pair is damaged. */
-  static Optional<Block> decode(byte[] start, byte[] value) {
-    ByteBuffer in = ByteBuffer.wrap(value);
-    if (value.length < END_AT || in.getInt() != Crc.of(start, value, Integer.BYTES)) {
-      return Optional.empty();
+  /** Copies a pair of the map, because a checksum over an unreadable page would kill the JVM. */
+  Block copy(ByteBuffer file, int keyAt, int keyBytes, int valueFrom, int valueBytes) {
+    valueAt = keyBytes;
+    pairBytes = keyBytes + valueBytes;
+    if (pair.length < pairBytes) {
+      pair = new byte[pairBytes + pairBytes / 2];
     }
-    int packedAt = END_AT + in.getChar();
-    return Packing.unpack(value, packedAt, BYTES_MAX)
-        .filter(Block::hasWholeRecords)
-        .map(bytes -> new Block(start, Arrays.copyOfRange(value, END_AT, packedAt), bytes));
+    file.get(keyAt, pair, 0, keyBytes).get(valueFrom, pair, valueAt, valueBytes);
+    return this;
+  }
+
+  /** Verifies and unpacks the copied pair; false if it is damaged. */
+  boolean unpack() {
+    if (pairBytes - valueAt < END_AT) {
+      return false;
+    }
+    crc.reset();
+    crc.update(pair, 0, valueAt);
+    crc.update(pair, valueAt + Integer.BYTES, pairBytes - valueAt - Integer.BYTES);
+    if (ByteBuffer.wrap(pair).getInt(valueAt) != (int) crc.getValue()) {
+      return false;
+    }
+    endBytes = length(pair, valueAt + Integer.BYTES);
+    int packedAt = endAt() + endBytes;
+    int length = Packing.lengthOf(pair, packedAt, pairBytes, BYTES_MAX);
+    if (bytes.length < length) {
+      bytes = new byte[length + length / 2];
+    }
+    return length >= 0 && Packing.unpack(pair, packedAt, pairBytes, bytes, length) && index(length);
+  }
+
+  /** Finds the records; false if the last one does not end with the block. */
+  private boolean index(int length) {
+    int at = 0;
+    for (size = 0; at + LENGTHS_BYTES <= length; at = after(at)) {
+      if (size == offsets.length) {
+        offsets = Arrays.copyOf(offsets, Math.max(32, 2 * size));
+      }
+      offsets[size++] = (char) at;
+    }
+    return at == length;
+  }
+
+  /** The start of its range. */
+  byte[] start() {
+    return Arrays.copyOf(pair, valueAt);
+  }
+
+  /** The start of the next block; empty for the last one. */
+  byte[] end() {
+    return Arrays.copyOfRange(pair, endAt(), endAt() + endBytes);
   }
 
   /** Whether it answers for {@code key}, or else for the keys just below it. */
   boolean covers(byte[] key, boolean isInclusive) {
     int least = isInclusive ? 0 : 1;
-    return Arrays.compareUnsigned(key, start) >= least
-        && (end.length == 0 || Arrays.compareUnsigned(key, end) < least);
+    return compare(key, 0, valueAt) >= least
+        && (endBytes == 0 || compare(key, endAt(), endAt() + endBytes) < least);
   }
 
   int size() {
-    return offsets.length;
+    return size;
   }
 
   /** The index of the first key that is not below {@code key}. */
   int ceiling(byte[] key) {
     int low = 0;
-    int high = offsets.length;
+    int high = size;
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (compare(middle, key) < 0) {
@@ -101,35 +133,30 @@ final class Block {
     return Arrays.compareUnsigned(bytes, at + LENGTHS_BYTES, recordAt(at), key, 0, key.length);
   }
 
+  private int compare(byte[] key, int from, int to) {
+    return Arrays.compareUnsigned(key, 0, key.length, pair, from, to);
+  }
+
   byte[] key(int index) {
     int at = offsets[index];
     return Arrays.copyOfRange(bytes, at + LENGTHS_BYTES, recordAt(at));
   }
 
-  /** It is a copy, so that a row in use does not keep its block alive. */
   TableRecord record(int index) {
     int at = offsets[index];
     return TableRecord.decode(Arrays.copyOfRange(bytes, recordAt(at), after(at)), 0);
   }
 
+  private int endAt() {
+    return valueAt + END_AT;
+  }
+
   private int recordAt(int at) {
-    return at + LENGTHS_BYTES + length(at);
+    return at + LENGTHS_BYTES + length(bytes, at);
   }
 
   private int after(int at) {
-    return recordAt(at) + length(at + Short.BYTES);
-  }
-
-  private int length(int at) {
-    return length(bytes, at);
-  }
-
-  private static boolean hasWholeRecords(byte[] bytes) {
-    int at = 0;
-    while (at + LENGTHS_BYTES <= bytes.length) {
-      at += LENGTHS_BYTES + length(bytes, at) + length(bytes, at + Short.BYTES);
-    }
-    return at == bytes.length;
+    return recordAt(at) + length(bytes, at + Short.BYTES);
   }
 
   private static int length(byte[] bytes, int at) {

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.table;
 import io.flotilla.base.check.Crc;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.ColdReads.Care;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -28,7 +29,6 @@ final class BlockRecords implements Records {
 
   private final MappedFile file;
   private final TableCache cache;
-  private final long id;
   private final TableSearch search;
   private final int fencesAt;
   private final int filterAt;
@@ -40,7 +40,6 @@ final class BlockRecords implements Records {
   BlockRecords(MappedFile file, TableEntry entry, TableCache cache) {
     this.file = file;
     this.cache = cache;
-    this.id = cache.newTable();
     this.filterBytes = entry.filterBytes();
     this.filterAt = file.length() - filterBytes;
     int pages = filterAt / (TableFile.PAGE_BYTES + TableSearch.FENCE_BYTES);
@@ -90,26 +89,30 @@ final class BlockRecords implements Records {
 
   @Override
   public Optional<TableRecord> find(byte[] key) throws StoreDamage {
-    Block block = blockOf(key, true, 0);
+    Block block = cache.borrow();
+    read(block, key, true, 0);
     int index = block.ceiling(key);
-    return index < block.size() && block.compare(index, key) == 0
-        ? Optional.of(block.record(index))
-        : Optional.empty();
+    Optional<TableRecord> found =
+        index < block.size() && block.compare(index, key) == 0
+            ? Optional.of(block.record(index))
+            : Optional.empty();
+    cache.giveBack(block);
+    return found;
   }
 
   @Override
-  public Pairs walk(byte[] from, byte[] to, Direction direction) throws StoreDamage {
-    return direction == Direction.FORWARD ? new Forward(from, to) : new Backward(from, to);
+  public Pairs walk(byte[] from, byte[] to, Direction direction) {
+    return new Walk(from, to, direction);
   }
 
   @Override
   public TableSearch index(int page) throws StoreDamage {
-    announce(true, page * TableFile.PAGE_BYTES, INDEX_BYTES);
+    announce(page * TableFile.PAGE_BYTES, INDEX_BYTES);
     return search;
   }
 
   private KeyFilter readFilter() throws StoreDamage {
-    cache.cold.before(file, filterAt, filterBytes);
+    announce(filterAt, filterBytes);
     byte[] bytes = file.copy(filterAt, filterBytes - Integer.BYTES);
     byte[] checksum = file.copy(file.length() - Integer.BYTES, Integer.BYTES);
     // SAFETY filter-is-verified: a bit that was cleared would hide a row
@@ -120,96 +123,111 @@ final class BlockRecords implements Records {
   }
 
   /**
-   * The block of {@code key}, or else of the keys just below it. The first block starts with the
-   * empty key, so there always is one.
+   * Reads the block of {@code key}, or else of the keys just below it. The first block starts with
+   * the empty key, so there always is one.
    *
    * @param walked how many blocks the same walk has read before
    */
-  private Block blockOf(byte[] key, boolean isInclusive, int walked) throws StoreDamage {
-    boolean isLookup = walked < SHORT_WALK_BLOCKS;
-    announce(isLookup, fencesAt, filterAt - fencesAt);
-    int page = file.guarded(() -> search.floorPage(key, isInclusive));
-    announce(isLookup, page * TableFile.PAGE_BYTES, INDEX_BYTES);
-    TableSearch.Node node = file.guarded(() -> search.floor(page, key, isInclusive));
-    long place = id + node.valuesAt();
-    Optional<Block> cached = cache.get(place);
-    Block block = cached.isPresent() ? cached.get() : read(node, isLookup);
+  private void read(Block block, byte[] key, boolean isInclusive, int walked) throws StoreDamage {
+    // Only a long walk gains from what the system reads ahead.
+    Care care = walked < SHORT_WALK_BLOCKS ? cache.cold.next() : Care.NONE;
+    if (!file.guarded(() -> copy(block, key, isInclusive, care)).unpack()) {
+      throw file.damage("checksum of a block");
+    }
     // SAFETY block-covers-its-key: a damaged index may lead to a block that lacks the row
     if (!block.covers(key, isInclusive)) {
       throw file.damage("the index leads to a wrong block");
     }
-    if (cached.isEmpty() && walked == 0) {
-      cache.offer(place, block);
-    }
-    return block;
   }
 
-  /** Only a long walk gains from what the system reads ahead. */
-  private void announce(boolean isLookup, int offset, int length) throws StoreDamage {
-    if (isLookup) {
-      cache.cold.before(file, offset, length);
-    }
+  /** Does all reads of the mapping together, because each guard calls into the JVM. */
+  private Block copy(Block block, byte[] key, boolean isInclusive, Care care) {
+    cache.cold.before(care, file.bytes(), fencesAt, filterAt - fencesAt);
+    int page = search.floorPage(key, isInclusive);
+    cache.cold.before(care, file.bytes(), page * TableFile.PAGE_BYTES, INDEX_BYTES);
+    int node = search.floorNode(page, key, isInclusive);
+    int valueAt = search.valuesAt(page, node);
+    cache.cold.before(care, file.bytes(), valueAt, search.valuesAt(page, node + 1) - valueAt);
+    return search.copyPair(page, node, block);
   }
 
-  private Block read(TableSearch.Node node, boolean isLookup) throws StoreDamage {
-    announce(isLookup, node.valuesAt(), node.valuesBytes());
-    return Block.decode(
-            file.copy(node.keyAt(), node.keyBytes()), file.guarded(() -> search.firstValue(node)))
-        .orElseThrow(() -> file.damage("checksum of a block"));
+  private void announce(int offset, int length) throws StoreDamage {
+    Care care = cache.cold.next();
+    file.guarded(
+        () -> {
+          cache.cold.before(care, file.bytes(), offset, length);
+          return care;
+        });
   }
 
-  /** Only the first block of a walk is worth caching. */
-  private final class Forward implements Pairs {
-    private final byte[] to;
-    private Block block;
+  /**
+   * A scan begins a walk in every layer of every shard, and takes no row from most of them. So a
+   * walk borrows a block for its first pair, and gets its own only when it goes on.
+   */
+  private final class Walk implements Pairs {
+    private final boolean isForward;
+    private byte[] from;
+    private byte[] to;
+    private Optional<Block> own = Optional.empty();
+    private boolean hasBegun;
     private int next;
     private int walked;
 
-    Forward(byte[] from, byte[] to) throws StoreDamage {
-      this.to = to;
-      this.block = blockOf(from, true, 0);
-      this.next = block.ceiling(from);
-    }
-
-    @Override
-    public Optional<Pair> next() throws StoreDamage {
-      if (next == block.size()) {
-        if (block.end.length == 0 || Arrays.compareUnsigned(block.end, to) >= 0) {
-          return Optional.empty();
-        }
-        block = blockOf(block.end, true, ++walked);
-        next = 0;
-      }
-      return block.compare(next, to) >= 0
-          ? Optional.empty()
-          : Optional.of(new Pair(block.key(next), block.record(next++)));
-    }
-  }
-
-  private final class Backward implements Pairs {
-    private final byte[] from;
-    private Block block;
-    private int next;
-    private int walked;
-
-    Backward(byte[] from, byte[] to) throws StoreDamage {
+    Walk(byte[] from, byte[] to, Direction direction) {
       this.from = from;
-      this.block = blockOf(to, false, 0);
-      this.next = block.ceiling(to) - 1;
+      this.to = to;
+      this.isForward = direction == Direction.FORWARD;
     }
 
     @Override
     public Optional<Pair> next() throws StoreDamage {
-      if (next < 0) {
-        if (Arrays.compareUnsigned(block.start, from) <= 0) {
+      if (!hasBegun) {
+        hasBegun = true;
+        Block borrowed = cache.borrow();
+        Optional<Pair> first = take(seek(borrowed));
+        cache.giveBack(borrowed);
+        first.ifPresent(this::leaveOut);
+        return first;
+      }
+      if (own.isEmpty()) {
+        own = Optional.of(seek(new Block()));
+      }
+      return take(own.get());
+    }
+
+    private Block seek(Block block) throws StoreDamage {
+      read(block, isForward ? from : to, isForward, walked++);
+      next = isForward ? block.ceiling(from) : block.ceiling(to) - 1;
+      return block;
+    }
+
+    private void leaveOut(Pair first) {
+      if (isForward) {
+        from = Arrays.copyOf(first.key, first.key.length + 1);
+      } else {
+        to = first.key;
+      }
+    }
+
+    private Optional<Pair> take(Block block) throws StoreDamage {
+      if (next < 0 || next == block.size()) {
+        byte[] edge = isForward ? block.end() : block.start();
+        boolean isOver =
+            isForward
+                ? edge.length == 0 || Arrays.compareUnsigned(edge, to) >= 0
+                : Arrays.compareUnsigned(edge, from) <= 0;
+        if (isOver) {
           return Optional.empty();
         }
-        block = blockOf(block.start, false, ++walked);
-        next = block.size() - 1;
+        read(block, edge, isForward, walked++);
+        next = isForward ? 0 : block.size() - 1;
       }
-      return block.compare(next, from) < 0
-          ? Optional.empty()
-          : Optional.of(new Pair(block.key(next), block.record(next--)));
+      int index = next;
+      if (isForward ? block.compare(index, to) >= 0 : block.compare(index, from) < 0) {
+        return Optional.empty();
+      }
+      next += isForward ? 1 : -1;
+      return Optional.of(new Pair(block.key(index), block.record(index)));
     }
   }
 }

@@ -8,10 +8,17 @@ import java.util.function.BiConsumer;
 final class BlockSink {
   private static final byte[] UNBOUNDED = {};
 
+  /** A lookup copies, checks and unpacks a whole block, so blocks are as small as they can be. */
+  private static final int SMALL_BYTES = Block.BYTES / 4;
+
+  /** Compression finds most of what rows have in common among this many. */
+  private static final int ROWS_ENOUGH = 16;
+
   private final BiConsumer<byte[], byte[]> map;
   private final TableFormat format;
   private final ByteBuffer block = ByteBuffer.allocate(Block.BYTES_MAX);
-  private int blockBytes = Block.BYTES;
+  private int rows;
+  private boolean isCompressing = true;
   private byte[] start = UNBOUNDED;
   private byte[] last = UNBOUNDED;
 
@@ -21,11 +28,13 @@ final class BlockSink {
   }
 
   void put(byte[] key, byte[] record) {
-    if (block.position() >= blockBytes) {
+    boolean wantsMore = isCompressing && rows < ROWS_ENOUGH;
+    if (block.position() >= (wantsMore ? Block.BYTES : SMALL_BYTES)) {
       // The shortest key that is above the last one keeps the index small.
       end(Arrays.copyOf(key, Arrays.mismatch(last, key) + 1));
     }
     Block.append(block, key, record);
+    rows++;
     last = key;
   }
 
@@ -37,8 +46,8 @@ final class BlockSink {
   private void end(byte[] next) {
     byte[] value = Block.encode(start, next, block, format);
     map.accept(start, value);
-    // Only compression needs large blocks. Small ones leave less of each page unused.
-    blockBytes = value.length < block.position() ? Block.BYTES : Block.BYTES / 4;
+    isCompressing = value.length < block.position();
+    rows = 0;
     block.clear();
     start = next;
   }

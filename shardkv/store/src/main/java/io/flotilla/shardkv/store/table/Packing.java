@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store.table;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
@@ -55,24 +54,36 @@ public final class Packing {
 
   /** Reads the stored form from {@code at} to the end; empty if a length in it is a lie. */
   public static Optional<byte[]> unpack(byte[] packed, int at, int lengthMax) {
+    int length = lengthOf(packed, at, packed.length, lengthMax);
+    return length < 0
+        ? Optional.empty()
+        : Optional.of(new byte[length])
+            .filter(bytes -> unpack(packed, at, packed.length, bytes, length));
+  }
+
+  /** Unpacks a stored form of which {@link #lengthOf} gave the length; false if it is malformed. */
+  static boolean unpack(byte[] packed, int at, int end, byte[] into, int length) {
     int from = at + HEAD_BYTES;
-    if (from > packed.length) {
-      return Optional.empty();
+    if (end - from == length) {
+      System.arraycopy(packed, from, into, 0, length);
+      return true;
     }
-    int length = ByteBuffer.wrap(packed).getInt(at);
-    int stored = ByteBuffer.wrap(packed).getInt(at + Integer.BYTES);
-    if (stored != packed.length - from || length < stored || length > lengthMax) {
-      return Optional.empty();
-    }
-    if (stored == length) {
-      return Optional.of(Arrays.copyOfRange(packed, from, packed.length));
-    }
-    byte[] bytes = new byte[length];
     try {
-      boolean isWhole = DECOMPRESSOR.decompress(packed, from, stored, bytes, 0) == length;
-      return isWhole ? Optional.of(bytes) : Optional.empty();
+      return DECOMPRESSOR.decompress(packed, from, end - from, into, 0, length) == length;
     } catch (LZ4Exception malformed) {
-      return Optional.empty();
+      return false;
     }
+  }
+
+  /** The unpacked length of the stored form between two indexes; -1 if a length in it is a lie. */
+  static int lengthOf(byte[] packed, int at, int end, int lengthMax) {
+    int from = at + HEAD_BYTES;
+    if (from > end) {
+      return -1;
+    }
+    ByteBuffer head = ByteBuffer.wrap(packed);
+    int length = head.getInt(at);
+    int stored = head.getInt(at + Integer.BYTES);
+    return stored != end - from || length < stored || length > lengthMax ? -1 : length;
   }
 }

@@ -2,35 +2,27 @@ package io.flotilla.shardkv.store.table;
 
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The heap that the tables of a node may take, however many there are: some filters, and some
- * unpacked blocks. Everything else stays in the mapped files. Any loop.
+ * What the tables of a node have in memory. Their filters share a budget on the heap, however many
+ * there are. Everything else stays in the mapped files, which the system caches. Any loop.
  */
 public final class TableCache {
-  private static final long SPREAD = 0x9e3779b97f4a7c15L;
-
-  private record Cached(long place, Block block) {}
-
-  final ColdReads cold = new ColdReads();
-
+  final ColdReads cold;
   private final long filterBytesMax;
   private final AtomicLong filterBytes = new AtomicLong();
-  private final AtomicLong tables = new AtomicLong();
+  private final AtomicReference<Optional<Block>> spare = new AtomicReference<>(Optional.empty());
 
-  /** Each block has one slot, which it takes from another. That needs no lock and no list. */
-  private final AtomicReferenceArray<Cached> blocks;
-
-  /** The block that was last missed in each slot. */
-  private final AtomicLongArray missed;
-
-  public TableCache(long filterBytesMax, long blockBytesMax) {
+  /** See {@link ColdReads} for {@code coldLookups}. */
+  public TableCache(long filterBytesMax, long coldLookups) {
     this.filterBytesMax = filterBytesMax;
-    int slots = (int) Math.max(1, blockBytesMax / Block.BYTES_MAX);
-    this.blocks = new AtomicReferenceArray<>(slots);
-    this.missed = new AtomicLongArray(slots);
+    this.cold = new ColdReads(coldLookups);
+  }
+
+  /** Whether lookups have lately found all their pages in memory, so that none should wait. */
+  public boolean isWarm() {
+    return cold.isWarm();
   }
 
   /** The bytes of the filters in memory. */
@@ -51,27 +43,13 @@ public final class TableCache {
     filterBytes.addAndGet(-bytes);
   }
 
-  /** A number that, plus an offset in a new table's file, is the place of one block. */
-  long newTable() {
-    return tables.incrementAndGet() << Integer.SIZE;
+  /** A block to read into, whose buffers are likely to be in the processor's cache. */
+  Block borrow() {
+    return spare.getAndSet(Optional.empty()).orElseGet(Block::new);
   }
 
-  Optional<Block> get(long place) {
-    Cached cached = blocks.get(slot(place));
-    return cached != null && cached.place == place ? Optional.of(cached.block) : Optional.empty();
-  }
-
-  /**
-   * Keeps a block that is missed twice. Random reads of a large store would otherwise replace all
-   * blocks, and have the garbage collector copy them in vain.
-   */
-  void offer(long place, Block block) {
-    if (missed.getAndSet(slot(place), place) == place) {
-      blocks.set(slot(place), new Cached(place, block));
-    }
-  }
-
-  private int slot(long place) {
-    return (int) (((place * SPREAD) >>> Integer.SIZE) % blocks.length());
+  /** The caller must not use the block afterwards. */
+  void giveBack(Block block) {
+    spare.setRelease(Optional.of(block));
   }
 }

@@ -19,6 +19,9 @@ final class TableSearch {
 
   private static final int CACHE_LINE_BYTES = 64;
 
+  /** The offsets and keys of a page of small blocks take about this much. */
+  private static final int TOUCHED_BYTES = 1 << 10;
+
   private final ByteBuffer table;
 
   /** The start of each page's first key, padded with zeros. */
@@ -26,9 +29,6 @@ final class TableSearch {
 
   /** Takes the touched bytes, so that the compiler keeps their loads. Races are harmless. */
   private final byte[] touched = new byte[1];
-
-  /** Where the first key of a node is, and where its values are with their lengths. */
-  record Node(int keyAt, int keyBytes, int valuesAt, int valuesBytes) {}
 
   TableSearch(ByteBuffer table, ByteBuffer fences) {
     this.table = table;
@@ -56,7 +56,8 @@ final class TableSearch {
   }
 
   /**
-   * The page of the {@link #floor}. It reads only the fences, unless some equal the key's start.
+   * The page of the {@link #floorNode}. It reads only the fences, unless some equal the key's
+   * start.
    */
   int floorPage(byte[] key, boolean isInclusive) {
     return pageOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0);
@@ -66,17 +67,11 @@ final class TableSearch {
    * The page's last node whose first key is below {@code key}, or equal if that is allowed. It
    * touches none of the values, which may not be in memory.
    */
-  Node floor(int page, byte[] key, boolean isInclusive) {
-    int nodes = nodes(page);
-    int node = floorNode(page, key, isInclusive);
-    int keyAt = firstKey(page, node);
-    int valuesAt = part(page, nodes + node);
-    return new Node(
-        content(keyAt), length(keyAt), valuesAt, part(page, nodes + node + 1) - valuesAt);
-  }
-
-  /** The number of the {@link #floor} within its page. */
   int floorNode(int page, byte[] key, boolean isInclusive) {
+    int touchedTo = Math.min(head(page) + TOUCHED_BYTES, valuesAt(page, 0));
+    for (int at = head(page); at < touchedTo; at += CACHE_LINE_BYTES) {
+      touched[0] ^= table.get(at);
+    }
     return nodeOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0, page, nodes(page));
   }
 
@@ -90,9 +85,16 @@ final class TableSearch {
     return copy(firstKey(page, node));
   }
 
-  /** A copy of the node's first value. */
-  byte[] firstValue(Node node) {
-    return copy(node.valuesAt());
+  /** Where the values of a node start, with their lengths. Those of the node before end there. */
+  int valuesAt(int page, int node) {
+    return part(page, nodes(page) + node);
+  }
+
+  /** Copies the first pair of a node into {@code block}. */
+  Block copyPair(int page, int node, Block block) {
+    int keyAt = firstKey(page, node);
+    int valueAt = valuesAt(page, node);
+    return block.copy(table, content(keyAt), length(keyAt), content(valueAt), length(valueAt));
   }
 
   /** The record of a key. */

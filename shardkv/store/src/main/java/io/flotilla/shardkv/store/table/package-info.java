@@ -10,8 +10,8 @@
  * │ └ PairRecords                         one pair for each row
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
  * ├ Stretch                               divides a run of blocks by the index
- * ├ TableCache                            bounds the filters and blocks on the heap
- * ├ ColdReads                             keeps lookups from reading around their pages
+ * ├ TableCache                            bounds the filters on the heap
+ * ├ ColdReads                             knows whether lookups wait for the disk
  * ├ TableKey, TableRecord, TableChecksum  its format
  * ├ BufferVolume, BytesSerializer         adapters for MapDB
  * └ MappedFile, BadSectors                turn failed reads into damage

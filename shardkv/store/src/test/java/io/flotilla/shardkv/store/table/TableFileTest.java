@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
@@ -30,7 +31,7 @@ final class TableFileTest {
   private static final int FLIPS = 1_500;
 
   private final SplittableRandom random = new SplittableRandom(1);
-  private final TableCache cache = new TableCache(1 << 20, 1 << 20);
+  private final TableCache cache = new TableCache(1 << 20, 0);
   private final TreeMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
 
   @ParameterizedTest
@@ -71,11 +72,12 @@ final class TableFileTest {
     fill(100, 0, 300);
     ByteBuffer page = bytes(write(TableFormat.COMPRESSED), true);
     TableSearch search = TableSearch.readingFences(page, 1);
-    int blocksAt = search.floor(0, new byte[0], true).valuesAt();
+    int blocksAt = search.valuesAt(0, 0);
 
     page.limit(blocksAt);
 
-    assertThat(search.floor(0, rows.lastKey(), true).valuesAt()).isGreaterThan(blocksAt);
+    assertThat(search.valuesAt(0, search.floorNode(0, rows.lastKey(), true)))
+        .isGreaterThan(blocksAt);
   }
 
   @Test
@@ -90,9 +92,21 @@ final class TableFileTest {
 
     int found = 0;
     for (Map.Entry<byte[], byte[]> pair : map.entrySet()) {
-      found += Block.decode(pair.getKey(), pair.getValue()).orElseThrow().size();
+      found += decode(pair.getKey(), pair.getValue()).orElseThrow().size();
     }
     assertThat(found).isEqualTo(rows.size());
+  }
+
+  @Test // a lookup copies, checks and unpacks all of it
+  void aBlockOfSmallRowsHasFewOfThem() throws Exception {
+    fill(2_000, 0, 300);
+    SortedTableMap<byte[], byte[]> map =
+        SortedTableMap.open(
+            new BufferVolume(bytes(write(TableFormat.COMPRESSED), true)),
+            BytesSerializer.BYTES,
+            BytesSerializer.BYTES);
+
+    assertThat(rows.size() / map.size()).isBetween(14, 17);
   }
 
   @Test
@@ -162,11 +176,9 @@ final class TableFileTest {
     for (int lie : List.of(0, 19, 21, 0xffff)) {
       ByteBuffer block = ByteBuffer.allocate(Block.BYTES);
       Block.append(block, key, noise(20).toByteArray());
-      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED)))
-          .isPresent();
+      assertThat(decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isPresent();
       block.putChar(Character.BYTES, (char) lie);
-      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED)))
-          .isEmpty();
+      assertThat(decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isEmpty();
     }
   }
 
@@ -213,6 +225,12 @@ final class TableFileTest {
       }
     }
     return places;
+  }
+
+  private static Optional<Block> decode(byte[] key, byte[] value) {
+    ByteBuffer pair = ByteBuffer.wrap(Bytes.concat(key, value));
+    return Optional.of(new Block().copy(pair, 0, key.length, key.length, value.length))
+        .filter(Block::unpack);
   }
 
   private void flip(ByteBuffer bytes, int at) {
