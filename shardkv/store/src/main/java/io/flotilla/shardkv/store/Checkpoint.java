@@ -36,6 +36,7 @@ final class Checkpoint {
   private final List<Layer> layers;
   private final List<FileEntry> files;
   private final long wastedValueBytes;
+  private final long size;
 
   /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
   private final Set<Namespace> namespaces = new LinkedHashSet<>();
@@ -46,6 +47,7 @@ final class Checkpoint {
     this.layers = List.copyOf(layers);
     this.files = manifest.files();
     this.wastedValueBytes = ValueRules.wastedBytes(manifest.tables());
+    this.size = manifest.layers().stream().mapToLong(LayerEntry::size).sum();
     for (Layer layer : layers) {
       layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
     }
@@ -68,6 +70,20 @@ final class Checkpoint {
   /** See {@link ValueRules#wastedBytes}. */
   long wastedValueBytes() {
     return wastedValueBytes;
+  }
+
+  /** The {@link MergeRules#size} of the entries of all layers. */
+  long size() {
+    return size;
+  }
+
+  /** How many walks of a namespace a checkpoint of one layer would spare. */
+  int extraWalks(Namespace namespace) {
+    int walks = 0;
+    for (Layer layer : layers) {
+      walks += layer.covers(namespace) ? 1 : 0;
+    }
+    return Math.max(0, walks - 1);
   }
 
   List<TableFile> tables() {
@@ -154,7 +170,9 @@ final class Checkpoint {
       Direction direction) {
     List<LayerWalk> walks = new ArrayList<>();
     for (Layer layer : newestFirst) {
-      walks.add(layer.walk(namespace, kind, start, direction));
+      if (layer.covers(namespace)) {
+        walks.add(layer.walk(namespace, kind, start, direction));
+      }
       if (layer.hidesBelow(namespace)) {
         break;
       }

@@ -14,20 +14,24 @@ import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** One immutable layer of a checkpoint: sorted tables with the entries of some keys. Any loop. */
 final class Layer {
   private final LayerEntry entry;
   private final List<TableFile> tables;
+  private final Set<Namespace> namespaces = new LinkedHashSet<>();
   private final TreeSet<Namespace> hidden = new TreeSet<>();
   private volatile long overheadBytes;
 
   Layer(LayerEntry entry, List<TableFile> tables) {
     this.entry = entry;
     this.tables = List.copyOf(tables);
+    entry.namespaces().forEach(each -> namespaces.add(each.namespace()));
     entry.namespaces().stream()
         .filter(NamespaceEntry::hidesBelow)
         .forEach(each -> hidden.add(each.namespace()));
@@ -69,6 +73,11 @@ final class Layer {
     return tables;
   }
 
+  /** Whether it may have entries of the namespace. */
+  boolean covers(Namespace namespace) {
+    return namespaces.contains(namespace);
+  }
+
   /** Whether this layer hides the namespace in older layers. */
   boolean hidesBelow(Namespace namespace) {
     return !hidden.isEmpty() && hidden.contains(namespace);
@@ -104,25 +113,25 @@ final class Layer {
     Optional<Namespace> next = step.next();
     byte[] from = step.first().map(TableKey::startOf).orElse(new byte[0]);
     List<TableFile> kept = new ArrayList<>();
-    List<NamespaceEntry> namespaces = new ArrayList<>();
+    List<NamespaceEntry> entries = new ArrayList<>();
     tables.stream()
         .filter(table -> Arrays.compareUnsigned(table.firstKey(), from) < 0)
         .forEach(kept::add);
     entry.namespaces().stream()
         .filter(each -> Arrays.compareUnsigned(TableKey.startOf(each.namespace()), from) < 0)
-        .forEach(namespaces::add);
+        .forEach(entries::add);
     merged.ifPresent(layer -> kept.addAll(layer.tables));
-    merged.ifPresent(layer -> namespaces.addAll(layer.entry.namespaces()));
+    merged.ifPresent(layer -> entries.addAll(layer.entry.namespaces()));
     List<NamespaceEntry> later =
         entry.namespaces().stream()
             .filter(each -> next.isPresent() && each.namespace().compareTo(next.get()) >= 0)
             .toList();
     if (!later.isEmpty()) {
       kept.addAll(tablesFrom(TableKey.startOf(next.orElseThrow())));
-      namespaces.addAll(later);
+      entries.addAll(later);
     }
     // The overhead of the parts that stay is unknown, so a sweep may have to measure it.
-    return of(kept, namespaces, merged.map(Layer::overheadBytes).orElse(0L));
+    return of(kept, entries, merged.map(Layer::overheadBytes).orElse(0L));
   }
 
   private List<TableFile> tablesFrom(byte[] key) {

@@ -48,6 +48,12 @@ final class MergeRules {
   /** When space is short, dead entries are worth copying this multiple of live ones. */
   private static final int COPIED_PER_DEAD_MAX = 32;
 
+  /** Beginning a walk in a layer takes about as long as merging entries of this size. */
+  private static final int WALK_BYTES = 512;
+
+  /** The files and syncs of any merge take about as long as merging this part of a full table. */
+  private static final int SMALLEST_MERGE_SHARE = 64;
+
   /** Neighbouring layers, from the index of the newest to before that of the next older. */
   record Run(int from, int to) {}
 
@@ -108,6 +114,14 @@ final class MergeRules {
           case QUIET -> Math.max(liveBytes / 2, 16 * sizes.smallBytes());
           case URGENT -> Math.max(liveBytes / COPIED_PER_DEAD_MAX, sizes.smallBytes());
         };
+  }
+
+  /**
+   * Whether scans have spent as much on further layers as it costs to merge them all. Waiting for
+   * that costs at most twice the best choice, whether the scans then go on or not.
+   */
+  static boolean isWorthOneLayer(long extraWalks, long size, StoreSizes sizes) {
+    return extraWalks * WALK_BYTES > size + sizes.fileBytes() / SMALLEST_MERGE_SHARE;
   }
 
   /** Whether a sweep replaces a table. */

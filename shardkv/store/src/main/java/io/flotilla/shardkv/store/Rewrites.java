@@ -28,6 +28,9 @@ final class Rewrites {
   /** The number of oldest layers that a running sweep has reserved. */
   private int swept;
 
+  /** The walks that scans would have been spared since the store last had one layer. */
+  private long extraWalks;
+
   Rewrites(StoreSeams seams, CheckpointDirectory directory, FiledRows files) {
     this.seams = seams;
     this.directory = directory;
@@ -68,8 +71,12 @@ final class Rewrites {
     boolean hasOldTables =
         format() != TableFormat.PAIRS
             && !manifest.tables().stream().allMatch(TableEntry::hasBlocks);
+    boolean takesAll = merges.isEmpty() && (hasOldTables || isWorthOneLayer());
+    if (takesAll) {
+      extraWalks = 0;
+    }
     Optional<MergeRules.Run> due =
-        hasOldTables && merges.isEmpty()
+        takesAll
             ? Optional.of(new MergeRules.Run(0, free))
             : MergeRules.due(manifest.layers(), free, seams.sizes());
     due.ifPresent(
@@ -78,6 +85,21 @@ final class Rewrites {
           merges.add(merge);
           merge.step(Optional.empty());
         });
+  }
+
+  /** Counts a scan of these namespaces, and returns whether the layers should be merged for it. */
+  boolean scanned(List<Namespace> namespaces) {
+    if (files.newest().layers().size() <= 1) {
+      extraWalks = 0;
+      return false;
+    }
+    namespaces.forEach(namespace -> extraWalks += files.newest().extraWalks(namespace));
+    return isWorthOneLayer() && !isMerging();
+  }
+
+  private boolean isWorthOneLayer() {
+    return files.newest().layers().size() > 1
+        && MergeRules.isWorthOneLayer(extraWalks, files.newest().size(), seams.sizes());
   }
 
   /** Starts a {@link Sweeper}. No checkpoint, merge or sweep may be running. */

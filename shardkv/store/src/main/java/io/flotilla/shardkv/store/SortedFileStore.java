@@ -313,6 +313,7 @@ public final class SortedFileStore implements KvStore {
     if (files.isFull()) {
       return false;
     }
+    upkeep.scanned(namespaces);
     new PageRun(seams.loop(), recent, files, namespaces, query, reader).start();
     return true;
   }

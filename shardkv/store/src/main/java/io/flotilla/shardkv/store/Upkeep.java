@@ -11,6 +11,7 @@ import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -50,6 +51,13 @@ final class Upkeep {
   /** A row was removed. */
   void removed(RowKind kind) {
     removedSessions += kind == RowKind.SESSION ? 1 : 0;
+  }
+
+  /** A scan begins a walk of each namespace in each layer. */
+  void scanned(List<Namespace> namespaces) {
+    if (files.rewrites().scanned(namespaces) && !isCheckpointing) {
+      files.rewrites().maybeMerge(this::merged);
+    }
   }
 
   /** A namespace was dropped. */

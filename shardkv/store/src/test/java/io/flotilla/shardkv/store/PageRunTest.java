@@ -46,6 +46,28 @@ final class PageRunTest {
     store.close();
   }
 
+  @Test
+  void manyScansHaveTheLayersMergedButAFewDoNot() throws Exception {
+    SortedFileStore store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), "s");
+    for (int row = 0; row < 10_000; row++) {
+      store.put(SHARD, RowKind.DATA, bytes("k" + row), Row.of(world.noise(200), 1));
+    }
+    world.checkpoint(store, 1, "");
+    store.put(SHARD, RowKind.DATA, bytes("k"), Row.of(bytes("new"), 2));
+    world.checkpoint(store, 2, "");
+
+    int scans = 0;
+    while (scans < 10_000
+        && CheckpointDirectory.readManifest(world.disk(), "s").layers().size() > 1) {
+      store.page(List.of(SHARD), ALL, new Reader());
+      world.simulation.runFor(10_000_000);
+      scans++;
+    }
+
+    assertThat(scans).isBetween(6_000, 7_500);
+    assertThat(StoreWorld.rows(store)).hasSize(10_001);
+  }
+
   private final class Reader implements KvStore.PageReader {
     @Override
     public void found(List<PageRow> page, boolean hasMore) {

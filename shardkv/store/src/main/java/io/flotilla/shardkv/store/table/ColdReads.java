@@ -15,6 +15,9 @@ final class ColdReads {
   /** It is prime, so that the samples meet the lookups in all layers. */
   private static final int SAMPLE_OF = 61;
 
+  /** Loading ends sooner than the cold, because it is wasted on pages that are in memory. */
+  private static final int LOADED_LOOKUPS = 1 << 11;
+
   private final long coldLookups;
   private int untilSample;
   private long coldLeft;
@@ -49,7 +52,7 @@ final class ColdReads {
       untilSample = SAMPLE_OF - 1;
       return Care.SAMPLE;
     }
-    return isWarm() ? Care.NONE : Care.LOAD;
+    return isLoading() ? Care.LOAD : Care.NONE;
   }
 
   /** Announces a read of the range. It must be guarded, because a damaged file may lack it. */
@@ -59,9 +62,13 @@ final class ColdReads {
       if (care == Care.SAMPLE && !range.isLoaded()) {
         coldLeft = coldLookups;
       }
-      if (!isWarm()) {
+      if (isLoading()) {
         range.load();
       }
     }
+  }
+
+  private boolean isLoading() {
+    return !isWarm() && coldLookups - coldLeft < LOADED_LOOKUPS;
   }
 }
