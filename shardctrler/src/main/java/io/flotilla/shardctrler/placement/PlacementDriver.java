@@ -11,6 +11,7 @@ import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.planner.Plan;
 import io.flotilla.shardctrler.planner.Planner;
 import io.flotilla.shardctrler.planner.Sizes;
+import io.flotilla.shardctrler.planner.WarmUp;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.PlacementCommand;
@@ -125,7 +126,11 @@ public final class PlacementDriver {
     ClusterFacts facts = surveyed.cluster();
     reportSizeWarnings(Sizes.warnings(facts, true).size());
     Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
-    List<PlacementStep> next = plan.next().stream().filter(this::isAllowed).toList();
+    if (pausing().isEmpty()) {
+      WarmUp.groupsToHold(facts, plan.steps()).forEach(this::hold);
+    }
+    List<PlacementStep> next =
+        plan.next().stream().takeWhile(step -> isAllowed(step, facts)).toList();
     if (!next.isEmpty()) {
       begin(next);
     } else if (plan.isBalanced()
@@ -154,8 +159,16 @@ public final class PlacementDriver {
     ended = List.copyOf(state.get().replacements().ended());
   }
 
-  private boolean isAllowed(PlacementStep step) {
-    return step.action() != Action.MOVE_LEADER || leaders.allows(step, loop.nanoTime());
+  /** A leader that is asked for by name stays for its term. */
+  private void hold(GroupFacts group) {
+    if (leaders.hold(group.gid())) {
+      cluster.transfer(group.gid(), group.leader(), () -> {});
+    }
+  }
+
+  private boolean isAllowed(PlacementStep step, ClusterFacts facts) {
+    return step.action() != Action.MOVE_LEADER
+        || leaders.allows(step, WarmUp.gapNanos(facts), loop.nanoTime());
   }
 
   private void begin(List<PlacementStep> steps) {

@@ -2,13 +2,15 @@ package io.flotilla.shardctrler.placement;
 
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.PlacementStep;
+import io.flotilla.shardctrler.planner.WarmUp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Keeps leader balancing from working against the groups, which move their leaders off a node that
- * shuts down or has a slow disk. Owned by the loop.
+ * shuts down or has a slow disk. It also keeps the times for {@link WarmUp}. Owned by the loop.
  */
 final class RecentLeaders {
   private static final long SECOND = 1_000_000_000L;
@@ -23,6 +25,13 @@ final class RecentLeaders {
 
   private final TreeMap<Integer, Integer> leaders = new TreeMap<>();
   private final TreeMap<Integer, Long> transferredNanos = new TreeMap<>();
+
+  /** When each node was last given a leadership. */
+  private final TreeMap<Integer, Long> givenNanos = new TreeMap<>();
+
+  /** The groups whose present leader has been told to stay. */
+  private final TreeSet<Integer> held = new TreeSet<>();
+
   private long changedNanos;
   private long loadStepNanos;
 
@@ -38,6 +47,7 @@ final class RecentLeaders {
     for (GroupFacts group : groups) {
       Integer before = group.leader() == 0 ? null : leaders.put(group.gid(), group.leader());
       if (before != null && before != group.leader()) {
+        held.remove(group.gid());
         boolean wasTransferred = transferredNanos.remove(group.gid()) != null;
         if (group.nodes().contains(before)) {
           changedNanos = nowNanos;
@@ -50,15 +60,29 @@ final class RecentLeaders {
     return failed;
   }
 
-  boolean allows(PlacementStep transfer, long nowNanos) {
-    return nowNanos - changedNanos >= QUIET_NANOS
-        && (transfer.cause() != PlacementStep.Cause.LEADER_LOAD
-            || nowNanos - loadStepNanos >= LOAD_INTERVAL_NANOS);
+  /** Records that the group's leader is told to stay; returns false if it has been told before. */
+  boolean hold(int gid) {
+    return held.add(gid);
+  }
+
+  /**
+   * @param gapNanos see {@link WarmUp#gapNanos}
+   */
+  boolean allows(PlacementStep transfer, long gapNanos, long nowNanos) {
+    if (nowNanos - changedNanos < QUIET_NANOS) {
+      return false;
+    }
+    if (transfer.cause() == PlacementStep.Cause.LEADER_LOAD) {
+      return nowNanos - loadStepNanos >= LOAD_INTERVAL_NANOS;
+    }
+    Long given = givenNanos.get(transfer.target());
+    return given == null || nowNanos - given >= gapNanos;
   }
 
   void started(PlacementStep transfer, long nowNanos) {
     leaders.put(transfer.gid(), transfer.target());
     transferredNanos.put(transfer.gid(), nowNanos);
+    givenNanos.put(transfer.target(), nowNanos);
     if (transfer.cause() == PlacementStep.Cause.LEADER_LOAD) {
       loadStepNanos = nowNanos;
     }

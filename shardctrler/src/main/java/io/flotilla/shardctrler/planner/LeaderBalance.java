@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /** Spreads the leaders of data groups by count, and then by load without changing the counts. */
 final class LeaderBalance {
   /** 100 operations a second. A node with less needs no relief. */
-  private static final long BUSY_OPERATIONS_MIN = 6_000;
+  static final long BUSY_OPERATIONS_MIN = 6_000;
 
   /** An exchange must take this part off the busiest node's load; less may be noise. */
   private static final int GAIN_DIVISOR = 5;

@@ -33,7 +33,7 @@ final class Pacing {
   }
 
   /** What has to end before the placement is final. */
-  static List<String> waiting(ClusterFacts facts) {
+  static List<String> waiting(ClusterFacts facts, List<PlacementStep> steps) {
     List<String> lines = new ArrayList<>();
     Set<Integer> holders = facts.holders();
     for (NodeFacts node : facts.nodes().values()) {
@@ -54,6 +54,7 @@ final class Pacing {
     if (facts.movingShards() > 0) {
       lines.add("shards are moving");
     }
+    lines.addAll(WarmUp.waiting(facts, steps));
     if (facts.dataGroups().isEmpty()) {
       lines.add("there is no group");
     }

@@ -1,5 +1,7 @@
 package io.flotilla.shardctrler.planner;
 
+import java.util.List;
+
 /**
  * Plans the steps from the present placement to a balanced one.
  *
@@ -32,6 +34,7 @@ public final class Planner {
   }
 
   private static Plan paced(ClusterFacts facts, Layout layout) {
-    return new Plan(layout.steps(), Pacing.next(facts, layout.steps()), Pacing.waiting(facts));
+    List<PlacementStep> steps = layout.steps();
+    return new Plan(steps, Pacing.next(facts, steps), Pacing.waiting(facts, steps));
   }
 }

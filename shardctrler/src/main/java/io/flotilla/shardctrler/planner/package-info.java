@@ -6,7 +6,8 @@
  *   <li>{@code Planner} applies the rules to a {@code Layout} in this order: {@code Repairs},
  *       {@code NewGroups}, {@code ReplicaBalance}, {@code LeaderBalance}.
  *   <li>Output: a {@code Plan} of {@code PlacementStep}s. {@code Pacing} selects the steps that
- *       start now, and {@code Warnings} describes the weaknesses of the present placement.
+ *       start now, {@code WarmUp} spaces those that give a node leaderships, and {@code Warnings}
+ *       describes the weaknesses of the present placement.
  * </ul>
  */
 package io.flotilla.shardctrler.planner;
