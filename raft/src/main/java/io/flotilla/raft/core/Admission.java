@@ -17,9 +17,15 @@ import io.flotilla.raft.core.message.MessageCheck;
  */
 final class Admission {
   private final Replica replica;
+  private boolean breaksTies;
 
   Admission(Replica replica) {
     this.replica = replica;
+  }
+
+  /** See {@link RaftCore#breakTies}. */
+  void breakTies() {
+    breaksTies = true;
   }
 
   /** Acts on a message from node {@code from}, or drops it. */
@@ -50,6 +56,12 @@ final class Admission {
   private void answerPreVote(int from, PreVote preVote) {
     if (!replica.voteSync().isPending()) {
       boolean granted = VoteRules.wouldVote(replica, preVote);
+      if (granted && breaksTies) {
+        replica.timer().holdBack();
+        if (replica.role() instanceof PreCandidate candidate) {
+          candidate.granted(from, preVote);
+        }
+      }
       replica
           .out()
           .sendNow(from, new PreVoteReply(replica.term(), preVote.campaignTerm(), granted));

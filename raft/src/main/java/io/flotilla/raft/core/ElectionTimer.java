@@ -37,6 +37,14 @@ final class ElectionTimer {
     deadlineNanos = clock.nowNanos();
   }
 
+  /**
+   * Leaves another replica the time to finish its pre-vote. That is far less than a timeout, so a
+   * replica that asks again and again but cannot win keeps nobody from campaigning.
+   */
+  void holdBack() {
+    deadlineNanos += Math.max(0, clock.nowNanos() + config.heartbeatNanos() - deadlineNanos);
+  }
+
   boolean isDue() {
     return clock.nowNanos() - deadlineNanos >= 0;
   }

@@ -12,6 +12,10 @@ import java.util.Optional;
 /**
  * Checks that it could win before it raises its term, so a partitioned or lagging replica does not
  * disrupt the group (thesis 9.6). It has not voted for itself yet.
+ *
+ * <p>Replicas that time out together would grant each other's pre-votes and then split the vote.
+ * Random timeouts leave that likely, because a timeout has few values in ticks, and nodes that
+ * start together tick together. So one of two such rivals gives way.
  */
 final class PreCandidate implements Role {
   private final Replica replica;
@@ -19,6 +23,9 @@ final class PreCandidate implements Role {
 
   /** The campaign that timed out in this term. Votes that arrive late can still win it. */
   private final Optional<Candidate> undecided;
+
+  /** Holds until the next timeout only, because the rival may be unable to win. */
+  private boolean hasGivenWay;
 
   PreCandidate(Replica replica, Optional<Candidate> undecided) {
     this.replica = replica;
@@ -52,9 +59,17 @@ final class PreCandidate implements Role {
     }
   }
 
+  /**
+   * This replica has granted the pre-vote of {@code rival}. The longer log goes first, and then the
+   * lower number. A rival asks before it answers, so its grant cannot have been counted yet.
+   */
+  void granted(int rival, PreVote preVote) {
+    hasGivenWay |= rival < replica.self() || preVote.last().compareTo(replica.log().last()) > 0;
+  }
+
   /** Counts a reply, unless it belongs to an earlier campaign. */
   void answered(int from, PreVoteReply reply) {
-    if (reply.campaignTerm() == replica.term() + 1) {
+    if (!hasGivenWay && reply.campaignTerm() == replica.term() + 1) {
       count(from, reply.granted());
     }
   }

@@ -73,6 +73,14 @@ public final class RaftCore {
   }
 
   /**
+   * Of two replicas that time out together, only one will campaign. Without this call, they split
+   * the vote as in the paper (5.2). Called before anything else.
+   */
+  public void breakTies() {
+    admission.breakTies();
+  }
+
+  /**
    * The host will call {@link #sentAfterPersist}. Elections then wait for slow disks instead of
    * timing out. Called before anything else.
    */

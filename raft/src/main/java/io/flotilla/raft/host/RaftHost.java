@@ -160,6 +160,7 @@ public final class RaftHost {
         .ifPresent(upTo -> core.lost(upTo, spec.others()));
     core.allowQuiescence();
     core.expectVoteReports();
+    core.breakTies();
     core.tick(ticks.now());
     return core;
   }

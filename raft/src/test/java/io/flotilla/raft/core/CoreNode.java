@@ -249,6 +249,7 @@ final class CoreNode {
     start.tail().forEach(entry -> volatileLog.put(entry.index(), entry));
     RaftCore made = new RaftCore(cluster.config(), id, cluster.split(), start);
     made.allowQuiescence();
+    made.breakTies();
     return made;
   }
 

@@ -71,6 +71,20 @@ class ElectionTest {
         .containsExactly(new PreVoteReply(4, 5, false));
   }
 
+  @Test // the rival may hear no answers
+  void preCandidateGivesWayToALongerLogOnlyUntilItsNextTimeout() {
+    OneCore one = new OneCore(3, 4);
+    one.passElectionTimeout();
+
+    one.step(2, new PreVote(4, LONG_LOG));
+    one.step(3, new PreVoteReply(4, 5, true));
+    assertThat(one.core().status().role()).isEqualTo(Role.PRE_CANDIDATE);
+
+    one.passElectionTimeout();
+    one.step(3, new PreVoteReply(4, 5, true));
+    assertThat(one.core().status().role()).isEqualTo(Role.CANDIDATE);
+  }
+
   @Test // 9.6: a pre-vote changes no state
   void preVoteRaisesNoTermAndSpendsNoVote() {
     OneCore one = new OneCore(3, 4);

@@ -35,6 +35,7 @@ final class OneCore {
     this.core =
         new RaftCore(config, 1, new SplittableRandom(7), new CoreStart(hardState, first, tail));
     core.allowQuiescence();
+    core.breakTies();
     core.tick(nowNanos);
   }
 
