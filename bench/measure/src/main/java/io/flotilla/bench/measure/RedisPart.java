@@ -101,9 +101,9 @@ final class RedisPart {
             "command",
             "connections",
             "Redis, ops/s",
-            "cluster face, ops/s",
+            "cluster mode, ops/s",
             "times Redis",
-            "single face, ops/s");
+            "standalone mode, ops/s");
     Duration time = Duration.ofMillis(lab.sized(TURN_MILLIS));
     for (int connections : connectionCounts) {
       for (RedisCall call : calls) {
@@ -138,7 +138,7 @@ final class RedisPart {
             "longest, ms",
             "MSET, ops/s");
     besideMsets(table, "Redis", ofRedis(RedisCall.SET), ofRedis(RedisCall.MSET));
-    besideMsets(table, "single face", ofSingleFace(RedisCall.SET), ofSingleFace(RedisCall.MSET));
+    besideMsets(table, "standalone", ofSingleFace(RedisCall.SET), ofSingleFace(RedisCall.MSET));
     return table;
   }
 
@@ -181,7 +181,7 @@ final class RedisPart {
 
   private Table benchmark() throws Exception {
     Table table =
-        new Table("command", "connections", "Redis, ops/s", "cluster face, ops/s", "times Redis");
+        new Table("command", "connections", "Redis, ops/s", "cluster mode, ops/s", "times Redis");
     for (int connections : CONNECTIONS) {
       Map<String, Double> theirs = benchmark(redis, connections);
       Map<String, Double> ours = benchmark(cluster.redis(1, true), connections, "--cluster");

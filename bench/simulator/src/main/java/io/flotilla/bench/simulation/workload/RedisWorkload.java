@@ -82,7 +82,7 @@ public final class RedisWorkload {
             "redis masters share a scan",
             "redis key expired",
             "redis redirection",
-            "redis cluster face answers")
+            "redis cluster mode answers")
         .forEach(situation -> reached.put(situation, 0L));
   }
 
@@ -243,7 +243,7 @@ public final class RedisWorkload {
           replies -> {
             answered.addAll(replies);
             replies.forEach(this::noteRedirection);
-            reach("redis cluster face answers", isCluster && areAnswers(replies));
+            reach("redis cluster mode answers", isCluster && areAnswers(replies));
             then.accept(replies);
           });
       simulation.at(
