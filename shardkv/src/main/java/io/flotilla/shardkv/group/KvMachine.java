@@ -110,7 +110,8 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   @Override
   public boolean prefetch(List<Entry> commands, Runnable then) {
-    return guard.damage().isEmpty() && new Prefetch(states, store, queue, then).begin(commands);
+    return guard.damage().isEmpty()
+        && new Prefetch(states, rules.runs(), store, queue, then).begin(commands);
   }
 
   @Override
@@ -357,7 +358,7 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Runs {@code then} when the rows of {@code part} are in memory, possibly at once. */
   public void fetch(Part part, Runnable then) {
-    if (isClosed || !new Prefetch(states, store, queue, then).begin(part)) {
+    if (isClosed || !new Prefetch(states, rules.runs(), store, queue, then).begin(part)) {
       then.run();
     }
   }

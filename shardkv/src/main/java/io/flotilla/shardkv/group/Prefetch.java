@@ -9,6 +9,7 @@ import io.flotilla.shardkv.rules.ReservedStep;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.SortedRuns;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -26,6 +27,7 @@ import java.util.List;
  */
 final class Prefetch {
   private final ShardStates states;
+  private final SortedRuns runs;
   private final KvStore store;
   private final CommandQueue queue;
   private final Runnable then;
@@ -41,8 +43,9 @@ final class Prefetch {
    * @param queue holds the commands until they are applied
    * @param then called when all asynchronous reads have finished
    */
-  Prefetch(ShardStates states, KvStore store, CommandQueue queue, Runnable then) {
+  Prefetch(ShardStates states, SortedRuns runs, KvStore store, CommandQueue queue, Runnable then) {
     this.states = states;
+    this.runs = runs;
     this.store = store;
     this.queue = queue;
     this.then = then;
@@ -140,7 +143,9 @@ final class Prefetch {
 
   private void need(KvCommand.Reserved command) {
     ShardState state = states.get(command.shard());
-    if (state.phase().serves() && command.step() instanceof ReservedStep.Write write) {
+    if (state.phase().serves()
+        && command.step() instanceof ReservedStep.Write write
+        && !runs.isNext(command.shard(), write.entries())) {
       Namespace namespace = state.namespace(command.shard());
       write
           .entries()

@@ -25,6 +25,7 @@ public final class GroupRules {
   private final RangeRules ranges;
   private final ReservationRows reservations;
   private final ReservationRules reserving;
+  private final SortedRuns runs;
 
   /**
    * Rules over {@code states} and {@code rows} that report each change of a key to {@code
@@ -36,7 +37,8 @@ public final class GroupRules {
     KeyRules keys = new KeyRules(states, rows, changes, listener);
     this.transactions = new TransactionRows(states, rows);
     this.reservations = new ReservationRows(states, rows);
-    this.reserving = new ReservationRules(states, rows, reservations, keys, transactions);
+    this.runs = new SortedRuns(states);
+    this.reserving = new ReservationRules(states, rows, reservations, keys, runs, transactions);
     this.reaping = new ReapRules(states, rows, keys, transactions);
     ChangeRules writes = new ChangeRules(states, rows, keys, reaping);
     this.client = new ClientRules(states, rows, writes, reaping, transactions, reservations);
@@ -59,6 +61,11 @@ public final class GroupRules {
   /** Who may write to each shard. */
   public ReservationRows reservations() {
     return reservations;
+  }
+
+  /** Which writes of a reserved shard need no old rows. */
+  public SortedRuns runs() {
+    return runs;
   }
 
   /** Reads for transactions. */

@@ -26,6 +26,7 @@ final class ReservationRules {
   private final LeaseRows leases;
   private final ReservationRows reservations;
   private final KeyRules keys;
+  private final SortedRuns runs;
   private final TransactionRows transactions;
 
   ReservationRules(
@@ -33,11 +34,13 @@ final class ReservationRules {
       ShardRows rows,
       ReservationRows reservations,
       KeyRules keys,
+      SortedRuns runs,
       TransactionRows transactions) {
     this.states = states;
     this.leases = new LeaseRows(states, rows);
     this.reservations = reservations;
     this.keys = keys;
+    this.runs = runs;
     this.transactions = transactions;
   }
 
@@ -143,6 +146,14 @@ final class ReservationRules {
     // A transaction that only reads may lock keys of a reserved shard.
     if (entries.stream().anyMatch(entry -> transactions.isLocked(entry.key()))) {
       return BUSY;
+    }
+    if (runs.isNext(shard, entries)) {
+      for (ReservedStep.Entry entry : entries) {
+        Lifetime lifetime = new Lifetime(entry.expiresAt(), 0);
+        keys.put(shard, entry.key(), Optional.empty(), entry.value().orElseThrow(), lifetime);
+      }
+      runs.extend(shard, entries.get(entries.size() - 1).key());
+      return DONE;
     }
     for (ReservedStep.Entry entry : entries) {
       if (entry.value().isPresent()) {

@@ -21,6 +21,7 @@
  * ├ ProvisionalRules                   corrects deadlines from a clock that was ahead
  * │ └ ExpiryIndex, LeaseRows           rows by deadline and by lease; the leases
  * ├ ReservationRules, ReservedStep     give a shard to one writer; that writer's steps
+ * │ ├ SortedRuns                       which of its writes have only new keys
  * │ └ ReservationRows, Reservation     who may write, and the writer's notes
  * │   └ StoredLineage                  the cluster's predecessors and successor
  * ├ SessionExpiryRules                 expires sessions

@@ -19,6 +19,7 @@ import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.rules.ReservedStep;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.SortedFileStore;
@@ -28,6 +29,7 @@ import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +76,12 @@ class ColdRowsTest {
   }
 
   private void checkpointAndReopen() {
+    checkpoint();
+    machine.close();
+    machine = open();
+  }
+
+  private void checkpoint() {
     machine.checkpoint(
         new SnapshotHeader(machine.applied(), Membership.of(List.of(1))),
         new StateMachine.CheckpointDone() {
@@ -90,8 +98,6 @@ class ColdRowsTest {
     simulation.runFor(HOUR);
     assertThat(heard).containsExactly("durable");
     heard.clear();
-    machine.close();
-    machine = open();
   }
 
   @Test
@@ -123,6 +129,56 @@ class ColdRowsTest {
     assertThat(machine.prefetch(entries(onLargeKey(new Change.Append(bytes("x")))), () -> {}))
         .as("the value is still only in its file")
         .isTrue();
+  }
+
+  @Test
+  void aSortedRunIntoAnEmptyShardLooksForNoOldRows() {
+    reserveEmptied();
+    apply(run("a", "b"));
+    checkpoint();
+
+    assertThat(machine.prefetch(entries(run("c", "d")), () -> {})).isFalse();
+    machine.close();
+    machine = open();
+    assertThat(machine.prefetch(entries(run("c", "d")), () -> {}))
+        .as("a restart forgets the run")
+        .isTrue();
+  }
+
+  @Test
+  void rowsOutsideASortedRunAreCountedOnce() {
+    reserveEmptied();
+    apply(run("a", "c"), run("c", "d"), run("e", "e"), run("b", "f", "a"));
+    assertThat(machine.shard(SHARD).tally().rows()).isEqualTo(6);
+  }
+
+  @Test
+  void anotherWriteEndsASortedRun() {
+    reserveEmptied();
+    apply(run("a"), run("z", "y"), run("y", "z"));
+    assertThat(machine.shard(SHARD).tally().rows()).isEqualTo(3);
+  }
+
+  private void reserveEmptied() {
+    List<ReservedStep.Entry> removals =
+        Stream.of("a", "b")
+            .map(key -> new ReservedStep.Entry(bytes(key), Optional.empty(), 0))
+            .toList();
+    apply(
+        step(new ReservedStep.Reserve(Reservation.Use.RESTORE, 0, 0, Optional.empty())),
+        step(new ReservedStep.Write(removals)));
+  }
+
+  private static KvCommand run(String... keys) {
+    return step(
+        new ReservedStep.Write(
+            Stream.of(keys)
+                .map(key -> new ReservedStep.Entry(bytes(key), Optional.of(bytes("value")), 0))
+                .toList()));
+  }
+
+  private static KvCommand step(ReservedStep step) {
+    return new KvCommand.Reserved(SHARD, OpId.NONE, 1, step);
   }
 
   @Test
