@@ -10,6 +10,16 @@ import java.util.concurrent.CompletableFuture;
 public interface CopySeams {
   /** Shows how far a long task has come. Any thread. */
   interface Display {
+    /** Shows nothing. */
+    Display UNSEEN =
+        new Display() {
+          @Override
+          public void at(long done, double fraction) {}
+
+          @Override
+          public void end(String verb, long done) {}
+        };
+
     /** So many things are done, which is this fraction of all. */
     void at(long done, double fraction);
 

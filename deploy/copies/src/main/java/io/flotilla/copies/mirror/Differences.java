@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.View;
+import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ReservedRow;
@@ -38,11 +39,22 @@ final class Differences {
     }
   }
 
+  /** A batch is spread over all shards, and should still give each a run of many rows. */
+  private static final int BATCH_BYTES = 16 << 20;
+
+  /** What a difference takes on the heap, beside its keys and values. */
+  private static final int ROW_BYTES = 200;
+
   private final Side originals;
   private final Side copies;
+  private final CopySeams.Display progress;
+  private final List<Difference> found = new ArrayList<>();
+  private long foundBytes;
+  private long keys;
   private CompletableFuture<Void> taken = Steps.done();
 
-  Differences(View primary, FlotillaClient copy) {
+  Differences(View primary, FlotillaClient copy, CopySeams.Display progress) {
+    this.progress = progress;
     this.originals = new Side(page -> Primary.ask(primary.scan(page)));
     this.copies = new Side(copy::scan);
   }
@@ -50,20 +62,38 @@ final class Differences {
   /** Gives {@code sink} one batch at a time, and reads the next meanwhile. */
   CompletableFuture<Void> walk(
       EventLoop loop, Function<List<Difference>, CompletableFuture<Void>> sink) {
-    return Steps.repeat(
+    CompletableFuture<Void> read =
+        Steps.repeat(
             loop,
             () ->
-                CompletableFuture.allOf(originals.fill(), copies.fill(), taken)
-                    .thenApply(
-                        filled -> {
-                          taken = sink.apply(compare());
-                          return originals.hasMore || copies.hasMore;
-                        }))
-        .thenCompose(done -> taken);
+                CompletableFuture.allOf(originals.fill(), copies.fill())
+                    .thenCompose(filled -> step(sink)));
+    // Also after a failure, the caller must not go on while a batch is being stored.
+    return read.exceptionally(failure -> null)
+        .thenCompose(ended -> taken)
+        .thenCompose(done -> read)
+        .thenRun(() -> progress.end("read", keys));
   }
 
-  private List<Difference> compare() {
-    List<Difference> found = new ArrayList<>();
+  /** Compares the pages that have come. The result is whether more will come. */
+  private CompletableFuture<Boolean> step(
+      Function<List<Difference>, CompletableFuture<Void>> sink) {
+    compare();
+    progress.at(keys, 0);
+    boolean hasMore = originals.hasMore || copies.hasMore;
+    if (hasMore && foundBytes < BATCH_BYTES) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return taken.thenApply(
+        done -> {
+          taken = sink.apply(List.copyOf(found));
+          found.clear();
+          foundBytes = 0;
+          return hasMore;
+        });
+  }
+
+  private void compare() {
     while (!originals.needsPage() && !copies.needsPage()) {
       Optional<ByteString> lowest =
           Stream.concat(originals.nextKey().stream(), copies.nextKey().stream())
@@ -76,9 +106,14 @@ final class Differences {
       // SAFETY a-copy-removes-what-has-gone: a deletion in a gap shows only as a difference
       if (!pair.changeTo(pair.original()).equals(pair.undone())) {
         found.add(pair);
+        foundBytes += ROW_BYTES + bytesOf(pair.original()) + bytesOf(pair.copy());
       }
+      keys++;
     }
-    return found;
+  }
+
+  private static int bytesOf(Optional<KeyValue> row) {
+    return row.map(has -> has.getKey().size() + has.getValue().size()).orElse(0);
   }
 
   private static final class Side {

@@ -78,7 +78,7 @@ final class Following {
         };
     return standby
         .recover()
-        .thenCompose(done -> new Differences(view, setting.standby()).walk(setting.loop(), stage))
+        .thenCompose(done -> differences(view).walk(setting.loop(), stage))
         .thenRun(lost::finish)
         .thenCompose(done -> commit(view.cut()));
   }
@@ -160,8 +160,12 @@ final class Following {
     return standby
         .record(copying)
         .thenCompose(done -> standby.raise(Promotion.floor(copying, setting.wallMillis())))
-        .thenCompose(done -> new Differences(view, setting.standby()).walk(setting.loop(), write))
+        .thenCompose(done -> differences(view).walk(setting.loop(), write))
         .thenCompose(done -> commit(view.cut()));
+  }
+
+  private Differences differences(View view) {
+    return new Differences(view, setting.standby(), setting.listener().progress("keys"));
   }
 
   private CompletableFuture<Void> follow() {

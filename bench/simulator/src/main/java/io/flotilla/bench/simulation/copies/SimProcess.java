@@ -26,15 +26,6 @@ public final class SimProcess implements CopySeams {
   /** Begins the label of each line that a process prints. */
   public static final String SAYS = "says: ";
 
-  private static final Display UNSEEN =
-      new Display() {
-        @Override
-        public void at(long done, double fraction) {}
-
-        @Override
-        public void end(String verb, long done) {}
-      };
-
   private final Simulation simulation;
   private final SimNode machine;
   private final EventLoop loop;
@@ -186,7 +177,7 @@ public final class SimProcess implements CopySeams {
 
   @Override
   public Display progress(String what) {
-    return UNSEEN;
+    return Display.UNSEEN;
   }
 
   /** A dead process sends no request, although its {@code finally} blocks still run. */
