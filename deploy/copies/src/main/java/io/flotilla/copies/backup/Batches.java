@@ -12,34 +12,47 @@ final class Batches {
   private static final int ROWS_MAX = 512;
   private static final int BYTES_MAX = 512 << 10;
 
+  /**
+   * A reserved cluster takes a shard's rows as a few log entries, and has no writers to disturb.
+   */
+  private static final int RESERVED_ROWS_MAX = 8_000;
+
+  private static final int RESERVED_BYTES_MAX = 1 << 20;
+
   private final CopySeams seams;
   private final Destination destination;
   private final Tally stored;
+  private final int rowsMax;
+  private final int bytesMax;
   private Map<ByteString, JsonLine.Change> next = new LinkedHashMap<>();
   private long nextBytes;
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
   private int sentRows;
+  private long storedRows;
 
   Batches(CopySeams seams, Destination destination, Tally stored) {
     this.seams = seams;
     this.destination = destination;
     this.stored = stored;
+    this.rowsMax = destination.isReserved() ? RESERVED_ROWS_MAX : ROWS_MAX;
+    this.bytesMax = destination.isReserved() ? RESERVED_BYTES_MAX : BYTES_MAX;
   }
 
   void add(JsonLine.Change change) {
     next.put(change.key(), change);
     nextBytes += change.key().size() + change.value().map(ByteString::size).orElse(0);
-    if (next.size() >= ROWS_MAX || nextBytes >= BYTES_MAX) {
+    if (next.size() >= rowsMax || nextBytes >= bytesMax) {
       send();
     }
   }
 
-  /** Returns when all changes are stored. */
-  void finish() {
+  /** Returns when all changes are stored, and says how many that were. */
+  long finish() {
     if (!next.isEmpty()) {
       send();
     }
     awaitSent();
+    return storedRows;
   }
 
   private void send() {
@@ -54,6 +67,7 @@ final class Batches {
   private void awaitSent() {
     seams.await(sent);
     stored.add(sentRows);
+    storedRows += sentRows;
     sentRows = 0;
   }
 }

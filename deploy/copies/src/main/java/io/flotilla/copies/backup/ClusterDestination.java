@@ -33,10 +33,11 @@ final class ClusterDestination implements Destination {
   private final Restore.Sequel sequel;
 
   /** Marks the reservation, so that the same restore can be repeated and no other is mixed in. */
-  private final ByteString memo;
+  private final ByteString name;
 
   private final Optional<String> whyNotReserved;
   private Optional<ReservedWriter> writer = Optional.empty();
+  private Optional<StoredParts> parts = Optional.empty();
   private boolean mayBeReserved;
   private UserList usersAtTheEnd = UserList.getDefaultInstance();
 
@@ -51,7 +52,7 @@ final class ClusterDestination implements Destination {
     this.options = options;
     this.backup = backup;
     this.sequel = sequel;
-    this.memo = ByteString.copyFromUtf8(backup.id() + sequel.name());
+    this.name = ByteString.copyFromUtf8(backup.id() + sequel.name());
     this.whyNotReserved = whyNotReserved();
     look();
   }
@@ -77,6 +78,11 @@ final class ClusterDestination implements Destination {
   @Override
   public boolean isReserved() {
     return writer.isPresent();
+  }
+
+  @Override
+  public Optional<StoredParts> parts() {
+    return parts;
   }
 
   @Override
@@ -153,7 +159,7 @@ final class ClusterDestination implements Destination {
     if (standing.rows() == 0 || options.accepts(Risk.OVERWRITE)) {
       return;
     }
-    if (standing.purpose().isEmpty() && standing.memo().equals(memo)) {
+    if (standing.purpose().isEmpty() && StoredParts.isNamed(standing, name)) {
       throw CopyFailure.refused(
           "the cluster holds data, because this restore has written all its keys before;"
               + " --overwrite writes them again, and adds the users if they are missing");
@@ -161,7 +167,7 @@ final class ClusterDestination implements Destination {
     if (standing.purpose().isEmpty()) {
       throw holdsData();
     }
-    if (!standing.memo().equals(memo)) {
+    if (!StoredParts.isNamed(standing, name)) {
       throw CopyFailure.refused(
           "the cluster holds a part of another restore; repeat that one, use a new cluster, or mix"
               + " the two with --overwrite");
@@ -193,7 +199,13 @@ final class ClusterDestination implements Destination {
     }
     writer = Optional.of(reserved);
     long moment = backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L);
-    seams.await(reserved.remember(memo, moment, /* isReached= */ false));
+    StoredParts stored = new StoredParts(seams, reserved, name, moment);
+    // A forced recovery may also have come between the look and the reservation.
+    if (seen.isWhole() && !seams.await(client.reservations().look()).isRecovered()) {
+      stored.inherit(seen);
+    }
+    stored.begin();
+    parts = Optional.of(stored);
   }
 
   /** The first user turns the checks on and may lock this command out, so it must come last. */

@@ -28,6 +28,11 @@ interface Destination {
     return false;
   }
 
+  /** Once it has begun, what it keeps for a repetition. Otherwise that writes all again. */
+  default Optional<StoredParts> parts() {
+    return Optional.empty();
+  }
+
   /** Writes changes of different keys. Any thread. */
   CompletableFuture<?> write(Collection<JsonLine.Change> changes);
 

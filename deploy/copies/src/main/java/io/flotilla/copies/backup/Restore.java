@@ -25,9 +25,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Checks a backup, and then writes its records into a {@link Destination}. One thread. */
 public final class Restore {
+  /** Each has one log entry under way, so most of the default groups are busy. */
+  private static final int RESERVED_THREADS = 8;
+
   private final FlotillaClient client;
   private final CopySeams seams;
   private final Options options;
@@ -170,10 +174,11 @@ public final class Restore {
       }
       throw CopyFailure.unfinished(
           failure,
-          "%s; %s",
+          "%s; %s%s",
           // The client's words are about one call, and would be read as being about the restore.
           Reasons.of(failure).replace("; nothing was changed", ""),
-          destination.unfinished());
+          destination.unfinished(),
+          failure instanceof Damaged ? "; if the damage stays, restore an earlier backup" : "");
     }
   }
 
@@ -210,14 +215,29 @@ public final class Restore {
 
   /** Returns how many records and changes were written. */
   private long load(SavedBackup backup, Sequel sequel, Destination destination) throws IOException {
+    Optional<StoredParts> stored = destination.parts();
+    long earlier = stored.map(StoredParts::records).orElse(0L);
+    if (earlier > 0) {
+      seams.say("continuing after the %d records that an earlier run has restored", earlier);
+    }
+    List<List<BackupIndex.Run>> parts = backup.parts();
+    List<Integer> missing =
+        IntStream.range(0, parts.size())
+            .filter(part -> stored.isEmpty() || !stored.get().has(part))
+            .boxed()
+            .toList();
     Tally records = new Tally(seams, "records");
-    List<List<BackupIndex.Run>> parts = Workers.shuffled(backup.parts());
-    records.expect(parts.size());
+    records.expect(missing.size());
     Workers.forEach(
         seams,
-        parts,
+        destination.isReserved() ? RESERVED_THREADS : Workers.THREADS,
+        Workers.shuffled(missing),
         part -> {
-          write(sink -> backup.read(part, sink), sequel::replaces, destination, records);
+          Sequel saved = sink -> backup.read(parts.get(part), sink);
+          long count = write(saved, sequel::replaces, destination, records);
+          if (count > 0) {
+            stored.ifPresent(whole -> whole.add(part, count));
+          }
           records.jobDone();
         });
     write(sequel, key -> false, destination, records);
@@ -226,10 +246,10 @@ public final class Restore {
     if (expired.get() > 0) {
       seams.warn(expired + " of these records have expired, so they count as absent keys");
     }
-    return records.count();
+    return earlier + records.count();
   }
 
-  private void write(
+  private long write(
       Sequel source, Predicate<ByteString> isReplaced, Destination destination, Tally records)
       throws IOException {
     Batches batches = new Batches(seams, destination, records);
@@ -247,7 +267,7 @@ public final class Restore {
             batches.add(new JsonLine.Change(key, change.value(), change.expiresAt()));
           }
         });
-    batches.finish();
+    return batches.finish();
   }
 
   private boolean hasExpired(JsonLine.Change change) {

@@ -12,19 +12,20 @@ import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A complete backup of any release, for reading. Any thread. */
 public final class SavedBackup {
   static final String USERS = "users.pb";
-
-  private static final int BUFFER_BYTES = 1 << 16;
 
   private final Place place;
   private final Checksums checksums;
   private final Manifest manifest;
   private final Optional<BackupIndex> index;
   private final UserList users;
+  private final Map<String, CheckedFile> checked = new ConcurrentSkipListMap<>();
 
   private SavedBackup(Place place, Checksums checksums) throws IOException {
     this.place = place;
@@ -147,11 +148,8 @@ public final class SavedBackup {
         seams,
         checksums.files().keySet(),
         file -> {
-          byte[] buffer = new byte[BUFFER_BYTES];
           try (InputStream in = checksums.open(place, file)) {
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-              bytes.add(read);
-            }
+            checked.put(file, CheckedFile.read(StoredFile.of(place, file), in, bytes));
           }
           bytes.jobDone();
         });
@@ -161,7 +159,8 @@ public final class SavedBackup {
   /** A run that is a whole file is checked while it is read. */
   InputStream open(BackupIndex.Run run) throws IOException {
     if (manifest.format() == Manifest.FORMAT) {
-      return checksums.open(place, run.file());
+      CheckedFile known = checked.get(run.file());
+      return known != null ? known.open() : checksums.open(place, run.file());
     }
     return ByteStreams.limit(place.storage().open(run.file(), run.offset()), run.bytes());
   }

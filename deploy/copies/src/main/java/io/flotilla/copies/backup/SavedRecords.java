@@ -1,6 +1,7 @@
 package io.flotilla.copies.backup;
 
 import com.google.common.io.Closer;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.copies.line.BadRecord;
 import io.flotilla.copies.line.JsonLine;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 /** The records of one shard in a backup, by ascending key. Holds one line of each run in memory. */
 final class SavedRecords implements ShardChanges.Records, Closeable {
   private final Closer readers = Closer.create();
+  private final boolean isMerging;
   private final PriorityQueue<Head> heads =
       new PriorityQueue<>(
           Comparator.comparing((Head head) -> head.change().key(), KeyOrder.UNSIGNED)
@@ -38,6 +40,7 @@ final class SavedRecords implements ShardChanges.Records, Closeable {
    */
   SavedRecords(List<BackupIndex.Run> runs, Function<BackupIndex.Run, StoredFile> names, Files files)
       throws IOException {
+    this.isMerging = runs.size() > 1;
     int age = runs.size();
     try {
       for (BackupIndex.Run run : runs) {
@@ -56,7 +59,15 @@ final class SavedRecords implements ShardChanges.Records, Closeable {
     while (!heads.isEmpty()) {
       JsonLine.Change newest = heads.element().change();
       while (!heads.isEmpty() && heads.element().change().key().equals(newest.key())) {
-        advance(heads.remove().run());
+        OpenRun run = heads.remove().run();
+        Optional<ByteString> next = advance(run);
+        // One run may have any order, as in the oldest backups.
+        // SAFETY merged-runs-ascend: an old record would win over a newer one, or a deletion
+        if (isMerging
+            && next.isPresent()
+            && KeyOrder.UNSIGNED.compare(next.get(), newest.key()) <= 0) {
+          throw run.file().damaged("its keys are not in ascending order");
+        }
       }
       if (newest.value().isPresent()) {
         return Optional.of(newest);
@@ -77,12 +88,16 @@ final class SavedRecords implements ShardChanges.Records, Closeable {
     readers.close();
   }
 
-  private void advance(OpenRun run) throws IOException {
+  /** Reads the next record of a run, if it has one, and returns its key. */
+  private Optional<ByteString> advance(OpenRun run) throws IOException {
     String line = run.lines().readLine();
+    if (line == null) {
+      return Optional.empty();
+    }
     try {
-      if (line != null) {
-        heads.add(new Head(JsonLine.readChange(line), run));
-      }
+      JsonLine.Change change = JsonLine.readChange(line);
+      heads.add(new Head(change, run));
+      return Optional.of(change.key());
     } catch (BadRecord bad) {
       throw run.file().damaged(String.valueOf(bad.getMessage()));
     }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /** Works on a few shards or files at a time, so that network, disks and processors overlap. */
 final class Workers {
-  private static final int THREADS = 4;
+  static final int THREADS = 4;
 
   private Workers() {}
 
@@ -35,9 +35,15 @@ final class Workers {
 
   /** After a failure, the jobs that have begun run to their end, and then the failure is thrown. */
   static <T> void forEach(CopySeams seams, Collection<T> items, Job<T> job) throws IOException {
+    forEach(seams, THREADS, items, job);
+  }
+
+  /** The same with so many items at a time. */
+  static <T> void forEach(CopySeams seams, int threads, Collection<T> items, Job<T> job)
+      throws IOException {
     Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
     AtomicReference<Throwable> failure = new AtomicReference<>();
-    seams.inParallel(Math.min(THREADS, items.size()), () -> work(waiting, job, failure));
+    seams.inParallel(Math.min(threads, items.size()), () -> work(waiting, job, failure));
     Throwable first = failure.get();
     if (first != null) {
       Throwables.throwIfInstanceOf(first, IOException.class);

@@ -10,6 +10,7 @@
  * SavedBackup                      reads a backup of any release
  * ├ Manifest, BackupIndex          what it holds; the sorted runs of each shard
  * ├ Checksums, StoredFile          the list that completes it; where a listed file is
+ * ├ CheckedFile                    a second reading, which gives only what the first has checked
  * └ SavedRecords                   merges a shard's runs; the newest record wins
  * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
  * ├ ArchivedChanges                the part of the archive that leads to a moment
@@ -17,6 +18,7 @@
  * ├ LiveDeadlines                  what the keys with a sliding TTL keep
  * ├ Destination, Batches           where the records go; how they are sent
  * ├ ClusterDestination             a whole cluster, which it reserves
+ * │ └ StoredParts                  what a repeated restore can leave out
  * ├ PrefixDestination              a prefix whose other keys it deletes
  * ├ AddingDestination              a new prefix, or the missing keys
  * └ Preview                        a dry run, which only compares
