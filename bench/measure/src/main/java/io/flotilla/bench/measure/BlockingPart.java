@@ -59,9 +59,9 @@ final class BlockingPart {
       turns.add(new double[] {rate(lab, futures), rate(lab, threads)});
     }
     List<double[]> warm = turns.subList(WARM_UP_TURNS, turns.size());
-    double withFutures = Turns.median(warm, rates -> rates[0]);
-    double withThreads = Turns.median(warm, rates -> rates[1]);
-    table.row(call, withFutures, withThreads, withThreads / withFutures);
+    Sample withFutures = Sample.of(warm, rates -> rates[0]);
+    Sample withThreads = Sample.of(warm, rates -> rates[1]);
+    table.row(call, withFutures.median(), withThreads.median(), withThreads.over(withFutures));
   }
 
   private static double rate(Lab lab, Caller caller) throws Exception {

@@ -23,7 +23,7 @@ final class ClientsPart {
     lab.driver.warm(cluster.store, List.of(Load.PUT_MANY, Load.GET_MANY));
     Store library = cluster.connect(lab.site(), "Flotilla, library", Protocol.LIBRARY, count);
     Store unary = cluster.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, count);
-    Store etcd = Peers.etcd(lab, count);
+    Store etcd = Peers.etcd(lab, lab.site(), count);
     Store previous = previous(lab, count);
     Store bare = BareClient.start(lab.site(), count);
     List<Store> stores = List.of(library, unary, previous, etcd);
@@ -40,24 +40,26 @@ final class ClientsPart {
     Table costs = new Table("CPU of one call", "Flotilla, library, µs", "against", "µs", "ratio");
     for (Store other : List.of(bare, etcd)) {
       Load load = other.equals(bare) ? get : put;
-      double ours = results.of(library, load).serverMicros();
-      double theirs = results.of(other, load).serverMicros();
-      costs.row("servers, " + load.workload().word(), ours, other.name(), theirs, ours / theirs);
+      Sample ours = results.of(library, load).serverCpu();
+      Sample theirs = results.of(other, load).serverCpu();
+      costs.row(
+          "servers, " + load.workload().word(),
+          ours.median(),
+          other.name(),
+          theirs.median(),
+          ours.over(theirs));
     }
     for (Load load : List.of(get, put)) {
-      double ours = results.of(library, load).clientMicros();
-      double theirs = results.of(previous, load).clientMicros();
-      costs.row("client, " + load.workload().word(), ours, previous.name(), theirs, ours / theirs);
+      Sample ours = results.of(library, load).clientCpu();
+      Sample theirs = results.of(previous, load).clientCpu();
+      costs.row(
+          "client, " + load.workload().word(),
+          ours.median(),
+          previous.name(),
+          theirs.median(),
+          ours.over(theirs));
     }
     section.add(costs);
-    section.headline(
-        """
-        With {} clients that make one call at a time, nothing can be batched. The library then reaches {} times
-        the puts and {} times the gets of etcd.
-        """,
-        count,
-        results.times(library, etcd, put),
-        results.times(library, etcd, get));
   }
 
   /** A cluster of the previous release, called through that release's library. */

@@ -154,7 +154,7 @@ final class Cluster {
     return values;
   }
 
-  /** The address of one face of a node's Redis port. */
+  /** The address of a node's Redis port, in cluster mode or standalone. */
   HostPort redis(int node, boolean isCluster) {
     return new HostPort(Site.HOST, base + (isCluster ? 400 : 300) + node);
   }

@@ -66,9 +66,9 @@ final class CutsPart {
     lab.driver.warm(feeding.store, List.of(Load.PUT_MANY));
     FlotillaClient reader = lab.site().own(FlotillaClient.connect(feeding.config));
     FeedSpec quiet = FeedSpec.prefix(ByteString.copyFromUtf8("quiet/"));
-    Turns plain = new Turns(new ArrayList<>());
-    Turns onlyCuts = new Turns(new ArrayList<>());
-    Turns allChanges = new Turns(new ArrayList<>());
+    Turns plain = new Turns();
+    Turns onlyCuts = new Turns();
+    Turns allChanges = new Turns();
     for (int round = 0; round < lab.rounds; round++) {
       turn(cluster, () -> Thread.sleep(lab.sized(FEED_TURN_MILLIS)), plain);
       turn(feeding, () -> consume(reader, quiet), onlyCuts);
@@ -85,7 +85,7 @@ final class CutsPart {
                 table.row(
                     name,
                     turns.rate(),
-                    turns.rate() / plain.rate(),
+                    turns.equals(plain) ? "" : turns.rates().over(plain.rates()),
                     turns.serverMicros(),
                     turns.clientMicros()));
     return table;

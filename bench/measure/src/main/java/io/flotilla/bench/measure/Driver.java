@@ -1,6 +1,8 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.LoadConfig;
@@ -29,7 +31,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Puts loads on stores with the loop of {@code flotilla bench}. Any failed call is an exception.
+ * Puts loads on stores with the loop of {@code flotilla bench}. Any failed call is an exception,
+ * unless a method says otherwise.
  */
 final class Driver {
   private static final ByteString TEXT = randomText();
@@ -52,6 +55,15 @@ final class Driver {
   /** Code counts as warm when all compilers together use less than this share of one core. */
   private static final double QUIET_CORES = 0.15;
 
+  /** Servers rest when they use less than this share of one core. */
+  private static final double RESTING_CORES = 0.3;
+
+  private static final long REST_POLL_MILLIS = 250;
+  private static final double REST_SECONDS_MAX = 3;
+
+  /** A store that has failed so often gets no more turns, which would each wait for a deadline. */
+  private static final int FAILURES_MAX = 2;
+
   private static final int FILL_OUTSTANDING = 256;
   private static final int PACED_OUTSTANDING = 8_192;
   private static final int SHORTENED_KEYS_MAX = 1_000;
@@ -60,6 +72,7 @@ final class Driver {
   private final double scale;
   private final Set<Served> served = new LinkedHashSet<>();
   private final List<String> remarks = new ArrayList<>();
+  private boolean hasGaps;
 
   /** Something that happens beside a load. */
   interface Event {
@@ -105,7 +118,7 @@ final class Driver {
    */
   Results compare(List<Trial> trials) throws Exception {
     for (Store store : trials.stream().map(Trial::store).distinct().toList()) {
-      warm(store, trials.stream().filter(t -> t.store().equals(store)).map(Trial::load).toList());
+      warm(store, loadsOf(store, trials));
     }
     Map<Trial, Turns> all = new LinkedHashMap<>();
     int repeats = scale < 1 ? 0 : rounds * trials.size();
@@ -118,9 +131,7 @@ final class Driver {
           turn = watchedTurn(trial);
         }
         disturbed += turn.isQuiet() ? 0 : 1;
-        all.computeIfAbsent(trial, first -> new Turns(new ArrayList<>()))
-            .reports()
-            .add(turn.report());
+        all.computeIfAbsent(trial, first -> new Turns()).reports().add(turn.report());
       }
     }
     if (disturbed > 0) {
@@ -128,6 +139,78 @@ final class Driver {
           Text.line("Compilers were busy in %d of %d turns.", disturbed, rounds * trials.size()));
     }
     return new Results(all);
+  }
+
+  /**
+   * Like {@link #compare}, for stores that hold their keys already and took long to load. The time
+   * is bounded, and a store that fails loses only its own turns.
+   */
+  Results survey(List<Trial> trials, double warmSecondsMax, double turnSeconds) {
+    for (Store store : trials.stream().map(Trial::store).distinct().toList()) {
+      attempt(
+          "The warm-up of " + store.name(),
+          () -> warm(store, loadsOf(store, trials), warmSecondsMax));
+    }
+    return turns(trials, turnSeconds);
+  }
+
+  /** The rounds of {@link #survey}. A store comes to rest before the next one has its turn. */
+  Results turns(List<Trial> trials, double seconds) {
+    Map<Trial, Turns> all = new LinkedHashMap<>();
+    Multiset<Store> failures = HashMultiset.create();
+    for (int round = 1; round <= rounds; round++) {
+      for (Trial trial : round % 2 == 1 ? trials : Lists.reverse(trials)) {
+        Store store = trial.store();
+        String name =
+            Text.line("%s (%s, %,d keys)", store.name(), trial.load(), trial.load().keys());
+        Event one =
+            () -> {
+              LoadReport turn = turn(store, trial.load(), seconds);
+              Text.say(
+                  "%s: %,.0f a second, %.1f us of server CPU",
+                  name, turn.opsPerSecond(), turn.cpu().serverMicros());
+              all.computeIfAbsent(trial, first -> new Turns()).reports().add(turn);
+              rest(store, REST_SECONDS_MAX);
+            };
+        if (failures.count(store) < FAILURES_MAX && !attempt("A turn of " + name, one)) {
+          failures.add(store);
+        }
+      }
+    }
+    return new Results(all);
+  }
+
+  /** Runs a step without which a part can go on. Its failure is reported, and fails the command. */
+  boolean attempt(String what, Event step) {
+    try {
+      step.run();
+      return true;
+    } catch (Exception | LinkageError failure) {
+      Text.say("bench/run: %s failed: %s", what, Text.reason(failure));
+      remarks.add(what + " failed.");
+      hasGaps = true;
+      return false;
+    }
+  }
+
+  /** Whether any {@link #attempt} has failed. */
+  boolean hasGaps() {
+    return hasGaps;
+  }
+
+  /** Waits until the servers have ended what they do after a load, such as merges. */
+  void rest(Store store, double secondsMax) throws InterruptedException {
+    long start = System.nanoTime();
+    double cores;
+    do {
+      double before = Linux.cpuSeconds(store.servers());
+      Thread.sleep(REST_POLL_MILLIS);
+      cores = (Linux.cpuSeconds(store.servers()) - before) * 1e3 / REST_POLL_MILLIS;
+    } while (cores > RESTING_CORES && secondsSince(start) < secondsMax * scale);
+  }
+
+  private static List<Load> loadsOf(Store store, List<Trial> trials) {
+    return trials.stream().filter(trial -> trial.store().equals(store)).map(Trial::load).toList();
   }
 
   /** Warm code is compiled again when a pause or another load takes it down a new path. */
@@ -146,8 +229,18 @@ final class Driver {
     boolean isKnown = loads.stream().allMatch(load -> served.contains(new Served(store, load)));
     double limit = isKnown ? WARM_SECONDS_MAX : FIRST_WARM_SECONDS_MAX;
     preload(store, loads.get(0));
+    warm(store, loads, limit);
+  }
+
+  /** The same for a store that holds its keys, for at most {@code limit} seconds. */
+  void warm(Store store, List<Load> loads, double limit) throws Exception {
+    String workloads =
+        loads.stream()
+            .map(load -> load.workload().word())
+            .distinct()
+            .collect(Collectors.joining(", "));
     warm(
-        store.name(),
+        store.name() + ": " + workloads,
         store.servers(),
         limit,
         seconds -> {
@@ -219,8 +312,12 @@ final class Driver {
 
   /** One turn that starts {@code rate} calls a second, whether or not they are answered. */
   Turns paced(Store store, Load load, double rate, double seconds) throws Exception {
-    Load roomy = new Load(load.workload(), PACED_OUTSTANDING, load.keys(), load.valueBytes());
-    return new Turns(List.of(run(store, roomy, 0, seconds, rate)));
+    return new Turns(List.of(checked(store, load, unchecked(store, load, 0, seconds, rate))));
+  }
+
+  /** The same with a ramp, and failed calls are only counted. A rate of 0 means a closed loop. */
+  LoadReport steady(Store store, Load load, double rate, double seconds) throws Exception {
+    return unchecked(store, load, RAMP_SECONDS, seconds, rate);
   }
 
   private LoadReport turn(Store store, Load load, double seconds) throws Exception {
@@ -271,6 +368,12 @@ final class Driver {
     sent.forEach(CompletableFuture::join);
   }
 
+  static double secondsOf(Event event) throws Exception {
+    long start = System.nanoTime();
+    event.run();
+    return secondsSince(start);
+  }
+
   static double secondsSince(long nanos) {
     return (System.nanoTime() - nanos) / 1e9;
   }
@@ -288,15 +391,15 @@ final class Driver {
 
   private LoadReport run(Store store, Load load, double ramp, double seconds)
       throws IOException, InterruptedException {
-    return run(store, load, ramp, seconds, 0);
+    return checked(store, load, unchecked(store, load, ramp, seconds, 0));
   }
 
-  private LoadReport run(Store store, Load load, double ramp, double seconds, double rate)
+  private LoadReport unchecked(Store store, Load load, double ramp, double seconds, double rate)
       throws IOException, InterruptedException {
     LoadConfig config =
         new LoadConfig(
             load.workload(),
-            load.outstanding(),
+            rate > 0 ? PACED_OUTSTANDING : load.outstanding(),
             Math.max(TURN_SECONDS_MIN, seconds * scale),
             ramp,
             rate,
@@ -307,12 +410,14 @@ final class Driver {
             LoadConfig.TIMEOUT_DEFAULT,
             store.servers());
     served.add(new Served(store, load));
-    List<LoadReport> reports =
-        LoadRun.runOn(store.clients(), List.of(config), false, Progress.NONE);
-    Optional<String> problem = LoadReport.problem(reports);
+    return LoadRun.runOn(store.clients(), List.of(config), false, Progress.NONE).get(0);
+  }
+
+  private static LoadReport checked(Store store, Load load, LoadReport report) throws IOException {
+    Optional<String> problem = LoadReport.problem(List.of(report));
     if (problem.isPresent()) {
       throw new IOException(store.name() + ", " + load + ": " + problem.get());
     }
-    return reports.get(0);
+    return report;
   }
 }

@@ -1,7 +1,11 @@
 package io.flotilla.bench.measure;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,11 +26,17 @@ final class Lab implements AutoCloseable {
   final Optional<Path> previous;
   final int fleetNodes;
   final double gigabytes;
+
+  /** The size of the large store. */
+  final int keys;
+
   final Driver driver;
   final Release release;
 
   private final Site shared;
   private final Site own;
+  private final Site kept;
+  private final Map<Release, Servers> large = new HashMap<>();
   private final Set<String> versions = new LinkedHashSet<>();
   private Optional<Cluster> cluster = Optional.empty();
   private volatile boolean isClosed;
@@ -37,7 +47,8 @@ final class Lab implements AutoCloseable {
       boolean isSmoke,
       Optional<Path> previous,
       int fleetNodes,
-      double gigabytes) {
+      double gigabytes,
+      int keys) {
     this.root = root;
     this.work = root.resolve("bench/measure/target");
     this.logs = work.resolve("logs");
@@ -46,17 +57,23 @@ final class Lab implements AutoCloseable {
     this.previous = previous;
     this.fleetNodes = fleetNodes;
     this.gigabytes = gigabytes;
+    this.keys = isSmoke ? MillionsPart.KEYS_MIN : keys;
     this.driver = new Driver(this.rounds, isSmoke ? 1.0 / SMOKE_DIVISOR : 1);
     this.release = Release.in(root);
     String data = "data-" + ProcessHandle.current().pid();
     this.shared = new Site(work.resolve(data + "-shared"), logs);
+    this.kept = new Site(work.resolve(data + "-large"), logs);
     this.own = new Site(work.resolve(data), logs);
   }
 
-  /** Runs a part, and ends all that it started apart from a sound shared cluster. */
+  /** Runs a part, and ends all that it started apart from the clusters that parts share. */
   Section run(Part part) throws Exception {
     Section section = new Section(part.toString());
     try {
+      if (part != Part.BULK) {
+        large.clear();
+        kept.clear();
+      }
       versions.clear();
       String commit = own.output("git", "-C", root.toString(), "log", "-1", "--format=%h");
       uses(
@@ -89,6 +106,32 @@ final class Lab implements AutoCloseable {
     return cluster.get();
   }
 
+  /** The servers for the large store, which {@link Part#BULK} takes over from the part before. */
+  Servers large(Release of) throws Exception {
+    Servers servers = large.get(of);
+    if (servers == null || !servers.store().servers().stream().allMatch(ProcessHandle::isAlive)) {
+      Optional.ofNullable(servers).ifPresent(broken -> broken.site.clear());
+      servers = new Servers(kept, nameOf(of), of);
+      large.put(of, servers);
+    }
+    return servers;
+  }
+
+  /** The release that {@code --previous} names, if any. */
+  List<Release> earlier() {
+    return previous.map(Release::in).stream().toList();
+  }
+
+  String nameOf(Release of) throws IOException, InterruptedException {
+    return of.equals(release) ? "Flotilla" : "Flotilla " + of.version(own);
+  }
+
+  void signKeys(Section section) {
+    if (keys != MillionsPart.KEYS_DEFAULT) {
+      section.signWith("--keys " + keys);
+    }
+  }
+
   void discardCluster() {
     cluster = Optional.empty();
     shared.clear();
@@ -113,5 +156,6 @@ final class Lab implements AutoCloseable {
     isClosed = true;
     own.close();
     shared.close();
+    kept.close();
   }
 }

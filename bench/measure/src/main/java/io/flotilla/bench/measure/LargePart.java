@@ -13,6 +13,8 @@ import java.util.function.ToDoubleFunction;
  * because each goes on merging after its turn.
  */
 final class LargePart {
+  static final double GIGABYTES_DEFAULT = 5;
+
   private static final double GB = 1e9;
   private static final double MB = 1e6;
   private static final int LARGE_VALUE_BYTES = 64 << 10;
@@ -29,7 +31,7 @@ final class LargePart {
   private LargePart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    if (lab.gigabytes != BackupPart.GIGABYTES_DEFAULT) {
+    if (lab.gigabytes != GIGABYTES_DEFAULT) {
       section.signWith("--gigabytes " + lab.gigabytes);
     }
     lab.discardCluster();
@@ -100,9 +102,10 @@ final class LargePart {
   static void limited(Lab lab, Section section, SoloNode node, Growth growth, Stage stage)
       throws Exception {
     long bytes = Math.max(LIMIT_BYTES_MIN, stage.diskBytes() / 10);
-    MemoryLimit limit;
+    ControlGroup limit;
     try {
-      limit = lab.site().ownAfterProcesses(new MemoryLimit(bytes));
+      limit = lab.site().ownAfterProcesses(new ControlGroup("memory", "large"));
+      limit.limitMemory(bytes);
     } catch (IOException refused) {
       section.add("Gets with little memory were not measured: {}.", Text.reason(refused));
       return;

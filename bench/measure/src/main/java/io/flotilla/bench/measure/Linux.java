@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +33,13 @@ final class Linux {
       }
     }
     return ticks / TICKS_A_SECOND;
+  }
+
+  /** The processor time of those of these processes that still run. */
+  static double cpuSeconds(List<ProcessHandle> processes) {
+    return processes.stream()
+        .mapToDouble(each -> each.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3)
+        .sum();
   }
 
   static long compilerTicks(String stat) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "bench/run",
     description = "Measure Flotilla on this Linux machine, and write the tables of the manual.",
     sortOptions = false,
-    footer = "%nExit code: 0 everything was measured, 1 a part failed, 2 the usage is wrong.")
+    footer = "%nExit code: 0 everything was measured, 1 something failed, 2 the usage is wrong.")
 public final class Measure implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final int USAGE = 2;
@@ -35,7 +35,8 @@ public final class Measure implements Callable<Integer> {
   @Option(
       names = "--previous",
       paramLabel = "DIR",
-      description = "The previous release, unpacked or checked out (default: built from git).")
+      description =
+          "The previous release, unpacked or checked out. Parts that need one build it from git.")
   private Optional<Path> previous = Optional.empty();
 
   @Option(names = "--nodes", paramLabel = "N", description = "Size of the fleet (default 30).")
@@ -44,8 +45,14 @@ public final class Measure implements Callable<Integer> {
   @Option(
       names = "--gigabytes",
       paramLabel = "N",
-      description = "Data of the parts backup and large (default 5).")
-  private double gigabytes = BackupPart.GIGABYTES_DEFAULT;
+      description = "Data of the part large (default 5).")
+  private double gigabytes = LargePart.GIGABYTES_DEFAULT;
+
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description = "Keys of the parts millions and bulk (default 3000000).")
+  private int keys = MillionsPart.KEYS_DEFAULT;
 
   @Option(names = "--out", paramLabel = "DIR", description = "Write copies of the pages there.")
   private Optional<Path> out = Optional.empty();
@@ -83,7 +90,7 @@ public final class Measure implements Callable<Integer> {
       return fail(USAGE, wrong);
     }
     List<Part> failed = new ArrayList<>();
-    try (Lab lab = new Lab(root, rounds, isSmoke, previous, nodes, gigabytes)) {
+    try (Lab lab = new Lab(root, rounds, isSmoke, previous, nodes, gigabytes, keys)) {
       Manual manual = new Manual(root, out.orElse(isSmoke ? lab.work.resolve("smoke") : root));
       Runtime.getRuntime().addShutdownHook(new Thread(lab::close));
       for (Part part : parts) {
@@ -93,9 +100,11 @@ public final class Measure implements Callable<Integer> {
       }
       if (!failed.isEmpty() && !lab.isClosed()) {
         Text.say("bench/run: %s failed; the servers' logs are in %s", failed, lab.logs);
+      } else if (lab.driver.hasGaps() && !lab.isClosed()) {
+        Text.say("bench/run: some figures are missing; the servers' logs are in %s", lab.logs);
       }
+      return failed.isEmpty() && !lab.driver.hasGaps() ? 0 : FAILED;
     }
-    return failed.isEmpty() ? 0 : FAILED;
   }
 
   private void check(Set<Part> parts) {
@@ -104,6 +113,10 @@ public final class Measure implements Callable<Integer> {
     }
     if (!(gigabytes > 0 && gigabytes <= GIGABYTES_MAX)) {
       throw new IllegalArgumentException("--gigabytes must be above 0, at most " + GIGABYTES_MAX);
+    }
+    if (keys < MillionsPart.KEYS_MIN || keys > MillionsPart.KEYS_MAX) {
+      throw new IllegalArgumentException(
+          "--keys must be " + MillionsPart.KEYS_MIN + " to " + MillionsPart.KEYS_MAX);
     }
     FleetReport.checkSize(nodes);
     previous.ifPresent(Release::in);
@@ -118,7 +131,9 @@ public final class Measure implements Callable<Integer> {
     Text.say("== %s", part);
     try {
       Section section = lab.run(part);
-      System.out.println("\n" + section.markdown());
+      if (lab.isClosed()) {
+        return false;
+      }
       manual.write(section);
       Text.say("== %s took %d s", part, (System.nanoTime() - start) / 1_000_000_000);
       return true;

@@ -8,6 +8,9 @@ import java.util.Locale;
  * in it come late. A new part needs a line here, and its markers in a page of the {@link Manual}.
  */
 enum Part {
+  MILLIONS,
+  BULK,
+  SCALE_OUT,
   START,
   PEERS,
   RELEASE,
@@ -21,16 +24,12 @@ enum Part {
   CLIENTS,
   REDIS,
   MOVES,
-  EXPIRY,
-  SCANS,
-  DELETES,
   TOP,
   STANDBY,
   SWITCHES,
   SIZES,
   FAILOVER,
   SPACE,
-  BACKUP,
   LARGE,
   SIBLINGS,
   JMH,
@@ -39,6 +38,9 @@ enum Part {
   /** Measures, and adds the results to {@code section}. */
   void measure(Lab lab, Section section) throws Exception {
     switch (this) {
+      case MILLIONS -> MillionsPart.measure(lab, section);
+      case BULK -> BulkPart.measure(lab, section);
+      case SCALE_OUT -> ScaleOutPart.measure(lab, section);
       case START -> StartPart.measure(lab, section);
       case PEERS -> PeersPart.measure(lab, section);
       case RELEASE -> RatioParts.release(lab, section);
@@ -52,16 +54,12 @@ enum Part {
       case CLIENTS -> ClientsPart.measure(lab, section);
       case REDIS -> RedisPart.measure(lab, section);
       case MOVES -> EventParts.moves(lab, section);
-      case EXPIRY -> EventParts.expiry(lab, section);
-      case SCANS -> EventParts.scans(lab, section);
-      case DELETES -> EventParts.deletes(lab, section);
       case TOP -> TopPart.measure(lab, section);
       case STANDBY -> StandbyPart.measure(lab, section);
       case SWITCHES -> SwitchesPart.measure(lab, section);
-      case SIZES -> SizeParts.data(lab, section);
+      case SIZES -> SizeParts.values(lab, section);
       case FAILOVER -> EventParts.failover(lab, section);
       case SPACE -> SpacePart.measure(lab, section);
-      case BACKUP -> BackupPart.measure(lab, section);
       case LARGE -> LargePart.measure(lab, section);
       case SIBLINGS -> SiblingsPart.measure(lab, section);
       case JMH -> JmhPart.measure(lab, section);
@@ -73,7 +71,7 @@ enum Part {
   List<String> programs() {
     return switch (this) {
       case PEERS -> List.of(Peers.ETCD, Peers.REDIS);
-      case TRANSACTIONS, CLIENTS -> List.of(Peers.ETCD);
+      case MILLIONS, TRANSACTIONS, CLIENTS -> List.of(Peers.ETCD);
       case REDIS -> List.of(Peers.REDIS, RedisPart.BENCHMARK);
       default -> List.of();
     };
@@ -81,6 +79,6 @@ enum Part {
 
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -43,8 +43,7 @@ final class Peers {
     }
   }
 
-  static Store etcd(Lab lab, int clients) throws Exception {
-    Site site = lab.site();
+  static Store etcd(Lab lab, Site site, int clients) throws Exception {
     lab.uses("etcd " + version(site.output(ETCD, "--version")));
     int base = Site.freeBase(0, 1, 2, 3, 4, 5);
     List<String> addresses = addresses(base);
@@ -68,7 +67,7 @@ final class Peers {
       servers.add(site.start("etcd" + i, command).toHandle());
     }
     Crowd crowd = site.own(new Crowd(clients, Protocol.ETCD, ClientConfig.of(addresses)));
-    return ready(site, new Store("etcd", servers, crowd.targets()));
+    return ready(site, new Store(ETCD, servers, crowd.targets()));
   }
 
   static Store redis(Lab lab, List<Path> classPath) throws Exception {
@@ -106,8 +105,7 @@ final class Peers {
     return addresses(base).get(0);
   }
 
-  static Store rheaKv(Lab lab, List<Path> classPath) throws Exception {
-    Site site = lab.site();
+  static Store rheaKv(Lab lab, Site site, List<Path> classPath, int heapMib) throws Exception {
     String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(":"));
     lab.uses("RheaKV " + version(jars.substring(jars.indexOf("jraft-rheakv-core"))));
     int base = Site.freeBase(0, 1, 2);
@@ -115,13 +113,15 @@ final class Peers {
     List<ProcessHandle> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
       Path home = site.directory("rheakv" + i);
-      // The heap and the collector are those of a playground's servers.
-      ProcessBuilder command = new ProcessBuilder(Site.JAVA, "-Xmx1g", "-XX:+UseSerialGC");
+      ProcessBuilder command =
+          new ProcessBuilder(Site.JAVA, "-Xmx" + heapMib + "m", "-XX:+UseSerialGC");
       List<String> words = command.command();
       ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
           .filter(option -> option.matches("--add-opens.*|.*CompilerThreads|-Dsofa.*"))
           .forEach(words::add);
-      words.addAll(List.of("-Duser.home=" + home, "-Djava.io.tmpdir=" + home, "-cp", jars));
+      // It unpacks RocksDB's library there, which is none of its data.
+      Path temporary = lab.site().directory("rheakv-tmp");
+      words.addAll(List.of("-Duser.home=" + home, "-Djava.io.tmpdir=" + temporary, "-cp", jars));
       words.addAll(
           List.of("io.flotilla.peers.RheaServer", addresses(base).get(i), all, home.toString()));
       servers.add(site.start("rheakv" + i, command.directory(home.toFile())).toHandle());

@@ -6,14 +6,16 @@ import java.util.List;
 
 /** One client of each store, with many calls outstanding and with one. */
 final class PeersPart {
+  private static final int PLAYGROUND_HEAP_MIB = 1_024;
+
   private PeersPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
     List<Path> peers = Peers.build(lab, "peers");
     Store library = lab.cluster().store;
     Store unary = lab.cluster().connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
-    Store rheaKv = Peers.rheaKv(lab, peers);
-    Store etcd = Peers.etcd(lab, 1);
+    Store rheaKv = Peers.rheaKv(lab, lab.site(), peers, PLAYGROUND_HEAP_MIB);
+    Store etcd = Peers.etcd(lab, lab.site(), 1);
     Store redis = Peers.redis(lab, peers);
     Store bare = BareExchange.start(lab.site());
     List<Store> stores = List.of(library, unary, etcd, rheaKv, redis);
@@ -34,20 +36,5 @@ final class PeersPart {
     Turns floor = results.of(bare, Load.PUT_ONE_KEY);
     latency.row(bare.name(), floor.p50Millis(), floor.p99Millis(), "", "");
     section.add(latency);
-
-    section.headline(
-        """
-        These figures come from three servers and one client that share {} cores, with 256 calls outstanding.
-        Flotilla's Java library, which batches calls, reaches {} times the puts and {} times the gets of etcd, which gets
-        one unary gRPC call for each operation. When Flotilla is called in that way too, the factors are {} and {}.
-        Against Redis with two replicas and synced writes, which is not linearizable, the library's factors are {} and {}.
-        """,
-        Runtime.getRuntime().availableProcessors(),
-        results.times(library, etcd, Load.PUT_MANY),
-        results.times(library, etcd, Load.GET_MANY),
-        results.times(unary, etcd, Load.PUT_MANY),
-        results.times(unary, etcd, Load.GET_MANY),
-        results.times(library, redis, Load.PUT_MANY),
-        results.times(library, redis, Load.GET_MANY));
   }
 }

@@ -42,11 +42,11 @@ final class RatioParts {
       Turns below = results.of(base, load);
       table.row(
           load,
-          above.rate() / below.rate(),
-          above.p50Millis() / below.p50Millis(),
-          above.p99Millis() / below.p99Millis(),
-          above.serverMicros() / below.serverMicros(),
-          above.clientMicros() / below.clientMicros());
+          above.rates().over(below.rates()),
+          above.p50s().over(below.p50s()),
+          above.p99s().over(below.p99s()),
+          above.serverCpu().over(below.serverCpu()),
+          above.clientCpu().over(below.clientCpu()));
     }
     return table;
   }

@@ -81,15 +81,15 @@ final class RedisPart {
     Duration time = Duration.ofMillis(lab.sized(WARM_UP_MILLIS));
     RedisLoad.rate(ofRedis(calls.get(0)), CONNECTIONS.get(0), time);
     cluster.spreadLeaders();
-    // The single face goes first, because it has no deadline that a cold server could miss.
-    RedisLoad.rate(ofSingleFace(calls.get(0)), CONNECTIONS.get(0), time);
+    // Standalone mode goes first, because it has no deadline that a cold server could miss.
+    RedisLoad.rate(ofStandalone(calls.get(0)), CONNECTIONS.get(0), time);
     double compiling = Double.MAX_VALUE;
     for (int i = 0;
         i < Math.max(1, lab.sized(WARM_UP_ROUNDS_MAX)) && compiling > WARM_COMPILER_SECONDS;
         i++) {
       double before = Linux.compilerSeconds(cluster.servers);
       for (RedisCall call : calls) {
-        rateAtLeaders(ofClusterFace(call), lab.sized(CONNECTIONS.get(1)) / 4, time);
+        rateAtLeaders(ofClusterMode(call), lab.sized(CONNECTIONS.get(1)) / 4, time);
       }
       compiling = Linux.compilerSeconds(cluster.servers) - before;
     }
@@ -103,12 +103,12 @@ final class RedisPart {
             "Redis, ops/s",
             "cluster mode, ops/s",
             "times Redis",
-            "standalone mode, ops/s");
+            "standalone, ops/s");
     Duration time = Duration.ofMillis(lab.sized(TURN_MILLIS));
     for (int connections : connectionCounts) {
       for (RedisCall call : calls) {
         List<Server> theirs = ofRedis(call);
-        List<Server> ours = ofClusterFace(call);
+        List<Server> ours = ofClusterMode(call);
         List<double[]> turns = new ArrayList<>();
         for (int round = 0; round < lab.rounds; round++) {
           turns.add(
@@ -121,8 +121,8 @@ final class RedisPart {
             connections,
             Turns.median(turns, turn -> turn[0]),
             Turns.median(turns, turn -> turn[1]),
-            Turns.median(turns, turn -> turn[1] / turn[0]),
-            RedisLoad.rate(ofSingleFace(call), connections, time));
+            Sample.of(turns, turn -> turn[1]).over(Sample.of(turns, turn -> turn[0])),
+            RedisLoad.rate(ofStandalone(call), connections, time));
       }
     }
     return table;
@@ -138,7 +138,7 @@ final class RedisPart {
             "longest, ms",
             "MSET, ops/s");
     besideMsets(table, "Redis", ofRedis(RedisCall.SET), ofRedis(RedisCall.MSET));
-    besideMsets(table, "standalone", ofSingleFace(RedisCall.SET), ofSingleFace(RedisCall.MSET));
+    besideMsets(table, "standalone", ofStandalone(RedisCall.SET), ofStandalone(RedisCall.MSET));
     return table;
   }
 
@@ -224,13 +224,13 @@ final class RedisPart {
     return List.of(server(redis, call.keys(), key -> call.request(key).concat(await), 2));
   }
 
-  private List<Server> ofSingleFace(RedisCall call) {
+  private List<Server> ofStandalone(RedisCall call) {
     return Cluster.NODES.stream()
         .map(node -> server(cluster.redis(node, false), call.keys(), call::request, 1))
         .toList();
   }
 
-  private List<Server> ofClusterFace(RedisCall call) {
+  private List<Server> ofClusterMode(RedisCall call) {
     return call.keys().stream()
         .collect(Collectors.groupingBy(cluster.leaders()))
         .entrySet()

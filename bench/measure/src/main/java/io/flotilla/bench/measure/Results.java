@@ -1,21 +1,13 @@
 package io.flotilla.bench.measure;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** The turns of several loads on several stores. */
 record Results(Map<Driver.Trial, Turns> all) {
+  /** A trial that failed has no turns, and its figures are undefined. */
   Turns of(Store store, Load load) {
-    return Objects.requireNonNull(all.get(new Driver.Trial(store, load)));
-  }
-
-  /** How many times the rate of {@code other} a store reached, in two digits. */
-  String times(Store store, Store other, Load load) {
-    double times = of(store, load).rate() / of(other, load).rate();
-    return BigDecimal.valueOf(times).round(new MathContext(2)).toPlainString();
+    return all.getOrDefault(new Driver.Trial(store, load), new Turns());
   }
 
   Table throughput(List<Store> stores, Load put, Load get) {

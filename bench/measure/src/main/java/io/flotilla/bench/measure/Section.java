@@ -10,11 +10,19 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What one part adds to the manual. */
 final class Section {
+  /** The block whose marker has only the part's name. */
+  static final String MAIN = "";
+
+  /** The block for look-up, if the main one is for a buyer. Only it may name an earlier release. */
+  static final String DETAILS = " details";
+
+  /** The block for the README. */
+  static final String HEADLINE = " headline";
+
   private static final int PLOT_HEIGHT = 260;
 
   /** The arguments of {@code bench/run} that write this section. Its marker repeats them. */
@@ -23,9 +31,9 @@ final class Section {
   /** Further options that the figures depend on. */
   private String named = "";
 
-  private final List<String> paragraphs = new ArrayList<>();
+  private final Map<String, List<String>> paragraphs = new LinkedHashMap<>();
   private final Map<String, String> images = new LinkedHashMap<>();
-  private Optional<String> headline = Optional.empty();
+  private String block = MAIN;
 
   Section(String arguments) {
     this.arguments = arguments;
@@ -41,18 +49,18 @@ final class Section {
     named += " " + option;
   }
 
+  /** Chooses the block for what is added next. */
+  void into(String chosen) {
+    block = chosen;
+  }
+
   void add(Table table) {
-    paragraphs.add(table.toString());
+    append(table.toString());
   }
 
   /** Adds a paragraph. Each {@code {}} stands for a value, which is formatted as in a table. */
   void add(String text, Object... values) {
-    paragraphs.add(filled(text, values));
-  }
-
-  /** Sets the sentences for the README. */
-  void headline(String text, Object... values) {
-    headline = Optional.of(filled(text, values));
+    append(filled(text, values));
   }
 
   /** Adds a plot of curves over the same values. */
@@ -64,7 +72,7 @@ final class Section {
     Figure figure = new Figure(title, unit, PLOT_HEIGHT, across, Axis.over(highest * 1.1, 5));
     curves.forEach(figure::curve);
     images.put(file + ".svg", figure.image());
-    paragraphs.add("![" + title + ": " + unit + "](../images/" + file + ".svg)");
+    append("![" + title + ": " + unit + "](../images/" + file + ".svg)");
   }
 
   static Figure.Point point(double x, double y) {
@@ -73,6 +81,15 @@ final class Section {
 
   /** Ends the section with its command, its machine and its versions. */
   void sign(String options, Collection<String> versions, List<String> remarks) {
+    if (paragraphs.containsKey(DETAILS)) {
+      sign(MAIN, options, versions, List.of());
+    }
+    sign(paragraphs.containsKey(DETAILS) ? DETAILS : MAIN, options, versions, remarks);
+  }
+
+  private void sign(
+      String signed, String options, Collection<String> versions, List<String> remarks) {
+    into(signed);
     add(
         "`bench/run {}` measured this on {}, on {}. It used {} and JDK {}.{}",
         arguments + named + options,
@@ -83,20 +100,22 @@ final class Section {
         remarks.stream().map(remark -> "\n" + remark).collect(Collectors.joining()));
   }
 
-  String markdown() {
-    return String.join("\n\n", paragraphs) + "\n";
-  }
-
   /** The texts by the names of their markers. */
   Map<String, String> blocks() {
     Map<String, String> blocks = new LinkedHashMap<>();
-    blocks.put(arguments, markdown());
-    headline.ifPresent(text -> blocks.put(arguments + " headline", text + "\n"));
+    paragraphs.forEach(
+        (name, texts) -> blocks.put(arguments + name, String.join("\n\n", texts) + "\n"));
     return blocks;
   }
 
   Map<String, String> images() {
     return images;
+  }
+
+  /** It is printed at once, so that a later failure does not lose it. */
+  private void append(String paragraph) {
+    System.out.println("\n" + paragraph);
+    paragraphs.computeIfAbsent(block, first -> new ArrayList<>()).add(paragraph);
   }
 
   private static String filled(String text, Object... values) {

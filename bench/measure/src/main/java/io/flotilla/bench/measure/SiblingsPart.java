@@ -31,11 +31,9 @@ final class SiblingsPart {
         Linux.compilerSeconds(apart.servers()),
         Linux.compilerSeconds(together.servers()));
     for (Load load : LOADS) {
-      row(
-          table,
-          load + ", calls a second",
-          results.of(apart, load).rate(),
-          results.of(together, load).rate());
+      Sample two = results.of(apart, load).rates();
+      Sample one = results.of(together, load).rates();
+      table.row(load + ", calls a second", two.median(), one.median(), one.over(two));
     }
     section.add(table);
   }

@@ -40,6 +40,7 @@ final class Site implements AutoCloseable {
   private final Map<Process, Path> processes = new LinkedHashMap<>();
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();
   private final List<AutoCloseable> holders = new ArrayList<>();
+  private final List<Site> children = new ArrayList<>();
   private boolean isClosed;
 
   Site(Path directory, Path logs) {
@@ -77,6 +78,14 @@ final class Site implements AutoCloseable {
     return Files.createDirectories(directory.resolve(name));
   }
 
+  /** A site that ends with this one. A process that ends there fails no wait of another site. */
+  synchronized Site child() {
+    Site child = new Site(directory.resolve("site" + children.size()), logs);
+    child.isClosed = isClosed;
+    children.add(child);
+    return child;
+  }
+
   synchronized <T extends AutoCloseable> T own(T client) {
     clients.push(client);
     return client;
@@ -92,6 +101,13 @@ final class Site implements AutoCloseable {
   synchronized void kill(Process process) throws InterruptedException {
     process.destroyForcibly().waitFor();
     processes.remove(process);
+  }
+
+  /** Asks one of its processes to end, and waits for that. */
+  void stop(Process process) throws InterruptedException {
+    process.destroy();
+    process.waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
+    kill(process);
   }
 
   /** Starts a process whose output goes to the log {@code name}. */
@@ -133,6 +149,8 @@ final class Site implements AutoCloseable {
 
   /** Ends everything and deletes the directory. The site can be used again. */
   synchronized void clear() {
+    children.forEach(isClosed ? Site::close : Site::clear);
+    children.clear();
     while (!clients.isEmpty()) {
       attempt(clients.pop());
     }

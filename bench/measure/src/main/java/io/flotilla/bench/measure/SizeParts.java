@@ -1,6 +1,5 @@
 package io.flotilla.bench.measure;
 
-import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.page.Axis;
 import io.flotilla.bench.page.Figure;
 import java.util.ArrayList;
@@ -36,10 +35,8 @@ final class SizeParts {
     cluster.spreadLeaders();
   }
 
-  static void data(Lab lab, Section section) throws Exception {
+  static void values(Lab lab, Section section) throws Exception {
     warm(lab);
-    Step keys = count -> Load.PUT_MANY.over(count, LoadConfig.VALUE_BYTES_DEFAULT);
-    series(lab, section, "keys", List.of(100_000, 1_000_000), keys);
     Step values = bytes -> Load.PUT_MANY.over(lab.sized(LARGE_VALUES), bytes);
     series(lab, section, "value bytes", List.of(1 << 10, 8 << 10, 64 << 10), values);
   }
@@ -68,12 +65,8 @@ final class SizeParts {
       gets.add(Section.point(size, get.serverMicros()));
     }
     section.add(table);
-    // Two points make no curve.
-    if (sizes.size() > 2) {
-      Axis across = Axis.through(sizes.stream().map(Integer::doubleValue).toList());
-      Map<String, List<Figure.Point>> curves = new TreeMap<>(Map.of("put", puts, "get", gets));
-      section.plot(
-          name.replace(' ', '-'), "By " + name, "server CPU of a call, µs", across, curves);
-    }
+    Axis across = Axis.through(sizes.stream().map(Integer::doubleValue).toList());
+    Map<String, List<Figure.Point>> curves = new TreeMap<>(Map.of("put", puts, "get", gets));
+    section.plot(name.replace(' ', '-'), "By " + name, "server CPU of a call, µs", across, curves);
   }
 }

@@ -91,7 +91,7 @@ final class TopPart {
           }
         };
     List<Driver.Event> events = List.of(() -> Thread.sleep(time.toMillis()), top);
-    List<Turns> turns = List.of(new Turns(new ArrayList<>()), new Turns(new ArrayList<>()));
+    List<Turns> turns = List.of(new Turns(), new Turns());
     lab.driver.warm(store, List.of(Load.PUT_MANY));
     // The first samples make the server compile the path of a put again.
     lab.driver.during(top, store, Load.PUT_MANY);
@@ -107,7 +107,7 @@ final class TopPart {
       table.row(
           which == 0 ? "does not run" : "runs",
           each.rate(),
-          each.rate() / turns.get(0).rate(),
+          which == 0 ? "" : each.rates().over(turns.get(0).rates()),
           each.serverMicros());
     }
     return table;

@@ -13,7 +13,7 @@ final class TransactionsPart {
 
   static void measure(Lab lab, Section section) throws Exception {
     Store ours = lab.cluster().store;
-    Store etcd = Peers.etcd(lab, 1);
+    Store etcd = Peers.etcd(lab, lab.site(), 1);
     Load transfer = Load.of(Workload.TRANSFER, OUTSTANDING).over(ACCOUNTS, 0);
     List<Load> loads =
         Stream.of(Workload.PUT, Workload.TXN_LOCAL, Workload.TXN_CROSS)
@@ -23,15 +23,15 @@ final class TransactionsPart {
     trials.addAll(Driver.trials(List.of(ours, etcd), List.of(transfer)));
     Results results = lab.driver.compare(trials);
 
-    double putMillis = results.of(ours, Load.PUT_ONE).p50Millis();
-    double putRate = results.of(ours, Load.of(Workload.PUT, OUTSTANDING)).rate();
+    Sample putMillis = results.of(ours, Load.PUT_ONE).p50s();
+    Sample putRate = results.of(ours, Load.of(Workload.PUT, OUTSTANDING)).rates();
     Table costs =
         new Table("two keys in", "latency, in puts", "transactions a second", "cost, in puts");
     for (Workload workload : List.of(Workload.TXN_LOCAL, Workload.TXN_CROSS)) {
-      double rate = results.of(ours, Load.of(workload, OUTSTANDING)).rate();
-      double millis = results.of(ours, Load.of(workload, 1)).p50Millis();
+      Sample rate = results.of(ours, Load.of(workload, OUTSTANDING)).rates();
+      Sample millis = results.of(ours, Load.of(workload, 1)).p50s();
       String where = workload == Workload.TXN_LOCAL ? "one group" : "two groups";
-      costs.row(where, millis / putMillis, rate, putRate / rate);
+      costs.row(where, millis.over(putMillis), rate.median(), putRate.over(rate));
     }
     section.add(costs);
 

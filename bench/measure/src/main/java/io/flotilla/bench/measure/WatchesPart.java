@@ -55,9 +55,10 @@ final class WatchesPart {
     Table table =
         new Table("watch of", "p50, ms", "times a put's p50", "p99, ms", "times a put's p99");
     for (Store store : stores.subList(1, stores.size())) {
-      double p50 = results.of(store, PUT).p50Millis();
-      double p99 = results.of(store, PUT).p99Millis();
-      table.row(store.name(), p50, p50 / put.p50Millis(), p99, p99 / put.p99Millis());
+      Sample p50 = results.of(store, PUT).p50s();
+      Sample p99 = results.of(store, PUT).p99s();
+      table.row(
+          store.name(), p50.median(), p50.over(put.p50s()), p99.median(), p99.over(put.p99s()));
     }
     section.add(table);
   }

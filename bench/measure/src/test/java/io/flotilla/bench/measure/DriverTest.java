@@ -49,6 +49,18 @@ final class DriverTest {
   }
 
   @Test
+  void aStoreThatFailsInASurveyLosesOnlyItsOwnFigures() {
+    Store broken = store("a", call -> true);
+    Store sound = store("b", call -> false);
+    Driver once = new Driver(1, 0.05);
+    Results results = once.survey(Driver.trials(List.of(broken, sound), List.of(GETS)), 1, 1);
+    assertThat(results.of(sound, GETS).rate()).isPositive();
+    assertThat(Text.of(results.of(broken, GETS).rate())).isEqualTo("n/a");
+    assertThat(once.hasGaps()).isTrue();
+    assertThat(once.takeRemarks()).contains("The warm-up of a failed.");
+  }
+
+  @Test
   void aFailedEventFailsTheLoadBesideIt() {
     Driver.Event event =
         () -> {

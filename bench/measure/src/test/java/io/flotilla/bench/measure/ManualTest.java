@@ -54,7 +54,9 @@ final class ManualTest {
 
   @Test
   void everyPartAndHeadlineHasItsPlaceInTheManual() throws IOException {
-    List<String> names = new ArrayList<>(List.of("peers headline", "clients headline"));
+    List<String> names = new ArrayList<>(List.of("millions headline", "scale-out headline"));
+    Stream.of("millions", "bulk", "scale-out", "start")
+        .forEach(p -> names.add(p + Section.DETAILS));
     Stream.of(Part.values()).forEach(p -> names.add(p == Part.FLEET ? "fleet --nodes 30" : "" + p));
     for (String name : names) {
       new Manual(CHECKOUT, temp).write(section(name, "the result of " + name + "."));
@@ -65,6 +67,20 @@ final class ManualTest {
       pages.append(Files.readString(temp.resolve(page)));
     }
     assertThat(names).allMatch(name -> pages.indexOf("the result of " + name + ".") >= 0);
+  }
+
+  /** A remark may name an earlier release, which is nothing for a buyer's page. */
+  @Test
+  void remarksGoToTheDetailsAndTheReadmeIsNotSigned() {
+    Section section = section("a", "for a buyer");
+    section.into(Section.DETAILS);
+    section.add("for look-up");
+    section.into(Section.HEADLINE);
+    section.add("short");
+    section.sign("", List.of("etcd"), List.of("Release 1 failed."));
+    assertThat(section.blocks().get("a")).contains("`bench/run a`").doesNotContain("Release 1");
+    assertThat(section.blocks().get("a details")).contains("`bench/run a`", "Release 1 failed.");
+    assertThat(section.blocks()).containsEntry("a headline", "short\n");
   }
 
   /** A second copy of a block, or one on another page, would keep its old figures. */

@@ -18,7 +18,12 @@ final class MeasureTest {
   @Test
   void wrongUsageStartsNothing() {
     for (String words :
-        List.of("nonsense", "tls --rounds 0", "fleet --nodes 31", "release --previous " + root)) {
+        List.of(
+            "nonsense",
+            "tls --rounds 0",
+            "fleet --nodes 31",
+            "bulk --keys 9",
+            "release --previous " + root)) {
       assertThat(new Measure(root).run(words.split(" "))).as(words).isEqualTo(2);
     }
     assertThat(root).isEmptyDirectory();
@@ -38,7 +43,7 @@ final class MeasureTest {
         command, "#!/bin/sh\necho flotilla 9.9.9; echo $1 >>" + root.resolve("calls") + "\n");
     assertThat(command.toFile().setExecutable(true)).isTrue();
 
-    assertThat(new Measure(root).run("start", "space")).isEqualTo(1);
+    assertThat(new Measure(root).run("tls", "space")).isEqualTo(1);
 
     assertThat(Files.readAllLines(root.resolve("calls")))
         .filteredOn("playground"::equals)

@@ -1,0 +1,240 @@
+package io.flotilla.bench.measure;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.bench.load.LoadConfig;
+import io.flotilla.bench.load.Target;
+import io.flotilla.bench.load.Workload;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Flotilla as it is shipped and other stores, first with few keys and then with millions. */
+final class MillionsPart {
+  static final int KEYS_DEFAULT = 3_000_000;
+  static final int KEYS_MIN = 30_000;
+  static final int KEYS_MAX = 50_000_000;
+
+  private static final int FIRST_WARM_SECONDS_MAX = 45;
+  private static final int WARM_SECONDS_MAX = 15;
+  private static final double TURN_SECONDS = 1.5;
+
+  /** Long enough to include a share of checkpoints and merges. */
+  private static final double PUT_TURN_SECONDS = 8;
+
+  private static final int SCANS_OUTSTANDING = 16;
+
+  private final Lab lab;
+  private final Load put;
+  private final Load get;
+  private final Load scan;
+  private final Load prefix;
+  private final Store ours;
+
+  /** The stores that a user chooses among. An earlier release is none of them. */
+  private final List<Store> choices = new ArrayList<>();
+
+  private final Map<Store, Site> sites = new LinkedHashMap<>();
+  private final Map<Store, Filling> fillings = new LinkedHashMap<>();
+  private final Results results = new Results(new HashMap<>());
+
+  /** A client whose get reads the ten keys that differ from its key only in the last digit. */
+  private record Prefixes(Target client) implements Target {
+    private static final int ROWS_MAX = 100;
+
+    @Override
+    public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+      return client
+          .scan(key.substring(0, key.size() - 1), ROWS_MAX)
+          .thenApply(rows -> Optional.empty());
+    }
+
+    @Override
+    public CompletableFuture<Void> put(ByteString key, ByteString value) {
+      return client.put(key, value);
+    }
+  }
+
+  private MillionsPart(Lab lab) throws Exception {
+    this.lab = lab;
+    put = large(Load.PUT_MANY);
+    get = large(Load.GET_MANY);
+    scan = large(Load.of(Workload.E, SCANS_OUTSTANDING));
+    prefix = large(Load.of(Workload.GET, SCANS_OUTSTANDING));
+    Servers servers = lab.large(lab.release);
+    ours = servers.store();
+    sites.put(ours, servers.site);
+  }
+
+  static void measure(Lab lab, Section section) throws Exception {
+    lab.signKeys(section);
+    new MillionsPart(lab).measure(section);
+  }
+
+  private void measure(Section section) throws Exception {
+    Driver driver = lab.driver;
+    Site rheaKv = lab.site().child();
+    Site etcd = lab.site().child();
+    driver.attempt(
+        "The start of RheaKV",
+        () ->
+            sites.put(
+                Peers.rheaKv(lab, rheaKv, Peers.build(lab, "peers"), Servers.HEAP_MIB), rheaKv));
+    driver.attempt("The start of etcd", () -> sites.put(Peers.etcd(lab, etcd, 1), etcd));
+    choices.addAll(sites.keySet());
+    for (Store store : choices) {
+      driver.attempt(
+          "The small load of " + store.name(), () -> driver.preload(store, Load.PUT_MANY));
+    }
+    survey(choices, List.of(Load.PUT_MANY, Load.GET_MANY), FIRST_WARM_SECONDS_MAX, TURN_SECONDS);
+
+    for (Release release : lab.earlier()) {
+      driver.attempt(
+          "The start of the previous release",
+          () -> sites.put(lab.large(release).store(), lab.large(release).site));
+    }
+    sites.forEach(
+        (store, site) ->
+            driver.attempt(
+                "The load of " + store.name(),
+                () -> fillings.put(store, Filling.of(lab, site, store))));
+    List<Store> loaded = List.copyOf(fillings.keySet());
+    survey(loaded, List.of(put), PUT_TURN_SECONDS, PUT_TURN_SECONDS);
+    survey(loaded, List.of(get), WARM_SECONDS_MAX, TURN_SECONDS);
+    section.into(Section.HEADLINE);
+    section.add(rates());
+
+    // Our client of RheaKV has no scans.
+    rheaKv.clear();
+    List<Store> ordered =
+        loaded.stream().filter(store -> !rheaKv.equals(sites.get(store))).toList();
+    survey(ordered, List.of(scan), WARM_SECONDS_MAX, TURN_SECONDS);
+    List<Store> byPrefix = ordered.stream().map(MillionsPart::byPrefix).toList();
+    survey(byPrefix, List.of(prefix), WARM_SECONDS_MAX / 2.0, TURN_SECONDS);
+
+    section.into(Section.MAIN);
+    section.add(rates());
+    section.add("With {} keys, a call and the data cost this much:", lab.keys);
+    section.add(costs());
+    section.add(
+        "These are Flotilla's costs, compared with those in its store of {} keys:", Load.KEYS);
+    section.add(againstSmall());
+    section.into(Section.DETAILS);
+    section.add(calls(loaded, ordered));
+    Table table = new Table("store", "keys loaded a second", "on disk, MB", "written, MB");
+    fillings.forEach(
+        (store, each) ->
+            table.row(store.name(), each.rate(), each.diskMegabytes(), each.writtenMegabytes()));
+    section.add(table);
+  }
+
+  private void survey(List<Store> stores, List<Load> loads, double warmSeconds, double seconds) {
+    results
+        .all()
+        .putAll(lab.driver.survey(Driver.trials(stores, loads), warmSeconds, seconds).all());
+  }
+
+  private Table rates() {
+    String many = ", " + Text.of(lab.keys) + " keys";
+    String few = ", " + Text.of(Load.KEYS) + " keys";
+    Table table = new Table("calls a second", "put" + many, "get" + many, "put" + few, "get" + few);
+    for (Store store : choices) {
+      table.row(
+          store.name(),
+          results.of(store, put).rate(),
+          results.of(store, get).rate(),
+          results.of(store, Load.PUT_MANY).rate(),
+          results.of(store, Load.GET_MANY).rate());
+    }
+    return table;
+  }
+
+  private Table costs() {
+    Table table =
+        new Table(
+            "store",
+            "put p99, ms",
+            "get p99, ms",
+            "server CPU of a put, µs",
+            "of a get, µs",
+            "on disk, MB",
+            "written, MB");
+    for (Store store : choices) {
+      Turns puts = results.of(store, put);
+      Turns gets = results.of(store, get);
+      Filling filling = fillings.getOrDefault(store, Filling.FAILED);
+      table.row(
+          store.name(),
+          puts.p99Millis(),
+          gets.p99Millis(),
+          puts.serverMicros(),
+          gets.serverMicros(),
+          filling.diskMegabytes(),
+          filling.writtenMegabytes());
+    }
+    return table;
+  }
+
+  private Table againstSmall() {
+    Table table =
+        new Table("call", "calls a second", "server CPU, µs", "times the CPU of", "ratio");
+    Turns smallPut = results.of(ours, Load.PUT_MANY);
+    Turns smallGet = results.of(ours, Load.GET_MANY);
+    addCost(table, "put", results.of(ours, put), "a put", smallPut);
+    addCost(table, "get", results.of(ours, get), "a get", smallGet);
+    addCost(table, "short scan", results.of(ours, scan), "a get", smallGet);
+    addCost(table, "prefix of 10 rows", results.of(byPrefix(ours), prefix), "a get", smallGet);
+    return table;
+  }
+
+  private static void addCost(Table table, String call, Turns large, String unit, Turns small) {
+    table.row(
+        call,
+        large.rate(),
+        large.serverMicros(),
+        unit + ", " + Text.of(small.serverMicros()) + " µs",
+        large.serverCpu().over(small.serverCpu()));
+  }
+
+  private Table calls(List<Store> loaded, List<Store> ordered) {
+    Table table =
+        new Table(
+            "call",
+            "store",
+            "calls a second",
+            "lowest",
+            "highest",
+            "server CPU, µs",
+            "Flotilla, times that rate");
+    loaded.forEach(store -> addCall(table, "put", put, store, ours));
+    loaded.forEach(store -> addCall(table, "get", get, store, ours));
+    ordered.forEach(store -> addCall(table, "short scan", scan, store, ours));
+    ordered.forEach(
+        store -> addCall(table, "prefix of 10 rows", prefix, byPrefix(store), byPrefix(ours)));
+    return table;
+  }
+
+  private void addCall(Table table, String call, Load load, Store store, Store flotilla) {
+    Turns turns = results.of(store, load);
+    Sample rates = turns.rates();
+    table.row(
+        call,
+        store.name(),
+        rates.median(),
+        rates.lowest(),
+        rates.highest(),
+        turns.serverMicros(),
+        store.equals(flotilla) ? "" : results.of(flotilla, load).rates().over(rates));
+  }
+
+  private Load large(Load load) {
+    return load.over(lab.keys, LoadConfig.VALUE_BYTES_DEFAULT);
+  }
+
+  private static Store byPrefix(Store store) {
+    return store.through(store.name(), new Prefixes(store.clients().get(0)));
+  }
+}
