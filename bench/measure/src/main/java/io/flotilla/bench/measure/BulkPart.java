@@ -58,9 +58,12 @@ final class BulkPart {
     for (int round = 0; round < lab.rounds; round++) {
       inTurns(parts, "count", BulkPart::count);
     }
-    inTurns(parts, "backup or restore", BulkPart::backUpAndRestore);
+    inTurns(parts, "backup", BulkPart::backUp);
     inTurns(parts, "range delete", BulkPart::delete);
     inTurns(parts, "expiry", BulkPart::expire);
+    // The new servers need the memory.
+    parts.forEach(part -> part.servers.site.clear());
+    inTurns(parts, "restore", BulkPart::restore);
 
     BulkPart ours = parts.get(0);
     Table times = new Table("work", "seconds");
@@ -106,13 +109,15 @@ final class BulkPart {
     }
   }
 
-  private void backUpAndRestore() throws Exception {
+  private void backUp() throws Exception {
+    backups.add(command(servers, "backup"));
+  }
+
+  private void restore() throws Exception {
     Site site = lab.site().child();
     try {
-      String backup = site.directory("backup").toString();
-      backups.add(command(servers, "backup", backup));
       Servers empty = new Servers(site, servers.name + " restored", servers.release);
-      double seconds = command(empty, "restore", backup);
+      double seconds = command(empty, "restore");
       long restored = empty.client.count(Range.all()).join();
       if (restored != counted) {
         throw new IOException("the restore gave " + restored + " of " + counted + " keys");
@@ -123,17 +128,17 @@ final class BulkPart {
     }
   }
 
-  private double command(Servers cluster, String verb, String backup) throws Exception {
+  private double command(Servers cluster, String verb) throws Exception {
+    String name = servers.name.replace(' ', '-');
     String[] words = {
       "" + cluster.release.command(),
       "ctl",
       verb,
-      backup,
+      "" + lab.site().directory("backup-" + name),
       "--timeout=60s",
       "--endpoints=" + String.join(",", cluster.endpoints())
     };
-    String log = servers.name.replace(' ', '-') + "-" + verb;
-    return said(verb, Driver.secondsOf(() -> cluster.site.run(log, words)));
+    return said(verb, Driver.secondsOf(() -> cluster.site.run(name + "-" + verb, words)));
   }
 
   /** The last third of the keys goes, because the writer uses the first ones. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /** A new control group of Linux, version 1 or 2, which limits the memory or the CPU of a server. */
 final class ControlGroup implements AutoCloseable {
@@ -30,7 +31,7 @@ final class ControlGroup implements AutoCloseable {
       Path top = isVersion2 ? mount : mount.resolve(controller);
       Path parent = top.resolve(own(root, isVersion2 ? "" : controller));
       while (!parent.equals(top) && !canHold(parent, controller)) {
-        parent = parent.getParent();
+        parent = Objects.requireNonNull(parent.getParent());
       }
       if (!canHold(parent, controller)) {
         throw new IOException("no group above this process offers it");

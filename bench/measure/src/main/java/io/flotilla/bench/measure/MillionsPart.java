@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,9 +34,8 @@ final class MillionsPart {
   private final Store ours;
 
   /** The stores that a user chooses among. An earlier release is none of them. */
-  private final List<Store> choices = new ArrayList<>();
-
   private final Map<Store, Site> sites = new LinkedHashMap<>();
+
   private final Map<Store, Filling> fillings = new LinkedHashMap<>();
   private final Results results = new Results(new HashMap<>());
 
@@ -84,37 +82,22 @@ final class MillionsPart {
             sites.put(
                 Peers.rheaKv(lab, rheaKv, Peers.build(lab, "peers"), Servers.HEAP_MIB), rheaKv));
     driver.attempt("The start of etcd", () -> sites.put(Peers.etcd(lab, etcd, 1), etcd));
-    choices.addAll(sites.keySet());
-    for (Store store : choices) {
+    List<Store> stores = List.copyOf(sites.keySet());
+    for (Store store : stores) {
       driver.attempt(
           "The small load of " + store.name(), () -> driver.preload(store, Load.PUT_MANY));
     }
-    survey(choices, List.of(Load.PUT_MANY, Load.GET_MANY), FIRST_WARM_SECONDS_MAX, TURN_SECONDS);
-
-    for (Release release : lab.earlier()) {
-      driver.attempt(
-          "The start of the previous release",
-          () -> sites.put(lab.large(release).store(), lab.large(release).site));
-    }
+    List<Driver.Trial> small = Driver.trials(stores, List.of(Load.PUT_MANY, Load.GET_MANY));
+    results.all().putAll(driver.survey(small, FIRST_WARM_SECONDS_MAX, TURN_SECONDS).all());
     sites.forEach(
-        (store, site) ->
-            driver.attempt(
-                "The load of " + store.name(),
-                () -> fillings.put(store, Filling.of(lab, site, store))));
-    List<Store> loaded = List.copyOf(fillings.keySet());
-    survey(loaded, List.of(put), PUT_TURN_SECONDS, PUT_TURN_SECONDS);
-    survey(loaded, List.of(get), WARM_SECONDS_MAX, TURN_SECONDS);
+        (store, site) -> driver.attempt("The load of " + store.name(), () -> fill(store, site)));
+    results.all().putAll(compare(List.copyOf(fillings.keySet())).all());
+    // The memory does not hold the previous release beside them.
+    rheaKv.clear();
+    etcd.clear();
+
     section.into(Section.HEADLINE);
     section.add(rates());
-
-    // Our client of RheaKV has no scans.
-    rheaKv.clear();
-    List<Store> ordered =
-        loaded.stream().filter(store -> !rheaKv.equals(sites.get(store))).toList();
-    survey(ordered, List.of(scan), WARM_SECONDS_MAX, TURN_SECONDS);
-    List<Store> byPrefix = ordered.stream().map(MillionsPart::byPrefix).toList();
-    survey(byPrefix, List.of(prefix), WARM_SECONDS_MAX / 2.0, TURN_SECONDS);
-
     section.into(Section.MAIN);
     section.add(rates());
     section.add("With {} keys, a call and the data cost this much:", lab.keys);
@@ -123,7 +106,10 @@ final class MillionsPart {
         "These are Flotilla's costs, compared with those in its store of {} keys:", Load.KEYS);
     section.add(againstSmall());
     section.into(Section.DETAILS);
-    section.add(calls(loaded, ordered));
+    section.add(calls(results, List.copyOf(fillings.keySet())));
+    for (Release release : lab.earlier()) {
+      driver.attempt("The previous release", () -> besidePrevious(section, lab.large(release)));
+    }
     Table table = new Table("store", "keys loaded a second", "on disk, MB", "written, MB");
     fillings.forEach(
         (store, each) ->
@@ -131,17 +117,44 @@ final class MillionsPart {
     section.add(table);
   }
 
-  private void survey(List<Store> stores, List<Load> loads, double warmSeconds, double seconds) {
-    results
-        .all()
-        .putAll(lab.driver.survey(Driver.trials(stores, loads), warmSeconds, seconds).all());
+  private void besidePrevious(Section section, Servers previous) throws Exception {
+    fill(previous.store(), previous.site);
+    List<Store> both = List.of(ours, previous.store());
+    section.add(calls(compare(both), both));
+  }
+
+  private void fill(Store store, Site site) throws Exception {
+    fillings.put(store, Filling.of(lab, site, store));
+  }
+
+  /** Lets loaded stores take turns with each kind of call. */
+  private Results compare(List<Store> stores) {
+    Results all = new Results(new HashMap<>());
+    List<Store> byPrefix = ordered(stores).stream().map(MillionsPart::byPrefix).toList();
+    all.all().putAll(survey(stores, put, PUT_TURN_SECONDS, PUT_TURN_SECONDS));
+    all.all().putAll(survey(stores, get, WARM_SECONDS_MAX, TURN_SECONDS));
+    all.all().putAll(survey(ordered(stores), scan, WARM_SECONDS_MAX, TURN_SECONDS));
+    all.all().putAll(survey(byPrefix, prefix, WARM_SECONDS_MAX / 2.0, TURN_SECONDS));
+    return all;
+  }
+
+  private Map<Driver.Trial, Turns> survey(
+      List<Store> stores, Load load, double warmSeconds, double seconds) {
+    return lab.driver.survey(Driver.trials(stores, List.of(load)), warmSeconds, seconds).all();
+  }
+
+  /** An isolated client, such as that of RheaKV, has no scans. */
+  private static List<Store> ordered(List<Store> stores) {
+    return stores.stream()
+        .filter(store -> !(store.clients().get(0) instanceof IsolatedClient))
+        .toList();
   }
 
   private Table rates() {
     String many = ", " + Text.of(lab.keys) + " keys";
     String few = ", " + Text.of(Load.KEYS) + " keys";
     Table table = new Table("calls a second", "put" + many, "get" + many, "put" + few, "get" + few);
-    for (Store store : choices) {
+    for (Store store : sites.keySet()) {
       table.row(
           store.name(),
           results.of(store, put).rate(),
@@ -162,7 +175,7 @@ final class MillionsPart {
             "of a get, µs",
             "on disk, MB",
             "written, MB");
-    for (Store store : choices) {
+    for (Store store : sites.keySet()) {
       Turns puts = results.of(store, put);
       Turns gets = results.of(store, get);
       Filling filling = fillings.getOrDefault(store, Filling.FAILED);
@@ -199,7 +212,7 @@ final class MillionsPart {
         large.serverCpu().over(small.serverCpu()));
   }
 
-  private Table calls(List<Store> loaded, List<Store> ordered) {
+  private Table calls(Results from, List<Store> stores) {
     Table table =
         new Table(
             "call",
@@ -209,16 +222,18 @@ final class MillionsPart {
             "highest",
             "server CPU, µs",
             "Flotilla, times that rate");
-    loaded.forEach(store -> addCall(table, "put", put, store, ours));
-    loaded.forEach(store -> addCall(table, "get", get, store, ours));
-    ordered.forEach(store -> addCall(table, "short scan", scan, store, ours));
-    ordered.forEach(
-        store -> addCall(table, "prefix of 10 rows", prefix, byPrefix(store), byPrefix(ours)));
+    stores.forEach(store -> addCall(table, "put", from, put, store, ours));
+    stores.forEach(store -> addCall(table, "get", from, get, store, ours));
+    ordered(stores).forEach(store -> addCall(table, "short scan", from, scan, store, ours));
+    for (Store store : ordered(stores)) {
+      addCall(table, "prefix of 10 rows", from, prefix, byPrefix(store), byPrefix(ours));
+    }
     return table;
   }
 
-  private void addCall(Table table, String call, Load load, Store store, Store flotilla) {
-    Turns turns = results.of(store, load);
+  private static void addCall(
+      Table table, String call, Results from, Load load, Store store, Store flotilla) {
+    Turns turns = from.of(store, load);
     Sample rates = turns.rates();
     table.row(
         call,
@@ -227,7 +242,7 @@ final class MillionsPart {
         rates.lowest(),
         rates.highest(),
         turns.serverMicros(),
-        store.equals(flotilla) ? "" : results.of(flotilla, load).rates().over(rates));
+        store.equals(flotilla) ? "" : from.of(flotilla, load).rates().over(rates));
   }
 
   private Load large(Load load) {

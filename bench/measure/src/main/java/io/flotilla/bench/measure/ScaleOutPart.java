@@ -71,6 +71,8 @@ final class ScaleOutPart {
     lab.driver.preload(servers.store(), Load.PUT_MANY);
     measureSize(servers.store());
     double rate = sizes.get(0).puts().rate() / 2;
+    // A paced load takes the code down other paths than a full one.
+    lab.driver.steady(servers.store(), Load.PUT_MANY, rate, WARM_TURN_SECONDS);
     Turns calm = new Turns();
     for (int round = 0; round < lab.rounds; round++) {
       calm.reports()
