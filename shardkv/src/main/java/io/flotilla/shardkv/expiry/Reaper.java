@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * Owned by the loop.
  */
 public final class Reaper {
-  private static final int ROWS_PER_ENTRY = 32;
+  private static final int ROWS_PER_ENTRY = 128;
   private static final int SHARDS_PER_ENTRY = 256;
 
   /** Clients' commands run alone during this pause between two entries. */
@@ -41,6 +41,7 @@ public final class Reaper {
   private final RaftGroup<KvResult> raft;
   private final KvMachine machine;
   private final GroupClock clock;
+  private final ReapTurns turns;
   private final Meter meter;
   private final ArrayDeque<Integer> pass = new ArrayDeque<>();
   private final Alarm timer;
@@ -56,10 +57,16 @@ public final class Reaper {
   private int credit;
 
   public Reaper(
-      EventLoop loop, RaftGroup<KvResult> raft, KvMachine machine, GroupClock clock, Meter meter) {
+      EventLoop loop,
+      RaftGroup<KvResult> raft,
+      KvMachine machine,
+      GroupClock clock,
+      ReapTurns turns,
+      Meter meter) {
     this.raft = raft;
     this.machine = machine;
     this.clock = clock;
+    this.turns = turns;
     this.meter = meter;
     this.timer = new Alarm(loop, this::step);
     machine.listeners().onShard((shard, before, after) -> wake());
@@ -94,6 +101,9 @@ public final class Reaper {
       return true;
     }
     wantedUpTo = Math.max(wantedUpTo, millis);
+    if (timer.isSet() && !pass.isEmpty()) {
+      stepIn(0); // It waits for its turn.
+    }
     wake();
     return false;
   }
@@ -186,12 +196,15 @@ public final class Reaper {
       if (pass.isEmpty()) {
         reapedUpTo = passTime;
       }
-      long pause = pass.isEmpty() ? REST_MILLIS : PAUSE_MILLIS;
-      stepIn(wantedUpTo > reapedUpTo ? 0 : pause);
+      stepIn(wantedUpTo > reapedUpTo ? 0 : pauseMillis());
       wantedUpTo = pass.isEmpty() ? 0 : wantedUpTo;
     } else {
       stepIn(REST_MILLIS);
     }
+  }
+
+  private long pauseMillis() {
+    return pass.isEmpty() ? REST_MILLIS : Math.max(PAUSE_MILLIS, turns.take());
   }
 
   /** Removals fill the change log of an export. They stop before clients' writes are slowed. */

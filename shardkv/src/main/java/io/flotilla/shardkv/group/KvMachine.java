@@ -111,7 +111,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   @Override
   public boolean prefetch(List<Entry> commands, Runnable then) {
     return guard.damage().isEmpty()
-        && new Prefetch(states, rules.runs(), store, queue, then).begin(commands);
+        && new Prefetch(states, rules.runs(), store, queue, then).begin(commands, this::isOpen);
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Loads rows from files before commands are applied: the key and session rows of client operations,
@@ -33,8 +34,12 @@ final class Prefetch {
   private final Runnable then;
   private final ArrayList<RowKey> rows = new ArrayList<>();
 
-  /** The rows that plain puts, a restore or a mirror replace. Their values are not needed. */
+  /**
+   * The rows that plain puts, reaps, a restore or a mirror replace. Their values are not needed.
+   */
   private final ArrayList<RowKey> replaced = new ArrayList<>();
+
+  private final List<KvCommand.Reap> reaps = new ArrayList<>(0);
 
   /** Pending read-aheads, plus one for the row fetch. */
   private int missing = 1;
@@ -52,7 +57,7 @@ final class Prefetch {
   }
 
   /** Starts the reads for {@code commands}; false if there is nothing to wait for. */
-  boolean begin(List<Entry> commands) {
+  boolean begin(List<Entry> commands, BooleanSupplier isOpen) {
     // Decoding has its own loop, so that the cache misses on the shards' states overlap.
     List<KvCommand> decoded = new ArrayList<>(commands.size());
     for (Entry command : commands) {
@@ -63,7 +68,23 @@ final class Prefetch {
     for (KvCommand command : decoded) {
       need(command.bare());
     }
-    return fetchRows();
+    return reaps.isEmpty() ? fetchRows() : fetchRowsWithDue(isOpen);
+  }
+
+  /** Only the expiry index knows the rows of a reap, so it is read first. */
+  private boolean fetchRowsWithDue(BooleanSupplier isOpen) {
+    Runnable fetch =
+        () -> {
+          if (!isOpen.getAsBoolean() || !store.fetch(rows, replaced, this::arrived)) {
+            arrived();
+          }
+        };
+    // This keeps a fetch that ends at once from calling back.
+    missing++;
+    if (!store.readAhead(RowWalks.ofDue(reaps, states, replaced), fetch)) {
+      fetch.run();
+    }
+    return --missing > 0;
   }
 
   /** The same for the keys and ranges that a transaction only looks at. */
@@ -101,6 +122,8 @@ final class Prefetch {
       Namespace namespace = states.get(step.shard()).namespace(step.shard());
       rows.add(new RowKey(namespace, RowKind.SESSION, SessionRows.key(step.id().session())));
       need(step.shard(), step.range(), step.rowsMax() + 1);
+    } else if (command instanceof KvCommand.Reap reap) {
+      reaps.add(reap);
     } else if (command instanceof KvCommand.Piece piece) {
       int shard = piece.stamp().shard();
       Namespace namespace = states.get(shard).namespace(shard);

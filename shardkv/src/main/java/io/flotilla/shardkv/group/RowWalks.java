@@ -12,11 +12,12 @@ import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
-import io.flotilla.shardkv.store.row.RowSource;
-import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The scans that commands perform when applied, so that the files can be read ahead. Pure over
@@ -35,9 +36,6 @@ final class RowWalks {
     } else if (command instanceof KvCommand.Activate activate) {
       List<Integer> shards = activate.stamps().stream().map(Stamp::shard).toList();
       return Optional.of(sweep(shards, states, states.expireBefore()));
-    } else if (command instanceof KvCommand.Reap reap) {
-      ShardStates now = states.copy();
-      return Optional.of(files -> readDue(reap, now, files));
     } else if (command instanceof KvCommand.End end) {
       return Optional.of(sweep(List.of(end.stamp().shard()), states, states.expireBefore()));
     }
@@ -56,30 +54,36 @@ final class RowWalks {
   }
 
   /**
-   * A row and its index entry are written together, so the index in files names the rows in files.
+   * Adds the rows in files that {@code reaps} will remove. A row and its index entry are written
+   * together, so the index in files names the rows in files.
    */
-  private static void readDue(KvCommand.Reap reap, ShardStates states, RowSource files)
-      throws StoreDamage {
-    int left = reap.rowsMax();
-    for (int shard : reap.shards()) {
-      Namespace namespace = states.get(shard).namespace(shard);
-      RowCursor index =
-          ExpiryIndex.from(files, namespace, states.get(shard).tally().time().nextDue());
-      while (left-- > 0 && index.next()) {
-        ExpiryIndex.Due due = ExpiryIndex.Due.at(index);
-        if (due.time() > reap.now()) {
-          break;
+  static KvStore.AheadReader ofDue(
+      List<KvCommand.Reap> reaps, ShardStates current, List<RowKey> found) {
+    ShardStates states = current.copy();
+    // Each reap goes on where the one before it has stopped.
+    Set<Integer> shards = new LinkedHashSet<>();
+    reaps.forEach(reap -> shards.addAll(reap.shards()));
+    long now = reaps.get(reaps.size() - 1).now();
+    long max = reaps.stream().mapToLong(KvCommand.Reap::rowsMax).sum();
+    return files -> {
+      long left = Math.min(max, Limits.REAP_ROWS_MAX);
+      for (int shard : shards) {
+        Namespace namespace = states.get(shard).namespace(shard);
+        RowCursor index =
+            ExpiryIndex.from(files, namespace, states.get(shard).tally().time().nextDue());
+        while (left-- > 0 && index.next()) {
+          ExpiryIndex.Due due = ExpiryIndex.Due.at(index);
+          if (due.time() > now) {
+            break;
+          }
+          List<ByteString> keys =
+              due.lease() == 0
+                  ? List.of(due.key())
+                  : ExpiryIndex.keysOf(files, namespace, due.lease());
+          keys.forEach(key -> found.add(new RowKey(namespace, RowKind.DATA, key)));
+          left -= Math.max(0, keys.size() - 1);
         }
-        List<ByteString> keys =
-            due.lease() == 0
-                ? List.of(due.key())
-                : ExpiryIndex.keysOf(files, namespace, due.lease());
-        for (ByteString key : keys) {
-          RowCursor row = files.scan(namespace, RowKind.DATA, key);
-          left -= row.next() ? row.row().value().size() / Limits.REAP_BYTES_PER_ROW : 0;
-        }
-        left -= Math.max(0, keys.size() - 1);
       }
-    }
+    };
   }
 }

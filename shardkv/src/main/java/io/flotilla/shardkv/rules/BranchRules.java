@@ -143,7 +143,7 @@ final class BranchRules {
     }
     Optional<Row> row = keys.get(write.key().shard(), write.key().bytes());
     if (row.isPresent()) {
-      keys.expire(write.key().shard(), write.key().bytes(), row.get());
+      keys.expire(write.key().shard(), write.key().bytes(), row.get().head());
     }
   }
 

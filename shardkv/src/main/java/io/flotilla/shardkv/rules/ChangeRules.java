@@ -165,7 +165,7 @@ final class ChangeRules {
       }
       if (lifetime.expiresAt() != 0 && lifetime.expiresAt() <= states.time(shard).now()) {
         if (row.isPresent()) {
-          keys.expire(shard, key, row.get());
+          keys.expire(shard, key, row.get().head());
         }
         return Answer.of(Kind.STORED);
       }

@@ -60,7 +60,8 @@ final class KeyRules {
     return replace(shard, key, head(shard, key), value, lifetime);
   }
 
-  private Optional<RowHead> head(int shard, ByteString key) throws StoreDamage {
+  /** The head of a key's row; empty if the key is absent. */
+  Optional<RowHead> head(int shard, ByteString key) throws StoreDamage {
     return rows.head(states.get(shard).namespace(shard), key);
   }
 
@@ -109,8 +110,8 @@ final class KeyRules {
   }
 
   /** Removes a key whose lifetime has ended. */
-  void expire(int shard, ByteString key, Row before) throws StoreDamage {
-    drop(shard, key, before.head(), true);
+  void expire(int shard, ByteString key, RowHead before) throws StoreDamage {
+    drop(shard, key, before, true);
   }
 
   private void drop(int shard, ByteString key, RowHead before, boolean isExpired)

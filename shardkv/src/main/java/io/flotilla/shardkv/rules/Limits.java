@@ -24,7 +24,7 @@ public final class Limits {
   /** The largest budget of one reap. */
   public static final int REAP_ROWS_MAX = 8_192;
 
-  /** A reap reads the values that it removes. This many bytes count as one more row. */
+  /** This many bytes of the values that a reap removes count as one more row. */
   public static final int REAP_BYTES_PER_ROW = 8 << 10;
 
   /** The keys that one step of a range delete can look at. */

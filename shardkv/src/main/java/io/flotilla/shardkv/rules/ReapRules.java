@@ -6,6 +6,7 @@ import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +144,7 @@ final class ReapRules {
     if (locks.isLocked(key)) {
       return false;
     }
-    keys.expire(shard, key, row.orElseThrow());
+    keys.expire(shard, key, row.orElseThrow().head());
     return true;
   }
 
@@ -257,8 +258,8 @@ final class ReapRules {
   }
 
   private void expireIndexed(int shard, ByteString key) throws StoreDamage {
-    Optional<Row> row = keys.get(shard, key);
-    if (!Lifetime.of(row).isLimited()) {
+    Optional<RowHead> row = keys.head(shard, key);
+    if (row.isEmpty() || !row.get().lifetime().isLimited()) {
       throw new StoreDamage(
           namespace(shard).toString(), "the expiry index names a key without a lifetime");
     }

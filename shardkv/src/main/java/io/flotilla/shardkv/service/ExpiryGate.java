@@ -8,6 +8,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.expiry.GroupClock;
 import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.expiry.ReapTurns;
 import io.flotilla.shardkv.expiry.Reaper;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvCommand;
@@ -51,6 +52,7 @@ final class ExpiryGate {
   private final Meter meter;
   private final Admission admission;
   private final WaitQueue waits;
+  private final ReapTurns turns;
   private final TreeMap<Integer, Reaper> reapers = new TreeMap<>();
   private final TreeMap<Integer, GroupClock> clocks = new TreeMap<>();
 
@@ -60,12 +62,14 @@ final class ExpiryGate {
       IntSupplier level,
       Meter meter,
       WaitQueue waits,
+      Traffic traffic,
       Admission admission) {
     this.level = level;
     this.loop = loop;
     this.time = time;
     this.meter = meter;
     this.waits = waits;
+    this.turns = new ReapTurns(loop, traffic::isActive);
     this.admission = admission;
   }
 
@@ -74,7 +78,7 @@ final class ExpiryGate {
     GroupClock clock = new GroupClock(loop, group.raft(), time, level);
     clock.follow(group.machine());
     clocks.put(gid, clock);
-    reapers.put(gid, new Reaper(loop, group.raft(), group.machine(), clock, meter));
+    reapers.put(gid, new Reaper(loop, group.raft(), group.machine(), clock, turns, meter));
     roleChanged(gid);
   }
 

@@ -62,7 +62,8 @@ public final class Operations {
     this.space = new SpaceGate(shortages, admission, meter);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
-    this.expiry = new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), admission);
+    this.expiry =
+        new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), traffic, admission);
     this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
     this.reads = new Reads(loop, shards, expiry, room, traffic, lockedReads, level);
