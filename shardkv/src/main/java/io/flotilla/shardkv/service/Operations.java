@@ -67,7 +67,7 @@ public final class Operations {
     this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
     this.reads = new Reads(loop, shards, expiry, room, traffic, lockedReads, level);
-    this.writes = new Writes(loop, expiry, admission, locks, space, meter, level);
+    this.writes = new Writes(loop, expiry, admission, locks, space, traffic, meter, level);
   }
 
   /** A replica was opened here. */
@@ -194,7 +194,9 @@ public final class Operations {
       operation.complete(
           Refusals.invalid("there is no group " + Integer.toUnsignedString(request.getGroup())));
     } else {
-      if (!request.hasScan()) { // A scan loads all shards of a group equally.
+      if (request.hasDeleteRange()) {
+        traffic.countStep(request.getShard());
+      } else if (!request.hasScan()) { // A scan loads all shards of a group equally.
         traffic.count(request.getShard());
       }
       if (!Intake.isRead(request)) {

@@ -18,6 +18,9 @@ public final class Traffic {
   /** The node counts as idle after this long without an operation. */
   private static final long PAUSE_NANOS = 50_000_000;
 
+  /** A range delete at full speed delays others, whose calls then come less often. */
+  private static final long LONG_PAUSE_NANOS = 250_000_000;
+
   private final EventLoop loop;
   private int[][] windows = new int[WINDOWS][0];
   private int latest;
@@ -25,7 +28,7 @@ public final class Traffic {
 
   Traffic(EventLoop loop) {
     this.loop = loop;
-    this.askedNanos = loop.nanoTime() - PAUSE_NANOS;
+    this.askedNanos = loop.nanoTime() - LONG_PAUSE_NANOS;
   }
 
   /** Rotates the windows until {@code scope} is closed. */
@@ -52,6 +55,11 @@ public final class Traffic {
     return loop.nanoTime() - askedNanos < PAUSE_NANOS;
   }
 
+  /** Whether range deletes have the node to themselves. */
+  boolean isLongIdle() {
+    return loop.nanoTime() - askedNanos >= LONG_PAUSE_NANOS;
+  }
+
   /** The map says how many shards there are; that never changes. */
   void cover(int shards) {
     if (shards() != shards) {
@@ -62,6 +70,11 @@ public final class Traffic {
   void count(int shard) {
     windows[latest][shard]++;
     askedNanos = loop.nanoTime();
+  }
+
+  /** The step of a range delete is load, but nothing yields to it. */
+  void countStep(int shard) {
+    windows[latest][shard]++;
   }
 
   private void turn(Meter meter) {

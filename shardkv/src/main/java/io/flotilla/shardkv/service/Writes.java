@@ -29,6 +29,7 @@ final class Writes {
   private final Admission admission;
   private final LockQueues locks;
   private final SpaceGate space;
+  private final Traffic traffic;
   private final Meter meter;
   private final IntSupplier level;
 
@@ -38,11 +39,13 @@ final class Writes {
       Admission admission,
       LockQueues locks,
       SpaceGate space,
+      Traffic traffic,
       Meter meter,
       IntSupplier level) {
     this.loop = loop;
     this.level = level;
     this.space = space;
+    this.traffic = traffic;
     this.locks = locks;
     this.meter = meter;
     this.expiry = expiry;
@@ -91,7 +94,9 @@ final class Writes {
     if (result instanceof ProposeResult.Applied<KvResult> applied
         && applied.result() instanceof KvResult.Stepped stepped) {
       locks.stepped(group, step, stepped.answer());
-      Outcome outcome = RangeSteps.outcome(operation.request(), stepped.answer(), stepped.next());
+      Outcome outcome =
+          RangeSteps.outcome(
+              operation.request(), stepped.answer(), stepped.next(), traffic.isLongIdle());
       operation.complete(SuccessorRefusals.named(group.machine(), operation.request(), outcome));
     } else {
       proposed(group, operation, result);

@@ -31,13 +31,19 @@ import java.util.function.IntSupplier;
  *
  * <p>The second step removes nothing if it finds such a key, and returns a new ceiling. That makes
  * a small range atomic.
+ *
+ * <p>A step occupies the main loop of each replica. So short steps go one at a time, unless the
+ * nodes keep answering that they have no other calls.
  */
 public final class RangeDelete {
-  /** More would delay other callers, because a step occupies the main loop of each replica. */
-  private static final int SHARDS_AT_ONCE = 2;
+  private static final int BUSY_SHARDS_AT_ONCE = 1;
+  private static final int IDLE_SHARDS_AT_ONCE = 8;
 
-  /** A range without a tag is not atomic, so its steps are shorter, and delay other calls less. */
+  /** A range without a tag is not atomic, so its steps may be shorter than the longest. */
   private static final int UNTAGGED_KEYS = 500;
+
+  /** One busy node may follow in all groups, so only this many idle answers in a row count. */
+  private static final int IDLE_ANSWERS_MIN = 16;
 
   /** Steps that remove few keys cost little, so each shard that has so few adds a lane. */
   private static final int FEW_KEYS = 100;
@@ -49,15 +55,19 @@ public final class RangeDelete {
 
   private final KeyValueStore store;
   private final CompletableFuture<Long> result;
-  private final Queue<ByteString> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<Place> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong deleted = new AtomicLong();
   private final AtomicInteger lanes = new AtomicInteger();
+  private final AtomicInteger idleAnswers = new AtomicInteger();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final IntSupplier clustersLeft;
   private volatile boolean mayHaveDeletedMore;
   private volatile int clustersLeftAtStart;
   private volatile boolean isAtomic;
   private DeleteRangeRequest.Step origin = DeleteRangeRequest.Step.getDefaultInstance();
+
+  /** The next step in a shard, with a key of that shard, which routes it. */
+  private record Place(ByteString route, DeleteRangeRequest step) {}
 
   /** A call that completes {@code result} with its count, and stops if that is cancelled. */
   public RangeDelete(KeyValueStore store, CompletableFuture<Long> result) {
@@ -111,7 +121,8 @@ public final class RangeDelete {
         RangeRequests.tagged(request.getPrefix(), request.getFrom(), request.getTo());
     DeleteRangeRequest.Builder first = request.toBuilder().setPrefix(prefix).setStep(origin);
     boolean hasTag = KeySlot.hasTag(prefix);
-    first.getStepBuilder().setIfUnchanged(true).setKeysMax(hasTag ? 0 : UNTAGGED_KEYS);
+    // One key is enough to get a ceiling.
+    first.getStepBuilder().setIfUnchanged(true).setKeysMax(hasTag ? 0 : 1);
     begin(first.build());
     return result;
   }
@@ -121,7 +132,7 @@ public final class RangeDelete {
     isAtomic = hasTag;
     clustersLeftAtStart = clustersLeft.getAsInt();
     lanes.set(1);
-    new Lane(first, hasTag ? first.getPrefix() : KeySlot.keyIn(0), !hasTag).run();
+    new Lane(first, new Place(hasTag ? first.getPrefix() : KeySlot.keyIn(0), first), !hasTag).run();
   }
 
   /** The failure of a call that has stopped for {@code reason}, and may have removed keys. */
@@ -155,18 +166,20 @@ public final class RangeDelete {
     private final DeleteRangeRequest first;
     private DeleteRangeRequest.Builder step;
 
-    /** A key of the current shard, which routes the step; empty when no shard is left. */
+    /** A key of the current shard, which routes the step; empty when the lane ends. */
     private Optional<ByteString> route;
 
-    /** Whether this lane starts the others, when an answer has told it the number of shards. */
+    /**
+     * Whether this lane lists the other shards, when an answer has told it the number of shards.
+     */
     private boolean leads;
 
     private int conflicts;
 
-    Lane(DeleteRangeRequest first, ByteString route, boolean leads) {
+    Lane(DeleteRangeRequest first, Place place, boolean leads) {
       this.first = first;
-      this.step = first.toBuilder();
-      this.route = Optional.of(route);
+      this.step = place.step().toBuilder();
+      this.route = Optional.of(place.route());
       this.leads = leads;
     }
 
@@ -189,7 +202,14 @@ public final class RangeDelete {
           return;
         }
       }
-      if (lanes.decrementAndGet() == 0) {
+      if (lanes.decrementAndGet() > 0) {
+        return;
+      }
+      // The other lanes may have ended since one has left its shard to them.
+      if (failure.get() == null && !result.isDone() && !waiting.isEmpty()) {
+        lanes.set(1);
+        new Lane(first, waiting.remove(), false).run();
+      } else {
         finish(first);
       }
     }
@@ -198,36 +218,50 @@ public final class RangeDelete {
       deleted.addAndGet(answer.getDeleted());
       if (leads) {
         leads = false;
-        startOthers(answer.getShardCount());
+        listOthers(answer.getShardCount());
+      }
+      boolean isIdle =
+          idleAnswers.updateAndGet(row -> answer.getIdle() ? row + 1 : 0) >= IDLE_ANSWERS_MIN;
+      if (first.getStep().getKeysMax() != 0) {
+        step.getStepBuilder().setKeysMax(isIdle ? 0 : UNTAGGED_KEYS);
       }
       if (answer.hasCeiling()) {
         step.getStepBuilder().setCeiling(answer.getCeiling());
         if (++conflicts > CONFLICTS_MAX) {
           throw new FlotillaException(Code.BUSY, "other writers keep changing the range");
         }
-      } else if (answer.getMore()) {
+      } else {
+        goOn(answer, isIdle ? IDLE_SHARDS_AT_ONCE : BUSY_SHARDS_AT_ONCE);
+      }
+    }
+
+    private void goOn(DeleteRangeResponse answer, int lanesMax) {
+      boolean areFew = answer.getDeleted() <= FEW_KEYS;
+      boolean isSparse = areFew && step.getStep().getIfUnchanged() && !answer.getMore();
+      boolean isSurplus = !areFew && lanes.get() > lanesMax;
+      if (answer.getMore()) {
         isAtomic = false;
         // A first step whose keys had all expired goes on too, and the next one needs the ceiling.
         step.getStepBuilder().setIfUnchanged(step.getStep().getCeiling() == 0);
         if (!answer.getNext().isEmpty()) {
           step.setFrom(answer.getNext()).clearAll();
         }
-      } else {
-        if (step.getStep().getIfUnchanged() && answer.getDeleted() <= FEW_KEYS) {
-          addLane(SPARSE_SHARDS_AT_ONCE);
+        if (isSurplus) {
+          waiting.add(new Place(route.orElseThrow(), step.build()));
+          route = Optional.empty();
         }
-        route = Optional.ofNullable(waiting.poll());
-        step = first.toBuilder();
+      } else {
+        Optional<Place> next = isSurplus ? Optional.empty() : Optional.ofNullable(waiting.poll());
+        route = next.map(Place::route);
+        step = next.map(Place::step).orElse(first).toBuilder();
         conflicts = 0;
       }
+      addLane(isSparse ? SPARSE_SHARDS_AT_ONCE : lanesMax);
     }
 
-    private void startOthers(int shardCount) {
+    private void listOthers(int shardCount) {
       for (int shard = 1; shard < shardCount; shard++) {
-        waiting.add(KeySlot.keyIn(shard * (KeySlot.SLOTS / shardCount)));
-      }
-      for (int i = 1; i < SHARDS_AT_ONCE; i++) {
-        addLane(SHARDS_AT_ONCE);
+        waiting.add(new Place(KeySlot.keyIn(shard * (KeySlot.SLOTS / shardCount)), first));
       }
     }
 
@@ -235,7 +269,7 @@ public final class RangeDelete {
       if (lanes.get() >= lanesMax) {
         return;
       }
-      ByteString next = waiting.poll();
+      Place next = waiting.poll();
       if (next != null) {
         lanes.incrementAndGet();
         new Lane(first, next, false).run();

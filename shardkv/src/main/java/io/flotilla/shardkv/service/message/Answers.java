@@ -52,7 +52,7 @@ public final class Answers {
           Refusals.reserved(
               "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped");
       case RANGE_ENDED, RANGE_GOES_ON, RANGE_CHANGED ->
-          RangeSteps.outcome(operation, answer, ByteString.EMPTY);
+          RangeSteps.outcome(operation, answer, ByteString.EMPTY, false);
       case TOOK_THEN -> TransactionAnswers.decided(TransactionOutcome.TOOK_THEN);
       case TOOK_OTHERWISE -> TransactionAnswers.decided(TransactionOutcome.TOOK_OTHERWISE);
       case ABORTED -> TransactionAnswers.decided(TransactionOutcome.ABORTED);

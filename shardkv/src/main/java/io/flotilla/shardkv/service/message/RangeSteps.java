@@ -39,9 +39,10 @@ public final class RangeSteps {
   }
 
   /** The answer is that of another write if the caller has used its id twice. */
-  public static Outcome outcome(Operation operation, Answer answer, ByteString next) {
+  public static Outcome outcome(
+      Operation operation, Answer answer, ByteString next, boolean isIdle) {
     DeleteRangeResponse.Builder response =
-        DeleteRangeResponse.newBuilder().setShardCount(operation.getShardCount());
+        DeleteRangeResponse.newBuilder().setShardCount(operation.getShardCount()).setIdle(isIdle);
     switch (answer.kind()) {
       case RANGE_ENDED -> response.setDeleted(answer.version());
       case RANGE_GOES_ON -> response.setDeleted(answer.version()).setMore(true).setNext(next);

@@ -22,6 +22,7 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,43 @@ final class RangeDeleteTest {
     scene.pass(SECOND);
 
     assertThat(scene.await(client.deleteRange(Range.prefix(A)))).isEqualTo(1);
+  }
+
+  @Test
+  void stepsAreLongOnlyWhileNobodyElseCallsAndNoShardIsLeftBehind() {
+    List<ByteString> tags = List.of(A, B, TransactionScene.C, TransactionScene.D);
+    for (int part = 0; part < 48; part++) {
+      ByteString prefix = bytes("all/" + part).concat(tags.get(part % tags.size()));
+      world.run(
+          Transaction.always()
+              .then(
+                  IntStream.range(0, 500)
+                      .mapToObj(i -> Transaction.put(prefix.concat(bytes("" + i)), A))
+                      .toList()));
+    }
+    List<Integer> sizes = new ArrayList<>();
+    InterceptedRpc.Interceptor note =
+        (operation, send) -> {
+          if (operation.getDeleteRange().getStep().getCeiling() > 0) {
+            sizes.add(operation.getDeleteRange().getStep().getKeysMax());
+          }
+          send.accept(operation);
+        };
+    FlotillaClient deleter =
+        scene
+            .cluster()
+            .client("noted", Duration.ofSeconds(9), rpc -> new InterceptedRpc(rpc, note));
+    scene.pass(SECOND);
+
+    CompletableFuture<Long> deleted = deleter.deleteRange(Range.prefix("all/"));
+    assertThat(world.simulation.runUntil(() -> Collections.frequency(sizes, 0) == 6, SECOND))
+        .isTrue();
+    keepWriting(Transaction.always().then(Transaction.increment(A, 1)));
+    keepWriting(Transaction.always().then(Transaction.increment(B, 1)));
+
+    assertThat(scene.await(deleted)).isEqualTo(24_000);
+    assertThat(Collections.frequency(sizes, 0)).as("long steps").isBetween(6, 12);
+    assertThat(sizes).endsWith(500, 500, 500);
   }
 
   @Test
