@@ -28,6 +28,7 @@ final class BulkPart {
   private final List<Double> counts = new ArrayList<>();
   private final List<Double> backups = new ArrayList<>();
   private final List<Double> restores = new ArrayList<>();
+  private final List<Double> lonelyDeletes = new ArrayList<>();
   private final Bystander deletes;
   private final Bystander expiries;
   private long counted;
@@ -96,6 +97,7 @@ final class BulkPart {
       part.lab.driver.attempt(
           "The " + what + " of " + part.servers.name,
           () -> {
+            Linux.cache(part.servers.site.directory("").toFile());
             work.run(part);
             part.lab.driver.rest(part.servers.store(), REST_SECONDS_MAX);
           });
@@ -141,21 +143,23 @@ final class BulkPart {
     return said(verb, Driver.secondsOf(() -> cluster.site.run(name + "-" + verb, words)));
   }
 
-  /** The last third of the keys goes, because the writer uses the first ones. */
+  /** The later two thirds of the keys go, because the writer uses the first ones. */
   private void delete() throws Exception {
-    int first = lab.keys - deleted();
     // This warms the code up.
-    client.deleteRange(range(first - deleted() / 10, first)).join();
+    delete(deleted() / 2, deleted() / 10);
+    lonelyDeletes.add(said("range delete", Driver.secondsOf(() -> delete(deleted(), deleted()))));
+    lab.driver.rest(servers.store(), REST_SECONDS_MAX);
     lab.driver.warm(servers.store(), List.of(Bystander.LOAD), WARM_SECONDS_MAX);
     deletes.quiet();
-    deletes.beside(
-        () -> {
-          long gone = client.deleteRange(range(first, lab.keys)).join();
-          if (gone != deleted()) {
-            throw new IOException("it deleted " + gone + " of " + deleted() + " keys");
-          }
-        });
-    said("range delete", deletes.seconds().median());
+    deletes.beside(() -> delete(lab.keys - deleted(), deleted()));
+    said("range delete beside the writer", deletes.seconds().median());
+  }
+
+  private void delete(int first, int count) throws IOException {
+    long gone = client.deleteRange(range(first, first + count)).join();
+    if (gone != count) {
+      throw new IOException("it deleted " + gone + " of " + count + " keys");
+    }
   }
 
   private void expire() throws Exception {
@@ -205,7 +209,8 @@ final class BulkPart {
     all.put("count all " + Text.of(lab.keys) + " keys", new Sample(counts));
     all.put("`ctl backup`", new Sample(backups));
     all.put("`ctl restore` into an empty cluster", new Sample(restores));
-    all.put("delete a range of " + Text.of(deleted()) + " keys", deletes.seconds());
+    all.put("delete a range of " + Text.of(deleted()) + " keys", new Sample(lonelyDeletes));
+    all.put("the same beside the writer", deletes.seconds());
     all.put("remove " + Text.of(lab.sized(EXPIRING_KEYS)) + " expired keys", expiries.seconds());
     return all;
   }

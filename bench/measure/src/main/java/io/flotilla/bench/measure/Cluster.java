@@ -32,7 +32,7 @@ final class Cluster {
   static final List<Integer> NODES = List.of(1, 2, 3);
 
   /**
-   * A playground limits inlining unless one of its options is set, and a real server does not.
+   * A playground limits inlining more than a server does, unless one of its options is set.
    * Compiler threads must stay, so that their processor time can be summed up.
    */
   private static final String JVM = " -XX:+Inline -XX:-UseDynamicNumberOfCompilerThreads";

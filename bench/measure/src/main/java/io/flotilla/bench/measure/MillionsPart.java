@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
+import java.io.File;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,12 +19,15 @@ final class MillionsPart {
   static final int KEYS_MIN = 30_000;
   static final int KEYS_MAX = 50_000_000;
 
-  private static final int FIRST_WARM_SECONDS_MAX = 45;
+  private static final int FIRST_WARM_SECONDS_MAX = 75;
   private static final int WARM_SECONDS_MAX = 15;
   private static final double TURN_SECONDS = 1.5;
 
-  /** Long enough to include a share of checkpoints and merges. */
-  private static final double PUT_TURN_SECONDS = 8;
+  /** A shorter turn would leave the checkpoints and merges of its puts to the pause after it. */
+  private static final double PUT_SECONDS = 60;
+
+  /** Scans change the layout of the files, which takes longer than compiling them. */
+  private static final double SCAN_WARM_SECONDS = 25;
 
   private static final int SCANS_OUTSTANDING = 16;
 
@@ -37,6 +42,7 @@ final class MillionsPart {
   private final Map<Store, Site> sites = new LinkedHashMap<>();
 
   private final Map<Store, Filling> fillings = new LinkedHashMap<>();
+  private final Map<Store, File> directories = new HashMap<>();
   private final Results results = new Results(new HashMap<>());
 
   /** A client whose get reads the ten keys that differ from its key only in the last digit. */
@@ -125,17 +131,38 @@ final class MillionsPart {
 
   private void fill(Store store, Site site) throws Exception {
     fillings.put(store, Filling.of(lab, site, store));
+    directories.put(store, site.directory("").toFile());
   }
 
   /** Lets loaded stores take turns with each kind of call. */
   private Results compare(List<Store> stores) {
     Results all = new Results(new HashMap<>());
     List<Store> byPrefix = ordered(stores).stream().map(MillionsPart::byPrefix).toList();
-    all.all().putAll(survey(stores, put, PUT_TURN_SECONDS, PUT_TURN_SECONDS));
+    Driver driver = lab.driver;
+    for (Store store : stores) {
+      driver.attempt(
+          "The puts of " + store.name(),
+          () -> {
+            cache(store);
+            driver.warm(store, List.of(put), WARM_SECONDS_MAX);
+            all.all().put(new Driver.Trial(store, put), driver.once(store, put, PUT_SECONDS));
+            driver.rest(store, WARM_SECONDS_MAX);
+          });
+    }
+    stores.forEach(store -> driver.attempt("Reading " + store.name(), () -> cache(store)));
     all.all().putAll(survey(stores, get, WARM_SECONDS_MAX, TURN_SECONDS));
+    for (Store store : ordered(stores)) {
+      driver.attempt(
+          "The scans of " + store.name(), () -> driver.once(store, scan, SCAN_WARM_SECONDS));
+    }
     all.all().putAll(survey(ordered(stores), scan, WARM_SECONDS_MAX, TURN_SECONDS));
     all.all().putAll(survey(byPrefix, prefix, WARM_SECONDS_MAX / 2.0, TURN_SECONDS));
     return all;
+  }
+
+  /** Some machines take the pages of idle files back, although they have free memory. */
+  private void cache(Store store) throws IOException {
+    Linux.cache(directories.get(store));
   }
 
   private Map<Driver.Trial, Turns> survey(
