@@ -147,7 +147,10 @@ final class BlockRecords implements Records {
     cache.cold.before(care, file.bytes(), page * TableFile.PAGE_BYTES, INDEX_BYTES);
     int node = search.floorNode(page, key, isInclusive);
     int valueAt = search.valuesAt(page, node);
-    cache.cold.before(care, file.bytes(), valueAt, search.valuesAt(page, node + 1) - valueAt);
+    // A small block brings its neighbours, which costs the disk no more and warms the cache sooner.
+    int end = Math.min(valueAt + Block.BYTES, (page + 1) * TableFile.PAGE_BYTES);
+    end = Math.max(end, search.valuesAt(page, node + 1));
+    cache.cold.before(care, file.bytes(), valueAt, end - valueAt);
     return search.copyPair(page, node, block);
   }
 
