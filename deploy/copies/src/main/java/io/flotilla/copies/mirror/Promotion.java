@@ -204,7 +204,7 @@ public record Promotion(
               listener.warn(
                   "the old primary is not demoted ("
                       + Futures.causeOf(thrown).getMessage()
-                      + "); keep the mirror running, which demotes it when it answers, or run ctl promote --from again");
+                      + "); keep the mirror running, which demotes it when it answers, or run ctl promote with --from when it is back");
               return null;
             });
   }
