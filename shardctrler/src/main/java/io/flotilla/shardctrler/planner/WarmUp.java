@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.planner;
 
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -25,7 +26,7 @@ public final class WarmUp {
    * to the node that they prefer at once, as soon as it is back.
    */
   public static List<GroupFacts> groupsToHold(ClusterFacts facts, List<PlacementStep> steps) {
-    TreeSet<Integer> awaited = receivers(steps);
+    Set<Integer> awaited = receivers(steps);
     List<Integer> silent = facts.silentHolders().stream().map(NodeFacts::id).toList();
     // While a second process is silent, no step would give the first its leaderships back.
     if (facts.processes(silent.stream()) == 1) {
@@ -49,7 +50,7 @@ public final class WarmUp {
         : List.of();
   }
 
-  private static TreeSet<Integer> receivers(List<PlacementStep> steps) {
+  private static Set<Integer> receivers(List<PlacementStep> steps) {
     TreeSet<Integer> nodes = new TreeSet<>();
     steps.stream()
         .filter(step -> step.cause() == Cause.LEADER_COUNT)

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -162,7 +163,7 @@ final class MillionsPart {
 
   /** Some machines take the pages of idle files back, although they have free memory. */
   private void cache(Store store) throws IOException {
-    Linux.cache(directories.get(store));
+    Linux.cache(Objects.requireNonNull(directories.get(store)));
   }
 
   private Map<Driver.Trial, Turns> survey(

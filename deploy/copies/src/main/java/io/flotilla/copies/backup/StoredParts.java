@@ -6,6 +6,7 @@ import io.flotilla.client.reserve.Standing;
 import io.flotilla.copies.CopySeams;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -56,11 +57,11 @@ final class StoredParts {
   }
 
   boolean has(int part) {
-    return done.get().parts().testBit(part);
+    return done().parts().testBit(part);
   }
 
   long records() {
-    return done.get().records();
+    return done().records();
   }
 
   /** Stores that the cluster has all {@code count} records of {@code part}. */
@@ -70,7 +71,11 @@ final class StoredParts {
 
   /** Marks the reservation with the name, and with the parts that it has inherited. */
   void begin() {
-    store(done.get());
+    store(done());
+  }
+
+  private Done done() {
+    return Objects.requireNonNull(done.get());
   }
 
   /** Memos may overtake each other, which only makes the next restore write a part again. */
