@@ -28,7 +28,8 @@ final class Site {
    * A change of a key.
    *
    * @param row empty if the key was removed
-   * @param isOwn whether the shard was open, so that no mirror and no demotion has made the change
+   * @param isOwn whether no mirror and no demotion has made the change. The shard was open then, or
+   *     a transaction that had locked the key before it closed was resolved.
    */
   record Change(ByteString key, long version, Optional<Row> row, boolean isExpired, boolean isOwn) {
     Optional<ByteString> value() {
@@ -84,6 +85,9 @@ final class Site {
   }
 
   private void watch(KvMachine machine) {
+    // An entry frees a lock before it writes the keys, and the index rises after the entry.
+    long[] beforeLocksChanged = {-1};
+    machine.listeners().onTransactions(shard -> beforeLocksChanged[0] = machine.applied().index());
     machine
         .listeners()
         .onApplied(
@@ -95,7 +99,8 @@ final class Site {
               Shard shard = shards.get(number);
               if (!shard.changes.containsKey(version)) {
                 look(machine, number);
-                Change change = new Change(key, version, after, isExpired, shard.isOpen);
+                boolean isOwn = shard.isOpen || beforeLocksChanged[0] == machine.applied().index();
+                Change change = new Change(key, version, after, isExpired, isOwn);
                 shard.changes.put(version, change);
                 listener.ifPresent(judge -> judge.changed(this, change));
               }
