@@ -70,11 +70,13 @@ final class ControlGroup implements AutoCloseable {
   }
 
   void limitCpu(double cores) throws IOException {
-    quota("" + Math.round(cores * PERIOD_MICROS));
-  }
-
-  void freeCpu() throws IOException {
-    quota(isVersion2 ? "max" : "-1");
+    long micros = Math.round(cores * PERIOD_MICROS);
+    if (isVersion2) {
+      write("cpu.max", micros + " " + PERIOD_MICROS);
+    } else {
+      write("cpu.cfs_period_us", PERIOD_MICROS);
+      write("cpu.cfs_quota_us", micros);
+    }
   }
 
   void add(long pid) throws IOException {
@@ -85,15 +87,6 @@ final class ControlGroup implements AutoCloseable {
   @Override
   public void close() throws IOException {
     Files.deleteIfExists(group);
-  }
-
-  private void quota(String micros) throws IOException {
-    if (isVersion2) {
-      write("cpu.max", micros + " " + PERIOD_MICROS);
-    } else {
-      write("cpu.cfs_period_us", PERIOD_MICROS);
-      write("cpu.cfs_quota_us", micros);
-    }
   }
 
   private void write(String file, Object value) throws IOException {

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
-import java.io.File;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Flotilla as it is shipped and other stores, first with few keys and then with millions. */
 final class MillionsPart {
@@ -25,7 +24,7 @@ final class MillionsPart {
   private static final double TURN_SECONDS = 1.5;
 
   /** A shorter turn would leave the checkpoints and merges of its puts to the pause after it. */
-  private static final double PUT_SECONDS = 60;
+  private static final double PUT_TURN_SECONDS = 20;
 
   /** Scans change the layout of the files, which takes longer than compiling them. */
   private static final double SCAN_WARM_SECONDS = 25;
@@ -39,11 +38,10 @@ final class MillionsPart {
   private final Load prefix;
   private final Store ours;
 
-  /** The stores that a user chooses among. An earlier release is none of them. */
   private final Map<Store, Site> sites = new LinkedHashMap<>();
 
-  private final Map<Store, Filling> fillings = new LinkedHashMap<>();
-  private final Map<Store, File> directories = new HashMap<>();
+  private final Map<Store, Filling> fillings = new HashMap<>();
+  private final Map<Store, Long> readBytes = new HashMap<>();
   private final Results results = new Results(new HashMap<>());
 
   /** A client whose get reads the ten keys that differ from its key only in the last digit. */
@@ -96,12 +94,15 @@ final class MillionsPart {
     }
     List<Driver.Trial> small = Driver.trials(stores, List.of(Load.PUT_MANY, Load.GET_MANY));
     results.all().putAll(driver.survey(small, FIRST_WARM_SECONDS_MAX, TURN_SECONDS).all());
-    sites.forEach(
-        (store, site) -> driver.attempt("The load of " + store.name(), () -> fill(store, site)));
-    results.all().putAll(compare(List.copyOf(fillings.keySet())).all());
-    // The memory does not hold the previous release beside them.
-    rheaKv.clear();
+    // The memory holds the files of only two stores, so the closer of the others takes turns with
+    // us.
+    Map<Boolean, List<Store>> byEtcd =
+        stores.stream()
+            .collect(Collectors.partitioningBy(store -> store.name().equals(Peers.ETCD)));
+    compare(fill(byEtcd.getOrDefault(true, List.of())), results);
     etcd.clear();
+    compare(fill(byEtcd.getOrDefault(false, List.of())), results);
+    rheaKv.clear();
 
     section.into(Section.HEADLINE);
     section.add(rates());
@@ -113,69 +114,80 @@ final class MillionsPart {
         "These are Flotilla's costs, compared with those in its store of {} keys:", Load.KEYS);
     section.add(againstSmall());
     section.into(Section.DETAILS);
-    section.add(calls(results, List.copyOf(fillings.keySet())));
+    section.add(calls(results, stores));
+    section.add(files(stores));
     for (Release release : lab.earlier()) {
       driver.attempt("The previous release", () -> besidePrevious(section, lab.large(release)));
     }
-    Table table = new Table("store", "keys loaded a second", "on disk, MB", "written, MB");
-    fillings.forEach(
-        (store, each) ->
-            table.row(store.name(), each.rate(), each.diskMegabytes(), each.writtenMegabytes()));
-    section.add(table);
   }
 
-  private void besidePrevious(Section section, Servers previous) throws Exception {
-    fill(previous.store(), previous.site);
+  private void besidePrevious(Section section, Servers previous) {
+    sites.put(previous.store(), previous.site);
+    fill(List.of(previous.store()));
     List<Store> both = List.of(ours, previous.store());
-    section.add(calls(compare(both), both));
+    Results turns = new Results(new HashMap<>());
+    compare(both, turns);
+    section.add(calls(turns, both));
+    section.add(files(both));
   }
 
-  private void fill(Store store, Site site) throws Exception {
-    fillings.put(store, Filling.of(lab, site, store));
-    directories.put(store, site.directory("").toFile());
+  /** Returns those of the stores that have taken all keys. */
+  private List<Store> fill(List<Store> stores) {
+    for (Store store : stores) {
+      lab.driver.attempt(
+          "The load of " + store.name(),
+          () -> fillings.put(store, Filling.of(lab, siteOf(store), store)));
+    }
+    return stores.stream().filter(fillings::containsKey).toList();
   }
 
   /** Lets loaded stores take turns with each kind of call. */
-  private Results compare(List<Store> stores) {
-    Results all = new Results(new HashMap<>());
-    List<Store> byPrefix = ordered(stores).stream().map(MillionsPart::byPrefix).toList();
+  private void compare(List<Store> stores, Results into) {
     Driver driver = lab.driver;
-    for (Store store : stores) {
+    cache(stores);
+    into.all().putAll(survey(stores, put, PUT_TURN_SECONDS));
+    cache(stores);
+    stores.forEach(store -> readBytes.put(store, -readBytesOf(store)));
+    into.all().putAll(survey(stores, get, TURN_SECONDS));
+    stores.forEach(store -> readBytes.merge(store, readBytesOf(store), Long::sum));
+    List<Store> ordered = stores.stream().filter(MillionsPart::hasScans).toList();
+    for (Store store : ordered) {
       driver.attempt(
-          "The puts of " + store.name(),
+          "The scans of " + store.name(),
           () -> {
-            cache(store);
-            driver.warm(store, List.of(put), WARM_SECONDS_MAX);
-            all.all().put(new Driver.Trial(store, put), driver.once(store, put, PUT_SECONDS));
-            driver.rest(store, WARM_SECONDS_MAX);
+            driver.once(store, scan, SCAN_WARM_SECONDS);
+            driver.rest(store, SCAN_WARM_SECONDS);
           });
     }
-    stores.forEach(store -> driver.attempt("Reading " + store.name(), () -> cache(store)));
-    all.all().putAll(survey(stores, get, WARM_SECONDS_MAX, TURN_SECONDS));
-    for (Store store : ordered(stores)) {
-      driver.attempt(
-          "The scans of " + store.name(), () -> driver.once(store, scan, SCAN_WARM_SECONDS));
-    }
-    all.all().putAll(survey(ordered(stores), scan, WARM_SECONDS_MAX, TURN_SECONDS));
-    all.all().putAll(survey(byPrefix, prefix, WARM_SECONDS_MAX / 2.0, TURN_SECONDS));
-    return all;
+    into.all().putAll(survey(ordered, scan, TURN_SECONDS));
+    into.all()
+        .putAll(
+            survey(ordered.stream().map(MillionsPart::byPrefix).toList(), prefix, TURN_SECONDS));
   }
 
   /** Some machines take the pages of idle files back, although they have free memory. */
-  private void cache(Store store) throws IOException {
-    Linux.cache(Objects.requireNonNull(directories.get(store)));
+  private void cache(List<Store> stores) {
+    for (Store store : stores) {
+      lab.driver.attempt(
+          "Reading " + store.name(), () -> Linux.cache(siteOf(store).directory("").toFile()));
+    }
   }
 
-  private Map<Driver.Trial, Turns> survey(
-      List<Store> stores, Load load, double warmSeconds, double seconds) {
-    return lab.driver.survey(Driver.trials(stores, List.of(load)), warmSeconds, seconds).all();
+  private Map<Driver.Trial, Turns> survey(List<Store> stores, Load load, double seconds) {
+    return lab.driver.survey(Driver.trials(stores, List.of(load)), WARM_SECONDS_MAX, seconds).all();
+  }
+
+  private Site siteOf(Store store) {
+    return Objects.requireNonNull(sites.get(store));
+  }
+
+  private static long readBytesOf(Store store) {
+    return store.servers().stream().mapToLong(server -> Linux.readBytes(server.pid())).sum();
   }
 
   /** An isolated client, such as that of RheaKV, has no scans. */
-  private static List<Store> ordered(List<Store> stores) {
-    return stores.stream()
-        .filter(store -> !(store.clients().get(0) instanceof IsolatedClient))
-        .toList();
+  private static boolean hasScans(Store store) {
+    return !(store.clients().get(0) instanceof IsolatedClient);
   }
 
   private Table rates() {
@@ -250,10 +262,11 @@ final class MillionsPart {
             "highest",
             "server CPU, µs",
             "Flotilla, times that rate");
+    List<Store> ordered = stores.stream().filter(MillionsPart::hasScans).toList();
     stores.forEach(store -> addCall(table, "put", from, put, store, ours));
     stores.forEach(store -> addCall(table, "get", from, get, store, ours));
-    ordered(stores).forEach(store -> addCall(table, "short scan", from, scan, store, ours));
-    for (Store store : ordered(stores)) {
+    ordered.forEach(store -> addCall(table, "short scan", from, scan, store, ours));
+    for (Store store : ordered) {
       addCall(table, "prefix of 10 rows", from, prefix, byPrefix(store), byPrefix(ours));
     }
     return table;
@@ -271,6 +284,26 @@ final class MillionsPart {
         rates.highest(),
         turns.serverMicros(),
         store.equals(flotilla) ? "" : from.of(flotilla, load).rates().over(rates));
+  }
+
+  private Table files(List<Store> stores) {
+    Table table =
+        new Table(
+            "store",
+            "keys loaded a second",
+            "on disk, MB",
+            "written, MB",
+            "read from the disk during the gets, MB");
+    for (Store store : stores) {
+      Filling filling = fillings.getOrDefault(store, Filling.FAILED);
+      table.row(
+          store.name(),
+          filling.rate(),
+          filling.diskMegabytes(),
+          filling.writtenMegabytes(),
+          Optional.ofNullable(readBytes.get(store)).map(bytes -> bytes / 1e6).orElse(Double.NaN));
+    }
+    return table;
   }
 
   private Load large(Load load) {

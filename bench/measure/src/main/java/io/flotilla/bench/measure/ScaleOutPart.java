@@ -13,27 +13,32 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /**
- * Grows a cluster from three nodes to nine. While a size is measured, each node may use the same
- * share of a core, so that it stands for a small machine of its own.
+ * Grows a cluster from three nodes to nine, and then lets it take turns with clusters of three and
+ * six. In those turns each node may use the same share of a core, so that it stands for a small
+ * machine of its own. The sizes run side by side, because the speed of a shared machine changes by
+ * a third from one minute to the next.
  */
 final class ScaleOutPart {
-  /** Nine such shares leave a third of two cores to the client. */
-  private static final double CORES_A_NODE = 0.15;
+  /** Nine such shares leave one of two cores to the client and the idle clusters. */
+  private static final double CORES_A_NODE = 0.1;
 
   private static final int STEP = 3;
-  private static final int HEAP_MIB = 768;
+  private static final int HEAP_MIB = 512;
   private static final int OUTSTANDING_A_NODE = 340;
 
   /** A node that waits for its share of a core must not look dead. */
   private static final String SETTINGS = "raft: {heartbeat: 200ms, election: 2s-4s}";
 
-  private static final int WARM_TURNS = 6;
-  private static final int WARM_TURN_SECONDS = 5;
+  /** The nodes of a cluster compile on the same cores, so each of them needs its own time. */
+  private static final int WARM_SECONDS_A_NODE = 16;
+
+  /** The load during the growth is this part of what three nodes can do without limits. */
+  private static final int CALM_SHARE = 8;
+
   private static final int TURN_SECONDS = 4;
   private static final int FELT_TURN_SECONDS = 2;
 
   private final Lab lab;
-  private final List<ControlGroup> shares = new ArrayList<>();
   private final List<Size> sizes = new ArrayList<>();
   private final Map<String, List<Figure.Point>> latencies = new LinkedHashMap<>();
   private final Table felt =
@@ -45,12 +50,8 @@ final class ScaleOutPart {
           "slowest put, ms",
           "failed puts");
 
-  /**
-   * The figures of one size.
-   *
-   * @param compiling the part of the nodes' shares that their compilers took
-   */
-  private record Size(int nodes, Turns puts, Turns gets, double compiling) {}
+  /** The figures of one size. */
+  private record Size(int nodes, Turns puts, Turns gets) {}
 
   private ScaleOutPart(Lab lab) {
     this.lab = lab;
@@ -62,29 +63,38 @@ final class ScaleOutPart {
 
   private void measure(Section section) throws Exception {
     // A machine that cannot limit the nodes says so before anything starts.
-    for (int node = 1; node <= Servers.NODES_MAX; node++) {
-      ControlGroup share = lab.site().ownAfterProcesses(new ControlGroup("cpu", "node" + node));
-      share.freeCpu();
-      shares.add(share);
-    }
-    Servers servers = new Servers(lab.site(), "scale-out", lab.release, HEAP_MIB, SETTINGS);
-    lab.driver.preload(servers.store(), Load.PUT_MANY);
-    measureSize(servers.store());
-    double rate = sizes.get(0).puts().rate() / 2;
+    new ControlGroup("cpu", "trial").close();
+    Servers growing = start(Servers.FIRST_NODES, "growing");
+    warm(growing.store());
+    double rate = lab.driver.once(growing.store(), Load.PUT_MANY, TURN_SECONDS).rate() / CALM_SHARE;
     // A paced load takes the code down other paths than a full one.
-    lab.driver.steady(servers.store(), Load.PUT_MANY, rate, WARM_TURN_SECONDS);
+    lab.driver.steady(growing.store(), Load.PUT_MANY, rate, TURN_SECONDS);
     Turns calm = new Turns();
     for (int round = 0; round < lab.rounds; round++) {
       calm.reports()
-          .add(lab.driver.steady(servers.store(), Load.PUT_MANY, rate, FELT_TURN_SECONDS));
+          .add(lab.driver.steady(growing.store(), Load.PUT_MANY, rate, FELT_TURN_SECONDS));
     }
     addFelt(Servers.FIRST_NODES + ", before", "", calm);
     for (int nodes = Servers.FIRST_NODES; nodes < Servers.NODES_MAX; nodes += STEP) {
-      int from = nodes;
-      lab.driver.attempt("The growth from " + from + " nodes", () -> grow(servers, from, rate));
-      lab.driver.attempt("The size " + (from + STEP), () -> measureSize(servers.store()));
+      grow(growing, nodes, rate);
     }
+    List<Store> stores = new ArrayList<>();
+    for (int nodes = Servers.FIRST_NODES; nodes < Servers.NODES_MAX; nodes += STEP) {
+      stores.add(start(nodes, nodes + " nodes").store());
+    }
+    stores.add(growing.store());
+    compare(stores);
     write(section, rate);
+  }
+
+  private Servers start(int nodes, String name) throws Exception {
+    Servers servers = new Servers(lab.site(), name, lab.release, HEAP_MIB, SETTINGS);
+    for (int node = Servers.FIRST_NODES + 1; node <= nodes; node++) {
+      servers.launch(node);
+    }
+    servers.awaitBalance();
+    lab.driver.preload(servers.store(), Load.PUT_MANY);
+    return servers;
   }
 
   private void grow(Servers servers, int from, double rate) throws Exception {
@@ -119,37 +129,48 @@ final class ScaleOutPart {
         turns.failed());
   }
 
-  private void measureSize(Store store) throws Exception {
+  /** With only its share of a core, a node would compile for many minutes. */
+  private void warm(Store store) throws Exception {
     int nodes = store.servers().size();
-    Load put = Load.of(Workload.PUT, nodes * OUTSTANDING_A_NODE);
-    Load get = Load.of(Workload.GET, nodes * OUTSTANDING_A_NODE);
-    Text.say("== %d nodes", nodes);
-    // With only its share of a core, a node would compile for many minutes.
-    for (int turn = 0; turn < WARM_TURNS; turn++) {
-      lab.driver.steady(store, put, 0, WARM_TURN_SECONDS);
-      lab.driver.steady(store, get, 0, WARM_TURN_SECONDS);
+    Text.say("warming %d nodes up", nodes);
+    for (int seconds = 0; seconds < nodes * WARM_SECONDS_A_NODE; seconds += 2 * TURN_SECONDS) {
+      lab.driver.steady(store, load(Workload.PUT, store), 0, TURN_SECONDS);
+      lab.driver.steady(store, load(Workload.GET, store), 0, TURN_SECONDS);
     }
-    try {
-      for (int node = 0; node < nodes; node++) {
-        shares.get(node).add(store.servers().get(node).pid());
-        shares.get(node).limitCpu(CORES_A_NODE);
-      }
-      lab.driver.steady(store, put, 0, TURN_SECONDS);
-      lab.driver.steady(store, get, 0, TURN_SECONDS);
-      long start = System.nanoTime();
-      double compiled = Linux.compilerSeconds(store.servers());
-      Results results =
-          lab.driver.turns(Driver.trials(List.of(store), List.of(put, get)), TURN_SECONDS);
-      double cores =
-          (Linux.compilerSeconds(store.servers()) - compiled) / Driver.secondsSince(start);
+  }
+
+  private void compare(List<Store> stores) throws Exception {
+    for (Store store : stores) {
+      warm(store);
+    }
+    for (ProcessHandle node : stores.stream().flatMap(store -> store.servers().stream()).toList()) {
+      ControlGroup share = lab.site().ownAfterProcesses(new ControlGroup("cpu", "" + node.pid()));
+      share.add(node.pid());
+      share.limitCpu(CORES_A_NODE);
+    }
+    Results puts = turns(stores, Workload.PUT);
+    Results gets = turns(stores, Workload.GET);
+    for (Store store : stores) {
       sizes.add(
           new Size(
-              nodes, results.of(store, put), results.of(store, get), cores / nodes / CORES_A_NODE));
-    } finally {
-      for (ControlGroup share : shares) {
-        share.freeCpu();
-      }
+              store.servers().size(),
+              puts.of(store, load(Workload.PUT, store)),
+              gets.of(store, load(Workload.GET, store))));
     }
+  }
+
+  /**
+   * The first turns do not count, because the nodes still compile and write checkpoints in them.
+   */
+  private Results turns(List<Store> stores, Workload workload) {
+    List<Driver.Trial> trials =
+        stores.stream().map(store -> new Driver.Trial(store, load(workload, store))).toList();
+    lab.driver.turns(trials, TURN_SECONDS / 2.0);
+    return lab.driver.turns(trials, TURN_SECONDS);
+  }
+
+  private static Load load(Workload workload, Store store) {
+    return Load.of(workload, store.servers().size() * OUTSTANDING_A_NODE);
   }
 
   private void write(Section section, double rate) throws IOException {
@@ -163,7 +184,7 @@ final class ScaleOutPart {
     section.plot("scale-out", title, "calls a second", across, curves);
     String times = "times " + Servers.FIRST_NODES + " nodes";
     Table rates = new Table("nodes", "puts a second", times, "gets a second", times);
-    Table use = new Table("nodes", "share used by puts, %", "by gets, %", "by compilers, %");
+    Table use = new Table("nodes", "share used by puts, %", "by gets, %");
     Size first = sizes.get(0);
     for (Size size : sizes) {
       boolean isFirst = size.nodes() == first.nodes();
@@ -173,8 +194,7 @@ final class ScaleOutPart {
           isFirst ? "" : size.puts().rates().over(first.puts().rates()),
           size.gets().rate(),
           isFirst ? "" : size.gets().rates().over(first.gets().rates()));
-      use.row(
-          size.nodes(), used(size, size.puts()), used(size, size.gets()), 100 * size.compiling());
+      use.row(size.nodes(), used(size, size.puts()), used(size, size.gets()));
     }
     section.add(rates);
     section.add("While the cluster grew, a client started {} puts a second:", rate);

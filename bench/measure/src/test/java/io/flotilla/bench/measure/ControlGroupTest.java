@@ -24,8 +24,6 @@ final class ControlGroupTest {
     group.limitCpu(0.15);
     assertThat(made.resolve("cpu.cfs_period_us")).hasContent("20000");
     assertThat(made.resolve("cpu.cfs_quota_us")).hasContent("3000");
-    group.freeCpu();
-    assertThat(made.resolve("cpu.cfs_quota_us")).hasContent("-1");
   }
 
   @Test
@@ -34,8 +32,6 @@ final class ControlGroupTest {
     ControlGroup group = new ControlGroup(root, "cpu", "node");
     group.limitCpu(0.15);
     assertThat(root.resolve("sys/fs/cgroup/node/cpu.max")).hasContent("3000 20000");
-    group.freeCpu();
-    assertThat(root.resolve("sys/fs/cgroup/node/cpu.max")).hasContent("max 20000");
     new ControlGroup(root, "memory", "node").limitMemory(7);
     assertThat(root.resolve("sys/fs/cgroup/user/node/memory.max")).hasContent("7");
   }
