@@ -1,11 +1,13 @@
 package io.flotilla.bench.simulation.mix;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.SetPlacementRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,10 +18,16 @@ import java.util.stream.Stream;
 /**
  * Automatic placement beside the mover. It replaces a silent node after a few seconds, and may add
  * groups for a few kilobytes. The last node runs in the process of the first, if no group begins on
- * both.
+ * both. In half of the runs, the cluster has counted enough calls to give a node its leaderships
+ * one by one.
  */
 record Placement(RandomGenerator random) implements Activity {
   private static final long SECOND = 1_000_000_000L;
+
+  /** A cluster with 6,000 calls in a minute is busy, and a node that crashes forgets its part. */
+  private static final int BUSY_WAVES = 150;
+
+  private static final int WAVE_CALLS = 64;
 
   @Override
   public ClusterConfig configure(ClusterConfig config) {
@@ -63,6 +71,38 @@ record Placement(RandomGenerator random) implements Activity {
                             .filter(state -> state.processOf(node.id()) == 1)
                             .isPresent()));
     run.await(enable(run, true));
+    if (random.nextBoolean()) {
+      makeBusy(run);
+    }
+  }
+
+  private static void makeBusy(Run run) {
+    for (int wave = 0; wave < BUSY_WAVES; wave++) {
+      CompletableFuture<?>[] gets =
+          IntStream.range(0, WAVE_CALLS)
+              .mapToObj(key -> run.cluster.operator().get(ByteString.copyFromUtf8("busy/" + key)))
+              .toArray(CompletableFuture<?>[]::new);
+      run.await("a wave of gets ends", CompletableFuture.allOf(gets)::isDone);
+    }
+  }
+
+  @Override
+  public void start(Run run, long nanos) {
+    for (long at = SECOND; at < nanos; at += SECOND) {
+      run.simulation.at(
+          at,
+          "look at the placement",
+          () ->
+              run.then(
+                  run.cluster.operator().admin().placement(),
+                  answer -> answer.ifPresent(seen -> countWarmUps(run, seen))));
+    }
+  }
+
+  private static void countWarmUps(Run run, PlacementResponse placement) {
+    run.reached(
+        "leaderships that wait for a warm-up",
+        placement.getWaitingList().stream().filter(line -> line.endsWith("warms up")).count());
   }
 
   /** The final comparison of replicas needs groups that stay where they are. */
