@@ -84,14 +84,8 @@ final class TableFileTest {
   void mapDbReadsATableOfBlocks() throws Exception {
     fill(2_000, 0, 300);
 
-    SortedTableMap<byte[], byte[]> map =
-        SortedTableMap.open(
-            new BufferVolume(bytes(write(TableFormat.COMPRESSED), true)),
-            BytesSerializer.BYTES,
-            BytesSerializer.BYTES);
-
     int found = 0;
-    for (Map.Entry<byte[], byte[]> pair : map.entrySet()) {
+    for (Map.Entry<byte[], byte[]> pair : writtenMap().entrySet()) {
       found += decode(pair.getKey(), pair.getValue()).orElseThrow().size();
     }
     assertThat(found).isEqualTo(rows.size());
@@ -100,13 +94,8 @@ final class TableFileTest {
   @Test // a lookup copies, checks and unpacks all of it
   void aBlockOfSmallRowsHasFewOfThem() throws Exception {
     fill(2_000, 0, 300);
-    SortedTableMap<byte[], byte[]> map =
-        SortedTableMap.open(
-            new BufferVolume(bytes(write(TableFormat.COMPRESSED), true)),
-            BytesSerializer.BYTES,
-            BytesSerializer.BYTES);
 
-    assertThat(rows.size() / map.size()).isBetween(14, 17);
+    assertThat(rows.size() / writtenMap().size()).isBetween(14, 17);
   }
 
   @Test
@@ -225,6 +214,13 @@ final class TableFileTest {
       }
     }
     return places;
+  }
+
+  private SortedTableMap<byte[], byte[]> writtenMap() throws Exception {
+    return SortedTableMap.open(
+        new BufferVolume(bytes(write(TableFormat.COMPRESSED), true)),
+        BytesSerializer.BYTES,
+        BytesSerializer.BYTES);
   }
 
   private static Optional<Block> decode(byte[] key, byte[] value) {
