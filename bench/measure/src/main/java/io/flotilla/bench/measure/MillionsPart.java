@@ -21,7 +21,7 @@ final class MillionsPart {
 
   private static final int FIRST_WARM_SECONDS_MAX = 75;
   private static final int WARM_SECONDS_MAX = 15;
-  private static final double TURN_SECONDS = 1.5;
+  private static final double TURN_SECONDS = 2.5;
 
   /** A shorter turn would leave the checkpoints and merges of its puts to the pause after it. */
   private static final double PUT_TURN_SECONDS = 20;
@@ -92,13 +92,15 @@ final class MillionsPart {
       driver.attempt(
           "The small load of " + store.name(), () -> driver.preload(store, Load.PUT_MANY));
     }
-    List<Driver.Trial> small = Driver.trials(stores, List.of(Load.PUT_MANY, Load.GET_MANY));
-    results.all().putAll(driver.survey(small, FIRST_WARM_SECONDS_MAX, TURN_SECONDS).all());
+    for (Load load : List.of(Load.PUT_MANY, Load.GET_MANY)) {
+      List<Driver.Trial> small = Driver.trials(stores, List.of(load));
+      results.all().putAll(driver.survey(small, FIRST_WARM_SECONDS_MAX, TURN_SECONDS).all());
+      dropEtcdsBuffer(stores);
+    }
     // The memory holds the files of only two stores, so the closer of the others takes turns with
     // us.
     Map<Boolean, List<Store>> byEtcd =
-        stores.stream()
-            .collect(Collectors.partitioningBy(store -> store.name().equals(Peers.ETCD)));
+        stores.stream().collect(Collectors.partitioningBy(MillionsPart::isEtcd));
     compare(fill(byEtcd.getOrDefault(true, List.of())), results);
     etcd.clear();
     compare(fill(byEtcd.getOrDefault(false, List.of())), results);
@@ -146,6 +148,7 @@ final class MillionsPart {
     Driver driver = lab.driver;
     cache(stores);
     into.all().putAll(survey(stores, put, PUT_TURN_SECONDS));
+    dropEtcdsBuffer(stores);
     cache(stores);
     stores.forEach(store -> readBytes.put(store, -readBytesOf(store)));
     into.all().putAll(survey(stores, get, TURN_SECONDS));
@@ -163,6 +166,16 @@ final class MillionsPart {
     into.all()
         .putAll(
             survey(ordered.stream().map(MillionsPart::byPrefix).toList(), prefix, TURN_SECONDS));
+  }
+
+  private void dropEtcdsBuffer(List<Store> stores) {
+    stores.stream()
+        .filter(MillionsPart::isEtcd)
+        .forEach(etcd -> lab.driver.attempt("A lease of etcd", () -> Peers.dropWriteBuffer(etcd)));
+  }
+
+  private static boolean isEtcd(Store store) {
+    return store.name().equals(Peers.ETCD);
   }
 
   /** Some machines take the pages of idle files back, although they have free memory. */

@@ -7,8 +7,16 @@ import io.flotilla.bench.load.Target;
 import io.flotilla.client.ClientConfig;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +36,7 @@ final class Peers {
   private static final Map<String, String> PACKAGES =
       Map.of(ETCD, "etcd-server", RedisPart.BENCHMARK, "redis-tools");
 
+  private static final String ETCD_URLS = "--listen-client-urls=";
   private static final int SERVERS = 3;
   private static final ByteString PROBE = ByteString.copyFromUtf8("ready");
 
@@ -59,7 +68,7 @@ final class Peers {
               ETCD,
               "--name=etcd" + i,
               "--data-dir=" + site.directory("etcd").resolve("etcd" + i),
-              "--listen-client-urls=http://" + addresses.get(i),
+              ETCD_URLS + "http://" + addresses.get(i),
               "--advertise-client-urls=http://" + addresses.get(i),
               "--listen-peer-urls=http://" + peers.get(i),
               "--initial-advertise-peer-urls=http://" + peers.get(i),
@@ -68,6 +77,30 @@ final class Peers {
     }
     Crowd crowd = site.own(new Crowd(clients, Protocol.ETCD, ClientConfig.of(addresses)));
     return ready(site, new Store(ETCD, servers, crowd.targets()));
+  }
+
+  /**
+   * Lets etcd read at its best after many writes. Version 3.4 copies its buffer of recent writes
+   * for each read, and keeps the largest size of that buffer until it commits something other than
+   * keys, such as a lease.
+   */
+  static void dropWriteBuffer(Store etcd) throws IOException, InterruptedException {
+    String address =
+        Stream.of(etcd.servers().get(0).info().arguments().orElseThrow())
+            .filter(option -> option.startsWith(ETCD_URLS))
+            .findFirst()
+            .orElseThrow()
+            .substring(ETCD_URLS.length());
+    HttpRequest grant =
+        HttpRequest.newBuilder(URI.create(address + "/v3/lease/grant"))
+            .version(HttpClient.Version.HTTP_1_1)
+            .timeout(Duration.ofMinutes(1))
+            .POST(BodyPublishers.ofString("{\"TTL\": 1}"))
+            .build();
+    HttpResponse<String> answer = HttpClient.newHttpClient().send(grant, BodyHandlers.ofString());
+    if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
+      throw new IOException("etcd refused a lease: " + answer.body());
+    }
   }
 
   static Store redis(Lab lab, List<Path> classPath) throws Exception {
