@@ -37,6 +37,7 @@ final class Checkpoint {
   private final List<FileEntry> files;
   private final long wastedValueBytes;
   private final long size;
+  private final long entries;
 
   /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
   private final Set<Namespace> namespaces = new LinkedHashSet<>();
@@ -48,6 +49,7 @@ final class Checkpoint {
     this.files = manifest.files();
     this.wastedValueBytes = ValueRules.wastedBytes(manifest.tables());
     this.size = manifest.layers().stream().mapToLong(LayerEntry::size).sum();
+    this.entries = manifest.layers().stream().mapToLong(LayerEntry::entries).sum();
     for (Layer layer : layers) {
       layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
     }
@@ -75,6 +77,11 @@ final class Checkpoint {
   /** The {@link MergeRules#size} of the entries of all layers. */
   long size() {
     return size;
+  }
+
+  /** The mean {@link #size} of an entry. */
+  long entryBytes() {
+    return size / Math.max(1, entries);
   }
 
   /** How many walks of a namespace a checkpoint of one layer would spare. */

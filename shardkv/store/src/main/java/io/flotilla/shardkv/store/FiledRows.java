@@ -28,6 +28,9 @@ import java.util.function.Consumer;
 
 /** The on-disk part of a store: the newest checkpoint and the reads of it. On the group's loop. */
 final class FiledRows {
+  /** From this size on, the rows of a block reach its greatest length. */
+  private static final int SMALL_ENTRY_BYTES = 512;
+
   private static final long PAUSED_BYTES_A_SECOND = 2 << 20;
 
   /** A store is small while its files are within this part of a full table. */
@@ -112,10 +115,11 @@ final class FiledRows {
 
   /**
    * The entry of a key; unknown if the read loop must fetch it. While the files are in memory, a
-   * lookup costs less than handing it to that loop and back.
+   * lookup among small rows costs less than handing it to that loop and back. Larger rows have
+   * larger blocks, and unpacking those would leave the read loop's core idle.
    */
   Slot peek(RowKey row) {
-    if (!seams.cache().isWarm()) {
+    if (!seams.cache().isWarm() || newest.entryBytes() > SMALL_ENTRY_BYTES) {
       return newest.mayContain(row.namespace(), row.kind(), row.key())
           ? Slot.UNKNOWN
           : Slot.REMOVED;

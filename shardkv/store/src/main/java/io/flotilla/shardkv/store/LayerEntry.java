@@ -37,9 +37,13 @@ record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
     return namespaces.stream().mapToLong(NamespaceEntry::bytes).sum();
   }
 
+  /** Its rows and its markers of removed keys. */
+  long entries() {
+    return namespaces.stream().mapToLong(entry -> entry.rows() + entry.removed()).sum();
+  }
+
   /** The {@link MergeRules#size} of its entries. */
   long size() {
-    long entries = namespaces.stream().mapToLong(entry -> entry.rows() + entry.removed()).sum();
-    return MergeRules.size(entries, rowBytes());
+    return MergeRules.size(entries(), rowBytes());
   }
 }

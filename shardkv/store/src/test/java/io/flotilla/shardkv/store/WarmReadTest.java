@@ -24,14 +24,23 @@ final class WarmReadTest {
   private SortedFileStore store;
 
   @BeforeEach
-  void reopenAFilledStore() throws Exception {
-    store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), "s");
+  void reopenAStoreOfSmallRows() throws Exception {
+    reopenAFilledStore("small", 99);
+  }
+
+  private void reopenAFilledStore(String directory, int valueBytes) throws Exception {
+    store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), directory);
     for (int i = 0; i <= LARGE; i++) {
-      store.put(SHARD, RowKind.DATA, row(i).key(), Row.of(world.noise(i == LARGE ? 9_000 : 99), i));
+      store.put(
+          SHARD,
+          RowKind.DATA,
+          row(i).key(),
+          Row.of(world.noise(i == LARGE ? 9_000 : valueBytes), i));
     }
     world.checkpoint(store, 1, "");
     store.close();
-    store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT.warmAfter(COLD_LOOKUPS)), "s");
+    store =
+        SortedFileStore.open(world.seams(StoreSizes.DEFAULT.warmAfter(COLD_LOOKUPS)), directory);
   }
 
   @Test
@@ -43,6 +52,16 @@ final class WarmReadTest {
 
     assertThat(handedOver).isBetween(COLD_LOOKUPS - 1, COLD_LOOKUPS);
     assertThat(isAnsweredAtOnce(LARGE)).as("a large value").isFalse();
+  }
+
+  @Test
+  void getsAmongRowsOfAKilobyteStayOnTheReadLoop() throws Exception {
+    store.close();
+    reopenAFilledStore("documents", 1_000);
+
+    for (int i = 0; i < LARGE; i++) {
+      assertThat(isAnsweredAtOnce(i)).isFalse();
+    }
   }
 
   @Test
