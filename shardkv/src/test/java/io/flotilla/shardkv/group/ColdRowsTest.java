@@ -118,10 +118,7 @@ class ColdRowsTest {
   void aMirrorLoadsNoLargeValueToRemoveItsKey() {
     apply(onLargeKey(new Change.Put(LARGE)));
     checkpointAndReopen();
-    ReservedStep.Entry removal = new ReservedStep.Entry(bytes("large"), Optional.empty(), 0);
-    KvCommand write =
-        new KvCommand.Reserved(SHARD, OpId.NONE, 1, new ReservedStep.Write(List.of(removal)));
-    assertThat(machine.prefetch(entries(write), () -> heard.add("fetched"))).isTrue();
+    assertThat(machine.prefetch(entries(removals("large")), () -> heard.add("fetched"))).isTrue();
     readLoop.run();
     simulation.runFor(HOUR);
 
@@ -153,6 +150,13 @@ class ColdRowsTest {
   }
 
   @Test
+  void removalOfAnAbsentKeyAboveASortedRunChangesNothing() {
+    reserveEmptied();
+    apply(run("a"), removals("b"));
+    assertThat(machine.shard(SHARD).tally().rows()).isEqualTo(1);
+  }
+
+  @Test
   void anotherWriteEndsASortedRun() {
     reserveEmptied();
     apply(run("a"), run("z", "y"), run("y", "z"));
@@ -160,13 +164,17 @@ class ColdRowsTest {
   }
 
   private void reserveEmptied() {
-    List<ReservedStep.Entry> removals =
-        Stream.of("a", "b")
-            .map(key -> new ReservedStep.Entry(bytes(key), Optional.empty(), 0))
-            .toList();
     apply(
         step(new ReservedStep.Reserve(Reservation.Use.RESTORE, 0, 0, Optional.empty())),
-        step(new ReservedStep.Write(removals)));
+        removals("a", "b"));
+  }
+
+  private static KvCommand removals(String... keys) {
+    return step(
+        new ReservedStep.Write(
+            Stream.of(keys)
+                .map(key -> new ReservedStep.Entry(bytes(key), Optional.empty(), 0))
+                .toList()));
   }
 
   private static KvCommand run(String... keys) {
