@@ -8,7 +8,6 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
-import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.SeatsRecord;
@@ -107,8 +106,8 @@ public final class LocalSeat {
   }
 
   /** The controller's replicas, once this node has been told of them. */
-  public Optional<GroupMembers> members() {
-    return known.map(Seats::members);
+  public Optional<Seats> seats() {
+    return known;
   }
 
   /** Whether a replica is being opened or deleted. */

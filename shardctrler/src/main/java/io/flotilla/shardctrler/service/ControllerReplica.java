@@ -18,9 +18,12 @@ import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
+import io.flotilla.shardctrler.state.Seats;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** An open controller replica and the drivers that run while it leads. Owned by the loop. */
 final class ControllerReplica {
@@ -30,6 +33,7 @@ final class ControllerReplica {
   private final ControllerConfig config;
   private final ControllerMachine machine;
   private final RaftGroup<CtrlResult> group;
+  private final Supplier<Optional<Seats>> announced;
   private final ControllerLog log;
   private final ControllerService service;
   private final LevelService levels;
@@ -57,11 +61,13 @@ final class ControllerReplica {
       NodeAccess node,
       ControllerConfig config,
       ControllerMachine machine,
-      RaftGroup<CtrlResult> group) {
+      RaftGroup<CtrlResult> group,
+      Supplier<Optional<Seats>> announced) {
     this.node = node;
     this.config = config;
     this.machine = machine;
     this.group = group;
+    this.announced = announced;
     EventLoop loop = node.seams().loop();
     Rpc rpc = node.seams().rpc();
     String cluster = node.identity().cluster();
@@ -163,10 +169,20 @@ final class ControllerReplica {
 
   /** Learns the peers' last registered addresses. This node keeps its own configured ones. */
   private void learnNodes() {
-    for (NodeAddress address : machine.state().nodes().values()) {
+    for (NodeAddress address : newestNodes()) {
       if (address.node() != node.identity().node()) {
         node.learn(address);
       }
     }
+  }
+
+  /**
+   * A replica that catches up passes through old states. If it took the leader's former address or
+   * data directory from one of them, it would lose the very link that brings the later entries.
+   */
+  private Collection<NodeAddress> newestNodes() {
+    long applied = state().seats().map(Seats::version).orElse(0L);
+    Optional<Seats> newer = announced.get().filter(seats -> seats.version() > applied);
+    return newer.isPresent() ? newer.get().members().nodes() : state().nodes().values();
   }
 }

@@ -53,7 +53,8 @@ public final class ControllerRole implements NodeRole {
     Seams seams = node.seams();
     Scope scope = new Scope(seams.loop());
     life = Optional.of(scope);
-    HeldController controller = new HeldController(node, scope, config, () -> observer.run());
+    HeldController controller =
+        new HeldController(node, scope, config, this::seats, () -> observer.run());
     LocalSeat place =
         new LocalSeat(
             node,
@@ -99,7 +100,11 @@ public final class ControllerRole implements NodeRole {
 
   /** The controller's replicas as this node knows them, also if it holds none. */
   public Optional<GroupMembers> members() {
-    return seat.flatMap(LocalSeat::members);
+    return seats().map(Seats::members);
+  }
+
+  private Optional<Seats> seats() {
+    return seat.flatMap(LocalSeat::seats);
   }
 
   /** The state as applied on this node, while it has an open replica; for tools and invariants. */

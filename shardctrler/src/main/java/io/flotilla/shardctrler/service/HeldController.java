@@ -16,20 +16,32 @@ import io.flotilla.shardctrler.seat.SeatFiles;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlResult;
+import io.flotilla.shardctrler.state.Seats;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Opens and closes this node's controller replica, and passes calls to it. Owned by the loop. */
 final class HeldController implements LocalSeat.Replica, Backend {
   private final NodeAccess node;
   private final Scope life;
   private final ControllerConfig config;
+  private final Supplier<Optional<Seats>> announced;
   private final Runnable onApplied;
   private Optional<ControllerReplica> replica = Optional.empty();
 
-  HeldController(NodeAccess node, Scope life, ControllerConfig config, Runnable onApplied) {
+  /**
+   * @param announced the newest seats that a leader has sent to this node
+   */
+  HeldController(
+      NodeAccess node,
+      Scope life,
+      ControllerConfig config,
+      Supplier<Optional<Seats>> announced,
+      Runnable onApplied) {
     this.node = node;
     this.life = life;
     this.config = config;
+    this.announced = announced;
     this.onApplied = onApplied;
     life.onClose(() -> replica.ifPresent(ControllerReplica::stepDown));
   }
@@ -109,7 +121,7 @@ final class HeldController implements LocalSeat.Replica, Backend {
     }
     RaftGroup<CtrlResult> group =
         node.host().open(spec, blobs, status -> replica.ifPresent(open -> open.onStatus(status)));
-    ControllerReplica opened = new ControllerReplica(node, config, machine, group);
+    ControllerReplica opened = new ControllerReplica(node, config, machine, group, announced);
     replica = Optional.of(opened);
     replicated.onApplied(
         () -> {

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.SeatsRequest;
+import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
@@ -15,6 +16,7 @@ import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesRequest;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.ReplaceRequest;
+import io.flotilla.v1.TransferLeaderRequest;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,26 @@ import org.junit.jupiter.api.Test;
 /** Controller seats move between nodes, and only a node with a seat holds a replica. */
 final class SeatsTest {
 
-  private final SimControllers cluster = new SimControllers(21);
+  private final SimControllers cluster =
+      new SimControllers(21, ControllerConfig.DEFAULT, entryByEntry());
+
+  /** A new replica then applies the log in many steps, as it does a long one. */
+  private static RaftConfig entryByEntry() {
+    RaftConfig usual = RaftConfig.DEFAULT;
+    return new RaftConfig(
+        usual.heartbeatNanos(),
+        usual.electionMinNanos(),
+        usual.electionMaxNanos(),
+        1,
+        usual.maxBytesPerMessage(),
+        1,
+        usual.maxInflightBytes(),
+        usual.maxUnappliedBytes(),
+        usual.tailBytes(),
+        usual.checkpointLogBytes(),
+        usual.maxWaitingReads(),
+        usual.leases());
+  }
 
   @Test
   void aDeadHolderIsReplacedAndComesBackWithoutAReplica() throws InvalidProtocolBufferException {
@@ -68,6 +89,25 @@ final class SeatsTest {
 
     cluster.simulation.runFor(SECOND);
     assertThat(stateOf(node)).isPresent();
+  }
+
+  @Test // the first entries of the log name the leader's former data directory
+  void newReplicaCatchesUpWithALeaderThatOnceLostItsDisk() throws InvalidProtocolBufferException {
+    SimServer wiped = cluster.servers.get(2);
+    cluster.await(() -> cluster.leader().isPresent() && state().seats().isPresent(), 20 * SECOND);
+    wiped.process().crash(true);
+    wiped.process().disk().wipe();
+    wiped.restart();
+    cluster.await(
+        () -> cluster.leader().isPresent() && !state().replacements().ended().isEmpty(),
+        20 * SECOND);
+    cluster.insist(
+        Controller.TRANSFER_LEADER, TransferLeaderRequest.newBuilder().setNode(3).build());
+    cluster.await(() -> cluster.leader().equals(Optional.of(wiped)), 20 * SECOND);
+
+    replace(1, 4);
+
+    assertThat(holders()).containsExactly(2, 3, 4);
   }
 
   @Test
