@@ -80,6 +80,7 @@ public final class ClusterNode {
   private Optional<Logins> logins = Optional.empty();
   private Optional<AccessGuard> guard = Optional.empty();
   private Optional<HistoryLimits> history = Optional.empty();
+  private Optional<Long> historyBytesInMemory = Optional.empty();
   private boolean servesRedis;
   private boolean isRelaying = true;
   private boolean ordersPipelines;
@@ -294,6 +295,11 @@ public final class ClusterNode {
     usersConfig = Optional.of(limits);
   }
 
+  /** Keeps this much of the latest changes in memory from the next start on. */
+  public void keepHistoryInMemory(long bytes) {
+    historyBytesInMemory = Optional.of(bytes);
+  }
+
   /** Keeps a history of changes on disk from the next start on. */
   public void keepHistory(HistoryLimits limits) {
     history = Optional.of(limits);
@@ -368,7 +374,10 @@ public final class ClusterNode {
     ControllerRole controller =
         new ControllerRole(
             config.controller(), usersConfig.map(limits -> startLogins(seams, limits)));
-    DataRole data = new DataRole(config.moves(), config.store(), new Clock());
+    DataRole data =
+        historyBytesInMemory
+            .map(bytes -> new DataRole(config.moves(), config.store(), bytes, new Clock()))
+            .orElseGet(() -> new DataRole(config.moves(), config.store(), new Clock()));
     history.ifPresent(data::keepHistory);
     redis = servesRedis ? Optional.of(openRedis(seams, data)) : Optional.empty();
     running =

@@ -68,14 +68,14 @@ public final class Liveness {
   }
 
   /** Runs until the nodes have seen the space that has just returned to their disks. */
-  public void awaitSpace() {
+  public static void awaitSpace(SimCluster cluster) {
     RaftConfig raft = cluster.config().raft();
     cluster.simulation().runFor(MEASURE_NANOS + REPORT_HEARTBEATS * raft.heartbeatNanos());
     // A measurement needs the read loop, whose last stall may outlast the repair.
-    within(SERVED_TIMEOUTS * raft.electionMaxNanos(), this::shortage);
+    within(cluster, SERVED_TIMEOUTS * raft.electionMaxNanos(), () -> shortage(cluster));
   }
 
-  private Optional<Problem> shortage() {
+  private static Optional<Problem> shortage(SimCluster cluster) {
     for (ClusterNode node : cluster.nodes()) {
       for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
         Optional<String> shortage =
@@ -130,6 +130,10 @@ public final class Liveness {
   }
 
   private void within(long nanosMax, Condition condition) {
+    within(cluster, nanosMax, condition);
+  }
+
+  private static void within(SimCluster cluster, long nanosMax, Condition condition) {
     boolean isWell = cluster.simulation().runUntil(() -> condition.ask().isEmpty(), nanosMax);
     Check.that(
         isWell,

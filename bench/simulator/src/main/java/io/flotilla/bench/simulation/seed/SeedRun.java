@@ -5,6 +5,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.MoveTap;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -246,7 +247,7 @@ public final class SeedRun {
     workload.thinkFor(SECOND / 50);
     run.liveness.awaitService();
     if (activities.containsKey(Feature.QUOTA)) {
-      run.liveness.awaitSpace();
+      Liveness.awaitSpace(cluster);
     }
     run.liveness.await(HEAL_NANOS_MAX);
     Check.that(

@@ -23,6 +23,8 @@ public final class SitePair {
 
   private static final int EPISODES = 3;
 
+  private static final long ROOMY_HISTORY_BYTES = 1 << 20;
+
   /** About twice the time of a promotion without faults. */
   private static final long PROMOTION_NANOS = 60_000_000;
 
@@ -132,6 +134,7 @@ public final class SitePair {
       applications.load().viewCopy(judge.standby().cluster.operator());
     }
     if (!judge.primary().equals(home)) {
+      enlargeHistories();
       switches.calm();
     }
     applications.finish();
@@ -141,5 +144,19 @@ public final class SitePair {
     for (Situation situation : Situation.values()) {
       counter.accept(situation.label(), Collections.frequency(reached, situation));
     }
+  }
+
+  /**
+   * A switch-over needs no copy if the sites remember their changes until a command reads them. The
+   * few kilobytes of a simulated node, which give the other episodes their gaps, can be replaced
+   * within the second in which the mirror turns round.
+   */
+  private void enlargeHistories() {
+    for (Site site : judge.sites()) {
+      site.cluster.nodes().forEach(node -> node.keepHistoryInMemory(ROOMY_HISTORY_BYTES));
+      site.machines().forEach(machine -> machine.crash(false));
+    }
+    troubles.repair();
+    operator.awaitCut(operator.keepMirror());
   }
 }

@@ -2,13 +2,16 @@ package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.SimStandby.Job;
 import io.flotilla.bench.simulation.fault.DiskFaults;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -39,6 +42,9 @@ final class Troubles {
   private final RandomGenerator random;
   private final SitesJudge judge;
   private final Operator operator;
+
+  /** The sites that may not have noticed yet that a full disk has space again. */
+  private final Set<Site> filled = new LinkedHashSet<>();
 
   /** A repair also cancels the ends of earlier faults, which would end later ones. */
   private int repairs;
@@ -101,7 +107,11 @@ final class Troubles {
     for (SimNode machine :
         random.nextBoolean() ? site.machines() : List.of(anyOf(site.machines()))) {
       if (machine.isAlive()) {
-        disks.strike(anyOf(DISK_FAULTS), machine.disk(), random);
+        FaultKind kind = anyOf(DISK_FAULTS);
+        disks.strike(kind, machine.disk(), random);
+        if (kind == FaultKind.FULL_DISK) {
+          filled.add(site);
+        }
       }
     }
     later(() -> restart(site));
@@ -151,6 +161,9 @@ final class Troubles {
     restart(site);
     awaitAt(
         site, "has started", () -> site.cluster.nodes().stream().allMatch(ClusterNode::isStarted));
+    if (filled.remove(site)) {
+      Liveness.awaitSpace(site.cluster);
+    }
     FlotillaClient client = site.cluster.operator();
     CompletableFuture<?> answered =
         client.admin().status().thenCompose(status -> client.reservations().look());
