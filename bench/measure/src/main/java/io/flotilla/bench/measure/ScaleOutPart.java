@@ -13,10 +13,11 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /**
- * Grows a cluster from three nodes to nine, and then lets it take turns with clusters of three and
- * six. In those turns each node may use the same share of a core, so that it stands for a small
- * machine of its own. The sizes run side by side, because the speed of a shared machine changes by
- * a third from one minute to the next.
+ * Grows a cluster from three nodes to nine under load. Then new clusters of three, six and nine
+ * nodes take turns, in which each node may use the same share of a core, so that it stands for a
+ * small machine of its own. The sizes run side by side, because the speed of a shared machine
+ * changes by a third from one minute to the next. The grown cluster is not one of them, because its
+ * code for puts would be warmer than theirs.
  */
 final class ScaleOutPart {
   /** Nine such shares leave one of two cores to the client and the idle clusters. */
@@ -49,6 +50,7 @@ final class ScaleOutPart {
           "worst p99, ms",
           "slowest put, ms",
           "failed puts");
+  private double calmRate = Double.NaN;
 
   /** The figures of one size. */
   private record Size(int nodes, Turns puts, Turns gets) {}
@@ -64,27 +66,31 @@ final class ScaleOutPart {
   private void measure(Section section) throws Exception {
     // A machine that cannot limit the nodes says so before anything starts.
     new ControlGroup("cpu", "trial").close();
+    lab.driver.attempt("The growth", this::growUnderLoad);
+    lab.site().clear();
+    List<Store> stores = new ArrayList<>();
+    for (int nodes = Servers.FIRST_NODES; nodes <= Servers.NODES_MAX; nodes += STEP) {
+      stores.add(start(nodes, nodes + " nodes").store());
+    }
+    compare(stores);
+    write(section);
+  }
+
+  private void growUnderLoad() throws Exception {
     Servers growing = start(Servers.FIRST_NODES, "growing");
     warm(growing.store());
-    double rate = lab.driver.once(growing.store(), Load.PUT_MANY, TURN_SECONDS).rate() / CALM_SHARE;
+    calmRate = lab.driver.once(growing.store(), Load.PUT_MANY, TURN_SECONDS).rate() / CALM_SHARE;
     // A paced load takes the code down other paths than a full one.
-    lab.driver.steady(growing.store(), Load.PUT_MANY, rate, TURN_SECONDS);
+    lab.driver.steady(growing.store(), Load.PUT_MANY, calmRate, TURN_SECONDS);
     Turns calm = new Turns();
     for (int round = 0; round < lab.rounds; round++) {
       calm.reports()
-          .add(lab.driver.steady(growing.store(), Load.PUT_MANY, rate, FELT_TURN_SECONDS));
+          .add(lab.driver.steady(growing.store(), Load.PUT_MANY, calmRate, FELT_TURN_SECONDS));
     }
     addFelt(Servers.FIRST_NODES + ", before", "", calm);
     for (int nodes = Servers.FIRST_NODES; nodes < Servers.NODES_MAX; nodes += STEP) {
-      grow(growing, nodes, rate);
+      grow(growing, nodes);
     }
-    List<Store> stores = new ArrayList<>();
-    for (int nodes = Servers.FIRST_NODES; nodes < Servers.NODES_MAX; nodes += STEP) {
-      stores.add(start(nodes, nodes + " nodes").store());
-    }
-    stores.add(growing.store());
-    compare(stores);
-    write(section, rate);
   }
 
   private Servers start(int nodes, String name) throws Exception {
@@ -97,7 +103,7 @@ final class ScaleOutPart {
     return servers;
   }
 
-  private void grow(Servers servers, int from, double rate) throws Exception {
+  private void grow(Servers servers, int from) throws Exception {
     Store store = servers.store();
     long start = System.nanoTime();
     for (int node = from + 1; node <= from + STEP; node++) {
@@ -107,7 +113,7 @@ final class ScaleOutPart {
     Turns turns = new Turns();
     List<Figure.Point> curve = new ArrayList<>();
     do {
-      LoadReport turn = lab.driver.steady(store, Load.PUT_MANY, rate, FELT_TURN_SECONDS);
+      LoadReport turn = lab.driver.steady(store, Load.PUT_MANY, calmRate, FELT_TURN_SECONDS);
       turns.reports().add(turn);
       curve.add(new Figure.Point(Driver.secondsSince(start), turn.p99Micros() / 1e3, ""));
     } while (!growth.isDone());
@@ -173,7 +179,7 @@ final class ScaleOutPart {
     return Load.of(workload, store.servers().size() * OUTSTANDING_A_NODE);
   }
 
-  private void write(Section section, double rate) throws IOException {
+  private void write(Section section) throws IOException {
     Map<String, List<Figure.Point>> curves = new LinkedHashMap<>();
     curves.put("gets", curve(Size::gets));
     curves.put("puts", curve(Size::puts));
@@ -197,7 +203,7 @@ final class ScaleOutPart {
       use.row(size.nodes(), used(size, size.puts()), used(size, size.gets()));
     }
     section.add(rates);
-    section.add("While the cluster grew, a client started {} puts a second:", rate);
+    section.add("While the cluster grew, a client started {} puts a second:", calmRate);
     section.add(felt);
     double end =
         latencies.values().stream()
