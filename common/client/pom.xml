@@ -264,6 +264,10 @@
                   <shadedPattern>io.flotilla.shaded.base.port</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>io.flotilla.base.rpc.InternalApi</pattern>
+                  <shadedPattern>io.flotilla.base.rpc.ShadedInternalApi</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.flotilla.base.tls.</pattern>
                   <shadedPattern>io.flotilla.base.tls.Shaded</shadedPattern>
                   <includes>

@@ -10,6 +10,8 @@ import io.flotilla.shaded.io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import java.io.File;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -57,12 +59,19 @@ class ClientJarTest {
                   type.getDeclaredConstructors(),
                   type.getDeclaredFields())
               .flatMap(Stream::of)
-              .map(Object::toString)
+              .map(member -> name.contains(".base.") ? withTypeArguments(member) : "" + member)
               .filter(member -> type.toGenericString().matches(visible))
               .filter(member -> member.matches(visible + "[sS]haded.*"))
               .toList();
       assertEquals(List.of(), exposed);
     }
+  }
+
+  /** A caller casts a result to the type argument that its own jar has named. */
+  private static String withTypeArguments(Object member) {
+    return member instanceof Field field
+        ? field.toGenericString()
+        : ((Executable) member).toGenericString();
   }
 
   @Test
