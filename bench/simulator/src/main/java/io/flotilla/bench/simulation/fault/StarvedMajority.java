@@ -66,7 +66,9 @@ public final class StarvedMajority {
     long sync = (100L << random.nextInt(5)) * MILLI;
     // Sessions come from the first half of a block's life, so they need a commit to be shorter.
     long usableNanos = cluster.config().controller().blockLifeNanos() / 2;
-    double share = Math.min(1, (double) usableNanos / commitNanos(sync, stall));
+    // The request for a block can wait behind one of each other node, and a step of the log's time.
+    long rounds = 1 + cluster.nodes().size() / entriesOfARound();
+    double share = Math.min(1, (double) usableNanos / (rounds * commitNanos(sync, stall)));
     this.stallNanos = (long) (stall * share);
     this.syncNanos = (long) (sync * share);
     this.connectNanos = random.nextLong(8 * SECOND);
@@ -119,8 +121,12 @@ public final class StarvedMajority {
       GroupStatus their = theirs.getOrDefault(own.getKey(), own.getValue());
       entries = Math.max(entries, Math.abs(own.getValue().last().index() - their.last().index()));
     }
+    return entries / entriesOfARound();
+  }
+
+  private long entriesOfARound() {
     RaftConfig raft = cluster.config().raft();
-    return entries / ((long) raft.maxEntriesPerMessage() * raft.maxInflightMessages());
+    return (long) raft.maxEntriesPerMessage() * raft.maxInflightMessages();
   }
 
   /** Restarted nodes have no connections and no session ids yet. */
