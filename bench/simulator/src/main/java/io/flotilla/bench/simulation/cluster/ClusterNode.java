@@ -9,8 +9,6 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
-import io.flotilla.client.Secrets;
-import io.flotilla.client.request.PublicApi;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
@@ -18,14 +16,8 @@ import io.flotilla.raft.host.NodeListener;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.access.AccessGuard;
-import io.flotilla.shardctrler.access.KeyRights;
-import io.flotilla.shardctrler.access.MethodRights;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.users.Authenticator;
-import io.flotilla.shardctrler.users.LocalUsers;
-import io.flotilla.shardctrler.users.PasswordChecks;
-import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.history.HistoryLimits;
@@ -35,7 +27,6 @@ import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNetwork;
@@ -77,8 +68,7 @@ public final class ClusterNode {
   private int disks = 1;
   private boolean isRestored;
   private Optional<UsersConfig> usersConfig = Optional.empty();
-  private Optional<Logins> logins = Optional.empty();
-  private Optional<AccessGuard> guard = Optional.empty();
+  private Optional<NodeLogins> logins = Optional.empty();
   private Optional<HistoryLimits> history = Optional.empty();
   private Optional<Long> historyBytesInMemory = Optional.empty();
   private boolean servesRedis;
@@ -328,12 +318,12 @@ public final class ClusterNode {
 
   /** Needs {@link #checkUsers}. */
   public Logins logins() {
-    return logins.orElseThrow();
+    return logins.orElseThrow().logins();
   }
 
   /** Needs {@link #checkUsers}. */
   public AccessGuard guard() {
-    return guard.orElseThrow();
+    return logins.orElseThrow().guard();
   }
 
   /** The messages that the node has logged since its last start. */
@@ -371,9 +361,9 @@ public final class ClusterNode {
             this::clientPort,
             wire -> new TappedWire(wire, item -> tap.sent(this, item)));
     Seams seams = RunningNode.seams(simulation, process, listening, wrappers, simulation.meter());
+    logins = usersConfig.map(limits -> NodeLogins.start(simulation, seams, limits));
     ControllerRole controller =
-        new ControllerRole(
-            config.controller(), usersConfig.map(limits -> startLogins(seams, limits)));
+        new ControllerRole(config.controller(), logins.map(NodeLogins::users));
     DataRole data =
         historyBytesInMemory
             .map(bytes -> new DataRole(config.moves(), config.store(), bytes, new Clock()))
@@ -418,33 +408,6 @@ public final class ClusterNode {
   /** Keeps a lane of scripts busy, as scripts do in real time. */
   public void occupyScriptLane(String name, long nanos) {
     process.occupy(Objects.requireNonNull(scriptLanes.get(name)), nanos);
-  }
-
-  private LocalUsers startLogins(Seams seams, UsersConfig limits) {
-    EventLoop loop = seams.loop();
-    LocalUsers users = new LocalUsers(loop, limits);
-    logins =
-        Optional.of(
-            new Authenticator(
-                loop,
-                users,
-                new PasswordChecks(loop, seams.fileLoop(), Secrets::matches, limits),
-                new RequestRates(loop, seams.meter(), limits),
-                () -> simulation.now() / 1_000_000,
-                seams.meter()));
-    KeyRights keys = new KeyRights(OperationRights::admit, OperationRights::checkKeys);
-    AccessGuard started =
-        new AccessGuard(
-            loop, new MethodRights(new RequestRates(loop, seams.meter(), limits), keys));
-    users.onChange(started::recheck);
-    seams
-        .server()
-        .bind(
-            PublicApi.Users.SELF.name(),
-            (call, reply) ->
-                reply.answer(users.table().listing(call.access().name()).toByteString()));
-    guard = Optional.of(started);
-    return users;
   }
 
   private boolean isOutOfBallast() {
