@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Controller seats move between nodes, and only a node with a seat holds a replica. */
 final class SeatsTest {
 
-  private final SimControllers cluster =
-      new SimControllers(21, ControllerConfig.DEFAULT, entryByEntry());
+  private SimControllers cluster = new SimControllers(21);
 
   /** A new replica then applies the log in many steps, as it does a long one. */
   private static RaftConfig entryByEntry() {
@@ -93,6 +92,7 @@ final class SeatsTest {
 
   @Test // the first entries of the log name the leader's former data directory
   void newReplicaCatchesUpWithALeaderThatOnceLostItsDisk() throws InvalidProtocolBufferException {
+    cluster = new SimControllers(21, ControllerConfig.DEFAULT, entryByEntry());
     SimServer wiped = cluster.servers.get(2);
     cluster.await(() -> cluster.leader().isPresent() && state().seats().isPresent(), 20 * SECOND);
     wiped.process().crash(true);
