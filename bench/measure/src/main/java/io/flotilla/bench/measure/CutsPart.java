@@ -55,9 +55,6 @@ final class CutsPart {
     part.underLoad(TRANSFERS, table);
     section.add(table);
     section.add(part.withFeeds());
-    if (lab.previous.isPresent()) {
-      RatioParts.compareWithPrevious(lab, section, List.of(Load.PUT_MANY));
-    }
   }
 
   /** Compares puts on a cluster that keeps its history on disk with those on the shared one. */
@@ -75,7 +72,7 @@ final class CutsPart {
       turn(feeding, () -> consume(reader, FeedSpec.all()), allChanges);
     }
     Table table =
-        new Table("the cluster", "puts a second", "share", "server CPU, us", "client CPU, us");
+        new Table("the cluster", "puts a second", "share", "server CPU, µs", "client CPU, µs");
     ImmutableMap.of(
             "keeps no history", plain,
             "keeps it, and a feed reads only cuts", onlyCuts,

@@ -9,16 +9,12 @@ final class RatioParts {
   private RatioParts() {}
 
   static void release(Lab lab, Section section) throws Exception {
-    compareWithPrevious(lab, section, Load.BASIC);
-  }
-
-  static void compareWithPrevious(Lab lab, Section section, List<Load> loads) throws Exception {
     Release previous = Release.previous(lab);
     String version = previous.version(lab.site());
     Store old = withOwnLibrary(lab, new Cluster(lab.site(), "previous", previous, false), previous);
     Store current = withOwnLibrary(lab, lab.cluster(), lab.release);
     section.add("Each figure is this version's, divided by that of release {}.", version);
-    section.add(ratios(lab, current, old, loads));
+    section.add(ratios(lab, current, old, Load.BASIC));
   }
 
   static void tls(Lab lab, Section section) throws Exception {

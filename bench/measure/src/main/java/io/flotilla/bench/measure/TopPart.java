@@ -101,7 +101,7 @@ final class TopPart {
       Turns taken = lab.driver.during(events.get(which), store, Load.PUT_MANY);
       turns.get(which).reports().addAll(taken.reports());
     }
-    Table table = new Table("`ctl top`", "puts a second", "share", "server CPU of a put, us");
+    Table table = new Table("`ctl top`", "puts a second", "share", "server CPU of a put, µs");
     for (int which = 0; which < turns.size(); which++) {
       Turns each = turns.get(which);
       table.row(
