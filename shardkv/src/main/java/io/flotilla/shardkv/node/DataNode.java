@@ -84,6 +84,7 @@ public final class DataNode {
     SteadyClock steady = new SteadyClock(seams.loop(), clock);
     VoterClocks clocks = new VoterClocks(node, steady);
     StoreSeams stores = storeSeams(store, node.level()::value);
+    stores.cache().onHintsOff(line -> scope.execute(() -> node.listener().noticed(line)));
     this.operations =
         new Operations(
             seams.loop(),

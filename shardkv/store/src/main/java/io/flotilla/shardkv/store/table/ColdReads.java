@@ -2,6 +2,8 @@ package io.flotilla.shardkv.store.table;
 
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Knows by samples whether lookups find their pages in memory.
@@ -10,6 +12,9 @@ import java.nio.MappedByteBuffer;
  * fault, Linux reads 128 KiB or more around the page, so a few thousand lookups after a start would
  * read whole tables. Loading the range first prevents that, but costs a system call. Any loop;
  * races only change the sampling.
+ *
+ * <p>Both system calls are only hints. If the system refuses one, they are switched off, and every
+ * lookup counts as cold from then on.
  */
 final class ColdReads {
   /** It is prime, so that the samples meet the lookups in all layers. */
@@ -19,6 +24,8 @@ final class ColdReads {
   private static final int LOADED_LOOKUPS = 1 << 11;
 
   private final long coldLookups;
+  private final AtomicBoolean isOff = new AtomicBoolean();
+  private volatile Consumer<String> onOff = line -> {};
   private int untilSample;
   private long coldLeft;
 
@@ -38,9 +45,14 @@ final class ColdReads {
     this.coldLeft = coldLookups;
   }
 
+  /** Sets who receives one line for the operator when the hints are switched off. */
+  void onOff(Consumer<String> listener) {
+    onOff = listener;
+  }
+
   /** Whether all recent samples were in memory. */
   boolean isWarm() {
-    return coldLeft <= 0;
+    return coldLeft <= 0 && !isOff.get();
   }
 
   /** Begins a lookup. */
@@ -57,14 +69,31 @@ final class ColdReads {
 
   /** Announces a read of the range. It must be guarded, because a damaged file may lack it. */
   void before(Care care, ByteBuffer file, int offset, int length) {
-    if (care != Care.NONE && file instanceof MappedByteBuffer mapped) {
+    if (care != Care.NONE && !isOff.get() && file instanceof MappedByteBuffer mapped) {
       MappedByteBuffer range = mapped.slice(offset, length);
-      if (care == Care.SAMPLE && !range.isLoaded()) {
-        coldLeft = coldLookups;
+      try {
+        hint(care, range);
+      } catch (Exception refused) { // Both calls throw an IOException that they do not declare.
+        switchOff(refused);
       }
-      if (isLoading()) {
-        range.load();
-      }
+    }
+  }
+
+  private void hint(Care care, MappedByteBuffer range) {
+    if (care == Care.SAMPLE && !range.isLoaded()) {
+      coldLeft = coldLookups;
+    }
+    if (isLoading()) {
+      range.load();
+    }
+  }
+
+  private void switchOff(Exception refused) {
+    if (!isOff.getAndSet(true)) {
+      onOff.accept(
+          "hints about the page cache are switched off, so reads from files are slower: "
+              + refused
+              + "; allow the system calls mincore and madvise, and restart the node");
     }
   }
 

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.table;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * What the tables of a node have in memory. Their filters share a budget on the heap, however many
@@ -18,6 +19,11 @@ public final class TableCache {
   public TableCache(long filterBytesMax, long coldLookups) {
     this.filterBytesMax = filterBytesMax;
     this.cold = new ColdReads(coldLookups);
+  }
+
+  /** Sets who is told, once and on any loop, that the system refuses hints about its cache. */
+  public void onHintsOff(Consumer<String> listener) {
+    cold.onOff(listener);
   }
 
   /** Whether lookups have lately found all their pages in memory, so that none should wait. */
