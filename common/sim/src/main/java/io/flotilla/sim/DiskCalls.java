@@ -119,8 +119,11 @@ final class DiskCalls {
     return probability > 0 && random.nextDouble() < probability;
   }
 
-  DiskException.Broken injected(IoKind kind) {
+  DiskException injected(IoKind kind) {
     simulation.meter().count("flotilla_sim_io_errors_total", 1);
-    return new DiskException.Broken(node.name() + ": " + kind.label + ": input/output error");
+    String message = node.name() + ": " + kind.label + ": input/output error";
+    return kind == IoKind.READ
+        ? new DiskException.Unreadable(message)
+        : new DiskException.Broken(message);
   }
 }

@@ -96,6 +96,12 @@ public final class SimDisk implements Disk {
   }
 
   @Override
+  public boolean isLinked(String path) throws DiskException {
+    calls.alive();
+    return file(plain(path)).links > 1;
+  }
+
+  @Override
   public void rename(String from, String to) throws DiskException {
     String source = plain(from);
     String target = plain(to);

@@ -200,7 +200,7 @@ final class SimDiskTest {
     file.write(10, filled(10, 1));
     node.disk().fail(IoKind.READ, 1);
     assertThatThrownBy(() -> file.read(0, ByteBuffer.allocate(1)))
-        .isInstanceOf(DiskException.Broken.class);
+        .isInstanceOf(DiskException.Unreadable.class);
   }
 
   @Test

@@ -40,6 +40,11 @@ final class ClosedReplicas {
         .toList();
   }
 
+  /** The index after which the log of a replica begins. */
+  long compacted(GroupId id) {
+    return Optional.ofNullable(logs.get(id)).map(log -> log.compacted().index()).orElse(0L);
+  }
+
   /** The last entry and the term of a replica; zero if nothing is known of it. */
   LogPosition promised(GroupId id) {
     return Optional.ofNullable(logs.get(id)).map(RecoveredGroup::promised).orElse(LogPosition.ZERO);

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** The replicas of one node: opens and removes them, and gives each its turn. Owned by the loop. */
 public final class RaftHost {
@@ -117,7 +119,7 @@ public final class RaftHost {
     Check.that(seams.loop().inLoop(), "groups are opened on their loop");
     Check.that(!runners.containsKey(spec.id()), "group %s is open", spec.id());
     RecoveredGroup log = closed.take(spec.id()).orElse(null);
-    Optional<LogPosition> lost = log == null ? machine.lost() : further(log.lost(), machine.lost());
+    Optional<LogPosition> lost = log == null ? machine.lost() : lossOf(machine, log);
     GroupRecovery recovery =
         log == null
             ? GroupRecovery.fresh(spec.id(), spec.initial(), machine.recovered())
@@ -184,6 +186,12 @@ public final class RaftHost {
         target -> observer.transferStarted(spec.id(), target));
   }
 
+  private static Optional<LogPosition> lossOf(StateMachine<?> machine, RecoveredGroup log) {
+    LogPosition checkpoint = machine.recovered().position();
+    return further(
+        log.lost(), machine.lost().filter(upTo -> !GroupRecovery.holds(upTo, checkpoint, log)));
+  }
+
   /** Combines the losses of the log and the checkpoint. */
   private static Optional<LogPosition> further(
       Optional<LogPosition> log, Optional<LogPosition> checkpoint) {
@@ -202,8 +210,8 @@ public final class RaftHost {
   }
 
   /**
-   * Closes a replica whose machine has lost its state, and keeps its vote and last position.
-   * Reopened over a machine that reports the loss, it starts with an empty log.
+   * Closes a replica whose machine has failed, and keeps its vote and last position. Unless it
+   * {@link #resume}s, it can reopen only over a machine that reports a loss.
    */
   public void suspend(GroupId id) {
     take(id)
@@ -214,10 +222,7 @@ public final class RaftHost {
             });
   }
 
-  /**
-   * Gives a suspended replica its log back, because its checkpoint is intact after all. From {@code
-   * then} on, it opens as after a restart.
-   */
+  /** Gives a suspended replica its log back. From {@code then} on, it opens as after a restart. */
   public void resume(GroupId id, Runnable then) {
     wal.reread(
         id,
@@ -247,6 +252,23 @@ public final class RaftHost {
   /** The last entry and the term of a replica that is not open; zero if nothing is known of it. */
   public LogPosition promised(GroupId id) {
     return closed.promised(id);
+  }
+
+  /** The index that the checkpoint of a replica that is not open must reach, to meet its log. */
+  public long compacted(GroupId id) {
+    return closed.compacted(id);
+  }
+
+  /**
+   * Reads the entries on disk that continue {@code checkpoint}. A replica keeps those of a damaged
+   * checkpoint until a leader replaces them.
+   */
+  public void readLog(GroupId id, LogPosition checkpoint, Consumer<List<Entry>> then) {
+    wal.reread(
+        id,
+        seams.loop(),
+        log ->
+            then.accept(log.map(it -> GroupRecovery.tailAfter(checkpoint, it)).orElse(List.of())));
   }
 
   /**

@@ -17,20 +17,19 @@ import java.util.Optional;
 /**
  * Reconciles a replica's checkpoint with its log. Pure.
  *
- * <p>If a damaged checkpoint was discarded, the log lacks its prefix and is discarded too. The
- * replica then enters the next term, because the current leader may assume that it still has those
- * entries and would never resend them.
+ * <p>If a damaged checkpoint was set aside, the log lacks its prefix and is not used. The replica
+ * then enters the next term, because the current leader may assume that it still has those entries
+ * and would never resend them.
  *
- * <p>A log that may have gaps is not used. Its remains stay on disk until a leader has replaced
- * them: without an intact majority they may be the only copy.
+ * <p>Nor is a log used that may have gaps. Either stays on disk until a leader has replaced it:
+ * without an intact majority it may be the only copy.
  *
  * <p>A crash can occur between a checkpoint and the log's compaction, or between a snapshot and the
  * log's reset. So the checkpoint can be ahead of the log, but never behind its first entry.
  *
  * @param start the core's initial state
  * @param repairs records that align the log with the checkpoint; appended first
- * @param replacing records that discard the remains of a damaged log; appended before the first new
- *     entry
+ * @param replacing records that discard a log that is not used; appended before the first new entry
  */
 public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRecord> replacing) {
 
@@ -54,7 +53,8 @@ public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRe
     List<WalRecord> repairs = new ArrayList<>();
     List<WalRecord> replacing = new ArrayList<>();
     List<Entry> tail = tailAfter(applied, log);
-    if (tail.isEmpty() && log.lost().isPresent()) {
+    // SAFETY condemned-logs-stay: with its checkpoint, the log may be the last copy
+    if (isCut || (tail.isEmpty() && log.lost().isPresent())) {
       replacing.add(new WalRecord.Reset(log.group(), applied));
       // SAFETY log-begins-at-checkpoint: a log that a snapshot has superseded is reset
     } else if (tail.isEmpty() && !endsAt(applied, log)) {
@@ -64,10 +64,22 @@ public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRe
     HardState hard = hardState(log.hardState(), applied, last);
     if (isCut) {
       hard = new HardState(hard.term() + 1, 0, hard.commit());
-      // Before the reset: a crash may keep only the first record, and a reset hides the loss.
-      repairs.add(0, new WalRecord.Hard(log.group(), hard));
+      repairs.add(new WalRecord.Hard(log.group(), hard));
     }
     return new GroupRecovery(new CoreStart(hard, base, tail), repairs, replacing);
+  }
+
+  /**
+   * Whether a checkpoint and its log hold every entry up to {@code promised}. A loss of the
+   * checkpoint is then over without a leader: the log has all its entries, or the checkpoint was
+   * intact after all. Entries from after the loss are a later leader's, who had all committed ones.
+   */
+  public static boolean holds(LogPosition promised, LogPosition checkpoint, RecoveredGroup log) {
+    // SAFETY losses-end-with-the-whole-log: a vote with fewer entries may elect a leader without
+    // them
+    return log.lost().isEmpty()
+        && log.compacted().index() <= checkpoint.index()
+        && checkpoint.index() + tailAfter(checkpoint, log).size() >= promised.index();
   }
 
   /** Recovery for a replica without log records. */
@@ -83,7 +95,7 @@ public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRe
    * The entries after the checkpoint, if the log continues it. A log that ends earlier, or has
    * another term at the checkpoint's index, was superseded by a snapshot.
    */
-  private static List<Entry> tailAfter(LogPosition applied, RecoveredGroup log) {
+  public static List<Entry> tailAfter(LogPosition applied, RecoveredGroup log) {
     if (!contains(applied, log)) {
       return List.of();
     }

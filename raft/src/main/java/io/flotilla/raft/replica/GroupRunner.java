@@ -75,7 +75,7 @@ public final class GroupRunner<R>
     this.id = id;
     this.core = core;
     this.machine = machine;
-    this.isSuspect = core.lost().isPresent();
+    this.isSuspect = core.lost().isPresent() || machine.lost().isPresent();
     this.records = new TurnRecords(id);
     this.onStatus = onStatus;
     this.onWork = onWork;

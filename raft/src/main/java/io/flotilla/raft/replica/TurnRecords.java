@@ -16,8 +16,8 @@ final class TurnRecords {
   private final List<WalRecord> last = new ArrayList<>();
 
   /**
-   * Records that discard the remains of a damaged log. Written only with the replacement, because
-   * until then the remains may be the only copy.
+   * Records that discard the remains of a damaged replica's log. Written only with the replacement,
+   * because until then the remains may be the only copy.
    */
   private List<WalRecord> replacing = List.of();
 

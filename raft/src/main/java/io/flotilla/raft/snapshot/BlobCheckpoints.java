@@ -27,6 +27,7 @@ final class BlobCheckpoints {
   static final int BYTES_MAX = 256 << 20;
 
   private static final int MAGIC = 0x464c4232; // "FLB2"
+  private static final int LAST_MAGIC = 0x464c4239; // "FLB9"
   private static final int PREFIX_BYTES = 16;
 
   private final Disk disk;
@@ -48,17 +49,38 @@ final class BlobCheckpoints {
   /** Reads the durable checkpoint; empty if it is missing or corrupt. */
   Optional<Blob> read() throws DiskException {
     create();
-    return file.read(BYTES_MAX).map(ByteString::copyFrom).flatMap(BlobCheckpoints::decode);
+    ByteString bytes = file.read(BYTES_MAX).map(ByteString::copyFrom).orElse(ByteString.EMPTY);
+    Optional<Blob> blob = decode(bytes);
+    if (blob.isEmpty() && (isOfLaterVersion(bytes) || isIntact(bytes))) {
+      throw new DiskException.Broken(
+          directory + "/checkpoint is of a format that this release does not read");
+    }
+    return blob;
+  }
+
+  /** No checksum covers the version. A flipped bit there is refused too, which deletes nothing. */
+  private static boolean isOfLaterVersion(ByteString file) {
+    if (file.size() < Integer.BYTES) {
+      return false;
+    }
+    int magic = file.asReadOnlyByteBuffer().getInt();
+    return magic > MAGIC && magic <= LAST_MAGIC;
+  }
+
+  private static boolean isIntact(ByteString file) {
+    if (file.size() < PREFIX_BYTES) {
+      return false;
+    }
+    ByteBuffer prefix = file.substring(0, PREFIX_BYTES).asReadOnlyByteBuffer();
+    ByteString body = file.substring(PREFIX_BYTES);
+    return prefix.getInt() == MAGIC
+        && prefix.getLong() == body.size()
+        && prefix.getInt() == Crc.of(body);
   }
 
   /** The path of the checkpoint, readable or not; empty if there is none. */
   Optional<String> file() throws DiskException {
     return file.find();
-  }
-
-  /** Deletes the checkpoint durably. */
-  void delete() throws DiskException {
-    file.delete();
   }
 
   /** Makes {@code bytes}, as from {@link #encode}, the durable checkpoint. */
@@ -85,18 +107,11 @@ final class BlobCheckpoints {
   }
 
   static Optional<Blob> decode(ByteString file) {
-    if (file.size() < PREFIX_BYTES) {
-      return Optional.empty();
-    }
-    ByteBuffer prefix = file.substring(0, PREFIX_BYTES).asReadOnlyByteBuffer();
-    int magic = prefix.getInt();
-    long length = prefix.getLong();
-    ByteString body = file.substring(PREFIX_BYTES);
-    if (magic != MAGIC || length != body.size() || prefix.getInt() != Crc.of(body)) {
+    if (!isIntact(file)) {
       return Optional.empty();
     }
     try {
-      CodedInputStream in = body.newCodedInput();
+      CodedInputStream in = file.substring(PREFIX_BYTES).newCodedInput();
       LogPosition position = new LogPosition(in.readInt64(), in.readInt64());
       Optional<Membership> membership = Membership.parse(in.readBytes());
       ByteString state = in.readBytes();

@@ -58,10 +58,11 @@ public final class BlobStateMachine<R> implements StateMachine<R> {
 
   /**
    * Opens the machine in {@code directory} from its checkpoint, if it has one. A damaged checkpoint
-   * is discarded: the machine is then {@link #lost} and gets its state from the leader. Blocks;
-   * call it before the group is opened.
+   * stays until it is replaced: the machine is {@link #lost} and gets its state from the leader.
+   * Blocks; call it before the group is opened.
    *
    * @param promised the last position this replica may have acknowledged, from its host
+   * @throws DiskException also if the checkpoint is of a format that this release does not know
    */
   public static <R> BlobStateMachine<R> open(
       State<R> state, Disk disk, String directory, LogPosition promised, SnapshotLoops loops)
@@ -72,7 +73,6 @@ public final class BlobStateMachine<R> implements StateMachine<R> {
     if (found.isEmpty()) {
       if (files.file().isPresent()) {
         mark.write(promised);
-        files.delete();
       }
       return new BlobStateMachine<>(
           state, loops, files, SnapshotHeader.NONE, ByteString.EMPTY, mark, mark.read());

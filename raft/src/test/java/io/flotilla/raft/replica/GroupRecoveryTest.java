@@ -24,17 +24,33 @@ class GroupRecoveryTest {
   private static final HardState VOTED = new HardState(7, 2, 0);
 
   @Test // the current leader may rely on the lost entries and would never resend them
-  void logWithoutItsCheckpointIsDiscardedAndTheTermRaised() {
+  void logWithoutItsCheckpointStaysUnusedAndTheTermIsRaised() {
     RecoveredGroup cut = new RecoveredGroup(GROUP, VOTED, new LogPosition(4, 9), List.of());
     Optional<LogPosition> lost = Optional.of(new LogPosition(7, 9));
     GroupRecovery recovery = GroupRecovery.of(VOTERS, SnapshotHeader.NONE, cut, lost);
     HardState next = new HardState(8, 0, 0);
-    assertThat(recovery.repairs())
-        .containsExactly(
-            new WalRecord.Hard(GROUP, next), new WalRecord.Reset(GROUP, LogPosition.ZERO));
+    assertThat(recovery.repairs()).containsExactly(new WalRecord.Hard(GROUP, next));
+    assertThat(recovery.replacing()).containsExactly(new WalRecord.Reset(GROUP, LogPosition.ZERO));
     assertThat(recovery.start().hardState()).isEqualTo(next);
     assertThat(recovery.start().tail()).isEmpty();
     assertThat(recovery.start().snapshot().membership()).isEqualTo(VOTERS);
+  }
+
+  @Test
+  void aLossEndsWithoutALeaderOnlyIfCheckpointAndLogHoldAllThatWasPromised() {
+    LogPosition start = new LogPosition(4, 3);
+    LogPosition promised = new LogPosition(7, 10);
+    RecoveredGroup kept = new RecoveredGroup(GROUP, VOTED, start, entries(4, 4, 10));
+    RecoveredGroup shorter = new RecoveredGroup(GROUP, VOTED, start, entries(4, 4, 9));
+    RecoveredGroup withGaps =
+        new RecoveredGroup(GROUP, VOTED, start, entries(4, 4, 10), Optional.of(promised));
+    RecoveredGroup further = new RecoveredGroup(GROUP, VOTED, new LogPosition(4, 12), List.of());
+
+    assertThat(GroupRecovery.holds(promised, start, kept)).isTrue();
+    assertThat(GroupRecovery.holds(promised, LogPosition.ZERO, kept)).isFalse();
+    assertThat(GroupRecovery.holds(promised, start, shorter)).isFalse();
+    assertThat(GroupRecovery.holds(promised, start, withGaps)).isFalse();
+    assertThat(GroupRecovery.holds(promised, new LogPosition(4, 11), further)).isFalse();
   }
 
   @Test

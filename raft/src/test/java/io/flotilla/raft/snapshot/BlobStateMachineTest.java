@@ -1,6 +1,7 @@
 package io.flotilla.raft.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
@@ -23,7 +24,7 @@ class BlobStateMachineTest {
   private final SnapshotLoops loops = new SnapshotLoops(node.loop("main"), node.loop("files"));
 
   @Test
-  void damagedCheckpointIsDiscardedAndMarkedLostUntilRecovered() throws DiskException {
+  void damagedCheckpointIsKeptAndMarkedLostUntilReplaced() throws DiskException {
     SnapshotHeader header =
         new SnapshotHeader(new LogPosition(3, 17), Membership.of(List.of(1, 2, 3)));
     BlobCheckpoints files = new BlobCheckpoints(node.disk(), DIRECTORY);
@@ -38,9 +39,23 @@ class BlobStateMachineTest {
     BlobStateMachine<Void> again = open(LogPosition.ZERO);
     assertThat(again.lost()).contains(PROMISED);
 
+    node.disk().flipBit(files.file().orElseThrow(), 100);
+    assertThat(open(PROMISED).recovered()).as("the file has stayed").isEqualTo(header);
+
     again.regained();
     simulation.runFor(1_000_000_000);
     assertThat(open(PROMISED).lost()).isEmpty();
+  }
+
+  @Test
+  void checkpointOfALaterVersionIsRefusedAndLeftAlone() throws DiskException {
+    BlobCheckpoints files = new BlobCheckpoints(node.disk(), DIRECTORY);
+    files.create();
+    files.write(ByteString.copyFromUtf8("FLB3, and whatever that version holds"));
+    long before = node.disk().digest();
+
+    assertThatThrownBy(() -> open(PROMISED)).hasMessageContaining("this release does not read");
+    assertThat(node.disk().digest()).isEqualTo(before);
   }
 
   private BlobStateMachine<Void> open(LogPosition promised) throws DiskException {

@@ -10,6 +10,7 @@ import io.flotilla.raft.host.GroupSpec;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.raft.snapshot.BlobStateMachine;
+import io.flotilla.raft.snapshot.LostMark;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatFiles;
@@ -53,9 +54,10 @@ final class HeldController implements LocalSeat.Replica, Backend {
   @Override
   public void open(GroupSpec spec, int shards, Runnable then) {
     LogPosition promised = node.host().promised(spec.id());
+    long compacted = node.host().compacted(spec.id());
     ControllerMachine machine =
         new ControllerMachine(node.identity().cluster(), shards, node.config().featureLevel());
-    node.seams().fileLoop().execute(() -> read(spec, machine, promised, then));
+    node.seams().fileLoop().execute(() -> read(spec, machine, promised, compacted, then));
   }
 
   @Override
@@ -88,9 +90,13 @@ final class HeldController implements LocalSeat.Replica, Backend {
     replica.orElseThrow().service().serve(call, reply);
   }
 
-  /** On the file loop: reads the checkpoint, if there is one. */
+  /** On the file loop: reads the checkpoint, which must reach the index {@code compacted}. */
   private void read(
-      GroupSpec spec, ControllerMachine machine, LogPosition promised, Runnable then) {
+      GroupSpec spec,
+      ControllerMachine machine,
+      LogPosition promised,
+      long compacted,
+      Runnable then) {
     Seams seams = node.seams();
     ReplicatedController replicated = new ReplicatedController(machine);
     try {
@@ -101,6 +107,11 @@ final class HeldController implements LocalSeat.Replica, Backend {
               SeatFiles.directory(spec.id()),
               promised,
               new SnapshotLoops(seams.loop(), seams.fileLoop()));
+      if (blobs.lost().isEmpty() && blobs.recovered().position().index() < compacted) {
+        new LostMark(seams.disk(), SeatFiles.directory(spec.id())).write(promised);
+        read(spec, machine, promised, compacted, then);
+        return;
+      }
       seams.loop().execute(() -> join(spec, machine, replicated, blobs, then));
     } catch (DiskException failure) {
       seams.loop().execute(() -> unreadable(failure));

@@ -67,6 +67,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private LogPosition applied = LogPosition.ZERO;
   private Optional<DiskException> checkpointFailure = Optional.empty();
   private boolean isWhole;
+  private boolean isOutvoted;
   private boolean isClosed;
 
   /** Resumes from the checkpoint that {@code store} was opened with. */
@@ -300,15 +301,21 @@ public final class KvMachine implements StateMachine<KvResult> {
     return digests.find(run);
   }
 
-  /** Whether its store is damaged. It then applies and answers nothing, and must be replaced. */
+  /** Whether its store has failed. It then applies and answers nothing until it is reopened. */
   public boolean isDamaged() {
     return guard.damage().isPresent();
   }
 
   /** Marks the state as damaged, because a majority of replicas has a different one. */
   public void outvoted(long place) {
+    isOutvoted = true;
     String where = place < 0 ? "in the full digest" : "at index " + place;
     guard.lost(new StoreDamage("state of " + group, "differs from the majority " + where));
+  }
+
+  /** Whether a majority has proved its state wrong. */
+  public boolean isOutvoted() {
+    return isOutvoted;
   }
 
   /** The state of a shard in this group. */

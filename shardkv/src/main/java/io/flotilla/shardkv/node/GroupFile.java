@@ -28,6 +28,10 @@ final class GroupFile {
   private static final String STORE = "store";
 
   private static final String NAME = "members";
+
+  /** The mark of a replica whose removal has begun. */
+  private static final String REMOVED = "removed";
+
   private static final Pattern DIRECTORY = Pattern.compile("([1-9]\\d{0,9})\\.(\\d{1,18})");
 
   private final Disk disk;
@@ -68,10 +72,10 @@ final class GroupFile {
    * The data groups found on disk.
    *
    * @param groups opened here and not removed
-   * @param unreadable groups whose members file is unreadable; the map will supply it
-   * @param remains leftovers of interrupted removals
+   * @param unreadable groups whose members file is unreadable or missing; the map will supply it
+   * @param removed groups whose removal was interrupted
    */
-  record Found(List<GroupMembers> groups, List<GroupId> unreadable, List<GroupId> remains) {}
+  record Found(List<GroupMembers> groups, List<GroupId> unreadable, List<GroupId> removed) {}
 
   /** Looks at every group's directory. */
   Found readAll() throws DiskException {
@@ -87,7 +91,9 @@ final class GroupFile {
       if (members.isPresent()) {
         found.groups().add(members.get());
       } else {
-        (file.exists() ? found.unreadable() : found.remains()).add(id.get());
+        // SAFETY removals-need-a-mark: a replica that loses its log votes without its memory
+        boolean isRemoved = disk.exists(directory(id.get()) + "/" + REMOVED);
+        (isRemoved ? found.removed() : found.unreadable()).add(id.get());
       }
     }
     return found;
@@ -98,10 +104,7 @@ final class GroupFile {
     return disk.list(GROUPS).stream().flatMap(name -> idOf(name).stream()).toList();
   }
 
-  /**
-   * The data group with this directory name; empty for the controller's. Every valid gid must
-   * parse, or its group would be deleted as the leftover of a removal.
-   */
+  /** The data group with this directory name; empty for the controller's. */
   private static Optional<GroupId> idOf(String name) {
     Matcher matcher = DIRECTORY.matcher(name);
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) > Integer.MAX_VALUE) {
@@ -111,24 +114,31 @@ final class GroupFile {
         new GroupId(Integer.parseInt(matcher.group(1)), Long.parseLong(matcher.group(2))));
   }
 
-  /** Deletes a group's files, starting with the members file that marks its existence. */
+  /** Marks a group as removed, and deletes its checkpoints. */
   void delete(GroupId id, StoreSeams stores) throws DiskException {
     String directory = directory(id);
-    if (!disk.exists(directory)) {
-      return;
+    String mark = directory + "/" + REMOVED;
+    if (disk.exists(directory + "/" + NAME)) {
+      disk.rename(directory + "/" + NAME, mark); // This needs no space on a full disk.
+    } else if (!disk.exists(mark)) {
+      disk.createDirectories(directory);
+      disk.create(mark).close();
+      disk.dirSync(GROUPS);
+      disk.dirSync("");
     }
-    disk.delete(directory + "/" + NAME);
     disk.dirSync(directory);
     SortedFileStore.delete(stores, storeOf(id));
-    deleteAll(directory);
-    disk.dirSync(GROUPS);
+    disk.dirSync(directory);
   }
 
-  private void deleteAll(String directory) throws DiskException {
+  /** Deletes what {@link #delete} has left, once the group's log is gone. */
+  void deleteMark(GroupId id) throws DiskException {
+    String directory = directory(id);
     for (String name : disk.list(directory)) {
       disk.delete(directory + "/" + name);
     }
     disk.delete(directory);
+    disk.dirSync(GROUPS);
   }
 
   private static Optional<GroupMembers> read(SealedFile file) throws DiskException {

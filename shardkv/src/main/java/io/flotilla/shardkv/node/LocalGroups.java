@@ -5,7 +5,6 @@ import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
-import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
@@ -17,8 +16,8 @@ import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.EraOpener;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.WaitingRoom;
+import io.flotilla.shardkv.store.CondemnedCheckpoint;
 import io.flotilla.shardkv.store.KvStore;
-import io.flotilla.shardkv.store.Parities;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -52,6 +51,7 @@ final class LocalGroups {
   private final StoreSeams stores;
   private final WaitingRoom room;
   private final GroupFile files;
+  private final Repairs repairs;
   private final Listener listener;
   private final TreeMap<GroupId, OpenGroup> open = new TreeMap<>();
 
@@ -64,7 +64,7 @@ final class LocalGroups {
   /** Groups whose failure to open has been reported. */
   private final TreeSet<GroupId> troubled = new TreeSet<>();
 
-  /** Groups on disk whose members file is unreadable. */
+  /** Groups on disk whose members file is unreadable or missing. The map decides about them. */
   private final TreeSet<GroupId> unreadable = new TreeSet<>();
 
   private Optional<ShardMap> newest = Optional.empty();
@@ -83,6 +83,7 @@ final class LocalGroups {
     this.stores = stores;
     this.room = room;
     this.files = new GroupFile(node.seams().disk());
+    this.repairs = new Repairs(node, scope);
     this.listener = listener;
   }
 
@@ -135,18 +136,16 @@ final class LocalGroups {
   }
 
   /**
-   * Opens the groups found on disk, and finishes interrupted removals (files or a log without a
-   * members file). Leftover files would never be freed, and a leftover log would not match the
-   * empty store of a reopened group.
+   * Opens the groups found on disk, and finishes the removals that are marked as begun. Files or a
+   * log without a members file are no such mark: the replica may still have to vote.
    */
   private void known(GroupFile.Found found) {
     isRead = true;
-    TreeSet<GroupId> left = new TreeSet<>(found.remains());
-    node.host().unopened().stream().filter(id -> id.gid() >= 1).forEach(left::add);
-    found.groups().forEach(group -> left.remove(idOf(group)));
-    found.unreadable().forEach(left::remove);
     unreadable.addAll(found.unreadable());
-    left.forEach(this::remove);
+    node.host().unopened().stream().filter(id -> id.gid() >= 1).forEach(unreadable::add);
+    found.groups().forEach(group -> unreadable.remove(idOf(group)));
+    found.removed().forEach(unreadable::remove);
+    found.removed().forEach(this::remove);
     found.groups().forEach(this::open);
     newest.ifPresent(this::match);
   }
@@ -184,82 +183,44 @@ final class LocalGroups {
     replicas.put(id, numberOf(group));
     group.nodes().forEach(node::learn);
     node.learn(node.self());
-    node.seams().fileLoop().execute(() -> openStore(group, id));
+    boolean mayTakeBack = !repairs.hasCondemned(id);
+    node.seams().fileLoop().execute(() -> openStore(group, id, mayTakeBack));
   }
 
-  private void openStore(GroupMembers group, GroupId id) {
+  private void openStore(GroupMembers group, GroupId id, boolean mayTakeBack) {
     try {
       files.write(group);
-      KvStore store = SortedFileStore.open(stores, GroupFile.storeOf(id));
+      String path = GroupFile.storeOf(id);
+      if (mayTakeBack && new CondemnedCheckpoint(stores.disk(), path).takeBack()) {
+        String line = "group " + id + " has its checkpoint back, because all its files are intact";
+        scope.execute(() -> node.listener().noticed(line));
+      }
+      KvStore store = SortedFileStore.open(stores, path);
       scope.execute(() -> opened(group, id, store));
     } catch (DiskException failure) {
       scope.execute(() -> notOpened(group, id, failure));
-    } catch (StoreDamage damage) {
-      scope.execute(() -> repair(group, id, damage));
+    } catch (StoreDamage sign) {
+      scope.execute(() -> repairs.examine(id, sign, () -> openAgain(group, id)));
     }
   }
 
-  /** Closes a damaged replica before it can serve corrupt data. */
-  private void damaged(GroupMembers group, GroupId id, KvMachine machine, StoreDamage damage) {
+  /** Closes a replica whose store has failed, before it can serve corrupt data. */
+  private void failed(GroupMembers group, GroupId id, KvMachine machine, StoreDamage sign) {
     OpenGroup broken = open.get(id);
-    if (broken != null && broken.machine() == machine && !isHalted()) {
-      open.remove(id);
-      listener.closed(id.gid());
-      node.host().suspend(id);
-      opening.add(id);
-      repair(group, id, damage);
-    }
-  }
-
-  /** Mends a damaged page from its parity, and otherwise gives the checkpoint up. */
-  private void repair(GroupMembers group, GroupId id, StoreDamage damage) {
-    if (isHalted()) {
+    if (broken == null || broken.machine() != machine || isHalted()) {
       return;
     }
-    count("flotilla_shard_checkpoints_damaged_total");
-    node.seams()
-        .fileLoop()
-        .execute(
-            () -> {
-              boolean isMended = Parities.mend(stores.disk(), GroupFile.storeOf(id), damage.file());
-              scope.execute(
-                  isMended ? () -> mended(group, id, damage) : () -> lost(group, id, damage));
-            });
-  }
-
-  private void mended(GroupMembers group, GroupId id, StoreDamage damage) {
-    count("flotilla_shard_checkpoints_mended_total");
-    node.listener().damaged("group " + id + " was mended from parity: " + damage.getMessage());
-    node.host().resume(id, () -> node.seams().fileLoop().execute(() -> openStore(group, id)));
-  }
-
-  /**
-   * Discards a damaged checkpoint, so that the leader sends a snapshot. The replica's promised
-   * position is recorded first, and it does not vote until its log reaches that position again.
-   */
-  private void lost(GroupMembers group, GroupId id, StoreDamage damage) {
-    if (isHalted()) {
-      return;
-    }
-    node.listener().damaged("group " + id + " is fetched from its peers: " + damage.getMessage());
-    LogPosition promised = node.host().promised(id);
-    node.seams().fileLoop().execute(() -> giveUp(group, id, promised));
-  }
-
-  private void giveUp(GroupMembers group, GroupId id, LogPosition promised) {
-    try {
-      SortedFileStore.discard(node.seams().disk(), GroupFile.storeOf(id), promised);
-      openStore(group, id);
-    } catch (DiskException failure) {
-      scope.execute(() -> notGivenUp(group, id, failure));
-    }
-  }
-
-  /** The checkpoint may open again, because damage is found only by a read. It needs its log. */
-  private void notGivenUp(GroupMembers group, GroupId id, DiskException failure) {
-    if (!isHalted()) {
-      node.host().resume(id, () -> notOpened(group, id, failure));
-    }
+    open.remove(id);
+    listener.closed(id.gid());
+    node.host().suspend(id);
+    opening.add(id);
+    Runnable reopen = () -> openAgain(group, id);
+    node.host()
+        .resume(
+            id,
+            machine.isOutvoted()
+                ? () -> repairs.outvoted(id, sign, reopen)
+                : () -> repairs.examine(id, sign, reopen));
   }
 
   /** Retries, because the disk may recover. The failure is reported once. */
@@ -281,6 +242,12 @@ final class LocalGroups {
   }
 
   private void opened(GroupMembers group, GroupId id, KvStore store) {
+    if (store.lost().isEmpty()
+        && store.recovered().position().index() < node.host().compacted(id)) {
+      store.close();
+      repairs.missing(id, () -> openAgain(group, id));
+      return;
+    }
     opening.remove(id);
     troubled.remove(id);
     if (isHalted()) {
@@ -294,7 +261,7 @@ final class LocalGroups {
       return;
     }
     KvMachine machine = new KvMachine(id, store, sizes);
-    machine.onDamage(damage -> scope.execute(() -> damaged(group, id, machine, damage)));
+    machine.onDamage(sign -> scope.execute(() -> failed(group, id, machine, sign)));
     RaftGroup<KvResult> raft =
         node.host().open(specOf(group), machine, status -> listener.roleChanged(group.gid()));
     EraOpener eras = new EraOpener(node.level()::value, node.seams().random());
@@ -330,41 +297,51 @@ final class LocalGroups {
   }
 
   /**
-   * Deletes the files before the log. A replica with files but no log would reopen without its
-   * votes.
+   * Marks the replica as removed, and then deletes its files, its log and the mark. Without the
+   * mark, a replica with files but no log would reopen without its votes.
    */
   private void remove(GroupId id) {
     removing.add(id);
     replicas.remove(id);
+    repairs.forget(id);
     if (open.remove(id) != null) {
       listener.closed(id.gid());
       node.host().close(id);
     }
     // Reads that have begun must end first, because deleting cuts the files that they map.
-    stores.readLoop().execute(() -> stores.fileLoop().execute(() -> deleteFiles(id)));
+    stores.readLoop().execute(() -> delete(() -> files.delete(id, stores), () -> forget(id)));
   }
 
-  private void deleteFiles(GroupId id) {
-    try {
-      files.delete(id, stores);
-      scope.execute(() -> removed(id));
-    } catch (DiskException failure) {
-      count("flotilla_shard_groups_not_removed_total");
-      scope.schedule(RETRY_NANOS, () -> stores.fileLoop().execute(() -> deleteFiles(id)));
-    }
-  }
-
-  /** The group may be reopened only after the old replica's log is durably removed. */
-  private void removed(GroupId id) {
+  private void forget(GroupId id) {
     if (!isHalted()) {
-      node.host()
-          .forget(
-              id,
-              () -> {
-                removing.remove(id);
-                newest.ifPresent(this::match);
-              });
+      node.host().forget(id, () -> delete(() -> files.deleteMark(id), () -> removed(id)));
     }
+  }
+
+  /** The group may be reopened only now that the old replica is durably gone. */
+  private void removed(GroupId id) {
+    removing.remove(id);
+    newest.ifPresent(this::match);
+  }
+
+  private interface Deletion {
+    void run() throws DiskException;
+  }
+
+  /** Repeats {@code deletion} on the file loop until it succeeds, and then runs {@code then}. */
+  private void delete(Deletion deletion, Runnable then) {
+    stores
+        .fileLoop()
+        .execute(
+            () -> {
+              try {
+                deletion.run();
+                scope.execute(then);
+              } catch (DiskException failure) {
+                count("flotilla_shard_groups_not_removed_total");
+                scope.schedule(RETRY_NANOS, () -> delete(deletion, then));
+              }
+            });
   }
 
   private boolean isHalted() {

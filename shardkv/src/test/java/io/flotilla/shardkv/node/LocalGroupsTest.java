@@ -10,6 +10,7 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
+import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftConfig;
@@ -23,12 +24,15 @@ import io.flotilla.shardkv.service.WaitingRoom;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
 import io.flotilla.sim.IoKind;
+import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas follow the map through crashes, failures and reversed changes. */
 class LocalGroupsTest {
@@ -196,6 +200,39 @@ class LocalGroupsTest {
     assertThat(node.access().host().status(FIRST).orElseThrow().term())
         .as("what it has promised is still known")
         .isGreaterThan(term);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"members", "store/MANIFEST", ""})
+  void missingFilesCostNoVoteAndTheReplicaIsWholeWhenTheyAreBack(String missing) throws Exception {
+    map(FIRST);
+    write();
+    GroupStatus before = node.access().host().status(FIRST).orElseThrow();
+    SimDisk disk = node.process().disk();
+    List<String> files =
+        disk.files().stream().filter(f -> f.startsWith("groups/" + FIRST + "/" + missing)).toList();
+    for (String file : files) {
+      disk.rename(file, file.replace('/', '-'));
+    }
+    disk.dirSync("");
+    disk.dirSync("groups/" + FIRST);
+    disk.dirSync("groups/" + FIRST + "/store");
+
+    node.powerLossAndRestart();
+    map(FIRST);
+    assertThat(node.access().host().status(FIRST).orElseThrow().term())
+        .isGreaterThan(before.term());
+    assertThat(node.access().host().suspects()).hasSize(missing.equals("members") ? 0 : 1);
+
+    for (String file : files) {
+      disk.rename(file.replace('/', '-'), file);
+    }
+    disk.dirSync("groups/" + FIRST + "/store");
+    node.powerLossAndRestart();
+    map(FIRST);
+    GroupStatus after = node.access().host().status(FIRST).orElseThrow();
+    assertThat(after.isLeader()).isTrue();
+    assertThat(after.applied().index()).isGreaterThan(before.last().index());
   }
 
   /** Fills the log of the first group until it is compacted. */

@@ -88,7 +88,7 @@ final class ChannelFile implements DiskFile {
       }
       return total;
     } catch (IOException | IllegalArgumentException e) {
-      throw FileDisk.broken("read", path, e);
+      throw FileDisk.unreadableOrBroken("read", path, e);
     }
   }
 

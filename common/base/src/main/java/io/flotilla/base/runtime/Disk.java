@@ -10,8 +10,8 @@ import java.util.List;
  * and belongs on a disk loop. Nothing is durable before the matching sync: file contents by {@link
  * DiskFile#datasync}, names (create, link, rename, delete) by {@link #dirSync} of the directory
  * that holds them. A power loss keeps any subset of what was not synced. Failures are {@link
- * DiskException}: {@code Full} comes from a call that needs space, never from a sync; everything
- * else that fails is {@code Broken}.
+ * DiskException}: {@code Full} comes from a call that needs space, never from a sync. {@code
+ * Unreadable} comes from opening or reading a file. Everything else that fails is {@code Broken}.
  */
 public interface Disk {
   /** Creates an empty file for reading and writing; fails if the name exists. */
@@ -31,6 +31,11 @@ public interface Disk {
 
   /** Gives an existing file a second name. */
   void link(String existing, String path) throws DiskException;
+
+  /** Whether an existing file has a second name, in this directory or elsewhere. */
+  default boolean isLinked(String path) throws DiskException {
+    return false;
+  }
 
   /** Renames a file, atomically replacing {@code to} if it exists. */
   void rename(String from, String to) throws DiskException;

@@ -2,7 +2,7 @@ package io.flotilla.base.runtime;
 
 import java.io.IOException;
 
-/** Why a disk call failed. The two kinds are handled differently, so each has a type. */
+/** Why a disk call failed. The kinds are handled differently, so each has a type. */
 public abstract sealed class DiskException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -22,6 +22,18 @@ public abstract sealed class DiskException extends IOException {
     private static final long serialVersionUID = 1;
 
     public Full(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * The disk itself has reported an I/O error for a read. No other failure of a call is evidence
+   * against a file.
+   */
+  public static final class Unreadable extends DiskException {
+    private static final long serialVersionUID = 1;
+
+    public Unreadable(String message) {
       super(message);
     }
   }

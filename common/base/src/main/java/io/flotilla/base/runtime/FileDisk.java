@@ -27,6 +27,10 @@ public final class FileDisk implements Disk {
   /** File systems refuse writes while they still report a little free space. */
   private static final long NEARLY_FULL_BYTES = 4 << 20;
 
+  /** The words of glibc and musl for EIO, and for the errors of a file system's own checks. */
+  private static final List<String> DISK_ERRORS =
+      List.of("Input/output error", "I/O error", "Bad message", "Structure needs cleaning");
+
   private final Path root;
   private final long reserveBytes;
   private final long limitBytes;
@@ -169,6 +173,17 @@ public final class FileDisk implements Disk {
   }
 
   @Override
+  public boolean isLinked(String path) throws DiskException {
+    Path name = resolve(path);
+    try {
+      return name.getFileSystem().supportedFileAttributeViews().contains("unix")
+          && (int) Files.getAttribute(name, "unix:nlink") > 1;
+    } catch (IOException e) {
+      throw broken("count the names of", path, e);
+    }
+  }
+
+  @Override
   public void rename(String from, String to) throws DiskException {
     Path source = resolve(from);
     Path target = resolve(to);
@@ -219,6 +234,20 @@ public final class FileDisk implements Disk {
   }
 
   /**
+   * Java reports no errno, so only the message tells a disk's error from a refused call. A message
+   * in another language counts as a refusal, which is the safe side.
+   */
+  static DiskException unreadableOrBroken(String what, String path, Exception cause) {
+    return isDiskError(cause)
+        ? new DiskException.Unreadable("cannot " + what + " " + path + ": " + reason(cause))
+        : broken(what, path, cause);
+  }
+
+  private static boolean isDiskError(Exception cause) {
+    return DISK_ERRORS.stream().anyMatch(String.valueOf(cause.getMessage())::endsWith);
+  }
+
+  /**
    * Java reports no errno, only a localised message. So a failure also counts as Full if the volume
    * lacks free space for the {@code bytes} of the call. A false Full is safe: the call is retried,
    * and only a sync guarantees anything.
@@ -259,7 +288,10 @@ public final class FileDisk implements Disk {
       FileChannel channel = FileChannel.open(name, options.toArray(new OpenOption[0]));
       return new ChannelFile(this, path, channel);
     } catch (IOException e) {
-      throw fullOrBroken(what, path, 0, e);
+      boolean isExisting = how.length == 0;
+      throw isExisting && isDiskError(e)
+          ? unreadableOrBroken(what, path, e)
+          : fullOrBroken(what, path, 0, e);
     }
   }
 

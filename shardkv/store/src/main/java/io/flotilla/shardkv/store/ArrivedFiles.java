@@ -105,7 +105,7 @@ final class ArrivedFiles implements SnapshotParts {
 
   private boolean isFree(FileEntry copy) {
     FileEntry other = new FileEntry(!copy.isTable(), copy.number(), 0, 0);
-    return !directory.isInUse(copy) && !directory.isInUse(other);
+    return !directory.isInUse(copy) && !directory.isInUse(other) && !directory.isUnwanted(copy);
   }
 
   /** Makes the files that {@link #expect} has numbered outlast a restart. */
@@ -147,7 +147,7 @@ final class ArrivedFiles implements SnapshotParts {
       return;
     }
     try {
-      directory.deleteIfPresent(file.name());
+      directory.deleteIfPresent(file);
     } catch (DiskException failure) {
       // It is verified before any use, and deleted after a later start.
     }

@@ -3,10 +3,8 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
-import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.AppendFile;
-import io.flotilla.shardkv.store.table.BadSectors;
 import io.flotilla.shardkv.store.table.FileCheck;
 import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableCache;
@@ -14,12 +12,10 @@ import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableWriter;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -27,21 +23,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * The files of one store. The manifest is the only commit point: files that it does not list are
- * ignored, and deleted at the next {@link #open}. On the file loop, except for {@link #diskBytes}.
+ * {@link Leftovers}. On the file loop, except for {@link #diskBytes}.
  */
 final class CheckpointDirectory {
-  static final String MANIFEST = "MANIFEST";
+
   private static final String MANIFEST_DRAFT = "MANIFEST.tmp";
-  private static final int MANIFEST_BYTES_MAX = 256 << 20;
 
   private final Disk disk;
   private final MappedFiles mapped;
   private final TableCache cache;
   private final String path;
+  private final ManifestFile manifestFile;
+  private final Leftovers leftovers;
   private final AtomicLong diskBytes = new AtomicLong();
   private final TreeMap<String, Integer> uses = new TreeMap<>();
 
@@ -52,6 +49,7 @@ final class CheckpointDirectory {
   private Checkpoint current = Checkpoint.NONE;
   private long lastNumber;
   private long restores;
+  private boolean isLost;
   private boolean isClosed;
 
   CheckpointDirectory(StoreSeams seams, String path) {
@@ -59,14 +57,17 @@ final class CheckpointDirectory {
     this.mapped = seams.mapped();
     this.cache = seams.cache();
     this.path = path;
+    this.manifestFile = ManifestFile.inForce(disk, path);
+    this.leftovers = new Leftovers(seams, path);
   }
 
   /**
    * Makes the directory if it is missing, and reads its newest checkpoint, which is retained.
    *
    * @param spared files that stay although the manifest may not list them
+   * @param isLost whether the store lacks rows until it has {@link #regained} them
    */
-  Checkpoint open(Collection<FileEntry> spared) throws DiskException, StoreDamage {
+  Checkpoint open(Collection<FileEntry> spared, boolean isLost) throws DiskException, StoreDamage {
     disk.createDirectories(path);
     // These names may exist only in the page cache: a killed process may have renamed the manifest,
     // or created the directory, without syncing.
@@ -74,16 +75,24 @@ final class CheckpointDirectory {
       disk.dirSync(path.substring(0, end));
     }
     disk.dirSync("");
-    Manifest manifest = readManifest(disk, path);
-    Set<String> named = new TreeSet<>();
-    for (FileEntry file : Stream.concat(manifest.files().stream(), spared.stream()).toList()) {
-      named.add(file.name());
-      lastNumber = Math.max(lastNumber, file.number());
-    }
-    deleteLeftovers(named);
+    Manifest manifest = manifestFile.read();
+    findLeftovers(manifest, spared);
     current = openTables(manifest, table -> !table.hasBlocks());
     retain(current);
+    this.isLost = isLost;
+    // SAFETY condemned-files-stay: they may be the last copy until their replacement is complete
+    if (!isLost && manifestFile.exists()) {
+      leftovers.delete();
+    }
     return current;
+  }
+
+  /** The store has all its rows again, so it needs no condemned checkpoint. */
+  void regained() throws DiskException {
+    if (!isClosed) {
+      isLost = false;
+      leftovers.delete();
+    }
   }
 
   /** Opens the tables that a manifest names, and reads those that {@code needsCheck} selects. */
@@ -191,13 +200,25 @@ final class CheckpointDirectory {
    */
   void commitDraft(Checkpoint next, List<Long> numbers) throws DiskException {
     doubtful.addAll(numbers);
-    disk.rename(path + "/" + MANIFEST_DRAFT, path + "/" + MANIFEST);
+    disk.rename(path + "/" + MANIFEST_DRAFT, manifestFile.path());
     // SAFETY manifest-before-compaction: the log is compacted only after the manifest is durable
     disk.dirSync(path);
     doubtful.removeAll(numbers);
     current = next;
     retain(next);
     discardDoubtful(next.manifest());
+    next.files().forEach(file -> leftovers.adopted(file.name()));
+    if (!isLost) {
+      tryToDeleteLeftovers();
+    }
+  }
+
+  private void tryToDeleteLeftovers() {
+    try {
+      leftovers.delete();
+    } catch (DiskException failure) {
+      // The next checkpoint tries again.
+    }
   }
 
   /**
@@ -207,7 +228,7 @@ final class CheckpointDirectory {
   void settle() throws DiskException, StoreDamage {
     if (!doubtful.isEmpty()) {
       disk.dirSync(path);
-      discardDoubtful(readManifest(disk, path));
+      discardDoubtful(manifestFile.read());
     }
   }
 
@@ -217,8 +238,15 @@ final class CheckpointDirectory {
     doubtful.retainAll(named);
   }
 
-  /** Refuses a checkpoint that does not fit, because the log needs the remaining space. */
+  /**
+   * Refuses a checkpoint that does not fit, because the log needs the remaining space. A condemned
+   * checkpoint makes room first. The rows of the new one come from a leader, so an intact copy is
+   * known elsewhere.
+   */
   void checkFreeSpace(long bytes) throws DiskException {
+    if (!isClosed && disk.freeSpace() < bytes) {
+      leftovers.delete();
+    }
     if (disk.freeSpace() < bytes) {
       throw new DiskException.Full("no space for a checkpoint of " + bytes + " bytes");
     }
@@ -238,9 +266,22 @@ final class CheckpointDirectory {
     return isClosed || keeps(file) || doubtful.contains(file.number());
   }
 
-  /** Deletes a file that no checkpoint of this store has. */
-  void deleteIfPresent(String name) throws DiskException {
-    if (disk.exists(path + "/" + name)) {
+  /** Whether the file may belong to a condemned checkpoint, and so cannot be deleted yet. */
+  boolean isSetAside(FileEntry file) {
+    return isLost && leftovers.keeps(file.name());
+  }
+
+  /** Whether the file is deleted with the {@link Leftovers}, so that no checkpoint may take it. */
+  boolean isUnwanted(FileEntry file) {
+    return leftovers.isUnwanted(file.name());
+  }
+
+  /** Deletes a file that no checkpoint of this store has, as soon as it is not set aside. */
+  void deleteIfPresent(FileEntry file) throws DiskException {
+    String name = file.name();
+    if (isSetAside(file)) {
+      leftovers.add(name, /* isWanted= */ false);
+    } else if (disk.exists(path + "/" + name)) {
       mapped.deleteLeftover(path, name);
     }
   }
@@ -292,47 +333,22 @@ final class CheckpointDirectory {
     }
   }
 
-  static Manifest readManifest(Disk disk, String path) throws DiskException, StoreDamage {
-    String manifestPath = path + "/" + MANIFEST;
-    if (!disk.exists(manifestPath)) {
-      return Manifest.NONE;
-    }
-    try (DiskFile file = disk.open(manifestPath)) {
-      if (file.size() > MANIFEST_BYTES_MAX) {
-        throw new StoreDamage(manifestPath, "holds " + file.size() + " bytes");
-      }
-      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-      BadSectors.read(manifestPath, file, 0, bytes);
-      ByteString whole = ByteString.copyFrom(bytes.flip());
-      int version = ManifestCodec.versionOf(whole).orElse(ManifestCodec.VERSION);
-      if (!ManifestCodec.reads(version)) {
-        // Not reported as damage, which would discard files that another release can read.
-        throw new DiskException.Broken(
-            String.format(
-                Locale.ROOT,
-                "%s is of format version %d, and this program reads versions %d and %d",
-                manifestPath,
-                version,
-                ManifestCodec.PLAIN_VERSION,
-                ManifestCodec.VERSION));
-      }
-      return ManifestCodec.decode(whole)
-          .orElseThrow(() -> new StoreDamage(manifestPath, "checksum"));
-    }
-  }
-
-  private void deleteLeftovers(Set<String> named) throws DiskException {
-    boolean isDeleted = false;
+  private void findLeftovers(Manifest manifest, Collection<FileEntry> spared) throws DiskException {
+    Set<String> listed = namesOf(manifest.files());
+    Set<String> wanted = namesOf(spared);
     for (String name : disk.list(path)) {
       OptionalLong number = FileEntry.numberOf(name);
       lastNumber = Math.max(lastNumber, number.orElse(0));
-      if (name.equals(MANIFEST_DRAFT) || (number.isPresent() && !named.contains(name))) {
-        mapped.deleteLeftover(path, name);
-        isDeleted = true;
+      if (name.equals(MANIFEST_DRAFT)) {
+        disk.delete(path + "/" + name);
+      } else if (ManifestFile.isCondemned(name) || (number.isPresent() && !listed.contains(name))) {
+        leftovers.add(name, wanted.contains(name));
       }
     }
-    if (isDeleted) {
-      disk.dirSync(path);
-    }
+    spared.forEach(file -> lastNumber = Math.max(lastNumber, file.number()));
+  }
+
+  private static Set<String> namesOf(Collection<FileEntry> files) {
+    return files.stream().map(FileEntry::name).collect(Collectors.toCollection(TreeSet::new));
   }
 }

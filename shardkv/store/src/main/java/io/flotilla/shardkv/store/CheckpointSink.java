@@ -223,8 +223,14 @@ final class CheckpointSink implements SnapshotSink {
       return 0;
     }
     FileEntry next = missing.element();
+    if (current.isEmpty() && directory.isSetAside(next)) {
+      // What can be read of it must stay, so the next transfer gives the new file another number.
+      arrived.delete(next);
+      abort();
+      return 0;
+    }
     if (current.isEmpty()) {
-      directory.deleteIfPresent(next.name());
+      directory.deleteIfPresent(next);
       current = Optional.of(directory.create(next.name()));
     }
     AppendFile file = current.get();

@@ -57,12 +57,12 @@ final class FiledRows {
   private boolean isClosed;
 
   /** Blocks: on the file loop. */
-  FiledRows(StoreSeams seams, String path) throws DiskException, StoreDamage {
+  FiledRows(StoreSeams seams, String path, boolean isLost) throws DiskException, StoreDamage {
     this.seams = seams;
     this.directory = new CheckpointDirectory(seams, path);
     this.reads = new FileReads(seams, this::damaged);
     SnapshotOrigin origin = SnapshotOrigin.read(seams.disk(), path);
-    this.newest = directory.open(origin.copies().values());
+    this.newest = directory.open(origin.copies().values(), isLost);
     this.arrived =
         new ArrivedFiles(
             seams,
@@ -290,15 +290,16 @@ final class FiledRows {
 
   SnapshotSource openSnapshot() {
     Checkpoint pinned = newest;
-    return new CheckpointSource(
-        directory.path(),
-        pinned,
-        damage -> seams.loop().execute(() -> damaged(damage)),
-        pin(pinned));
+    return new CheckpointSource(directory.path(), pinned, this::report, pin(pinned));
   }
 
   PinnedRows pin() {
-    return new PinnedCheckpoint(newest, this::newest, pin(newest));
+    return new PinnedCheckpoint(newest, this::newest, this::report, pin(newest));
+  }
+
+  /** See {@link CheckpointDirectory#regained}. On the file loop. */
+  void regained() throws DiskException {
+    directory.regained();
   }
 
   /** Keeps a checkpoint readable, even if the store is deleted, until the result is run. */
@@ -352,6 +353,11 @@ final class FiledRows {
   /** Runs {@code task} on the file loop, after the reads and releases that have begun. */
   void afterReads(Runnable task) {
     seams.readLoop().execute(() -> seams.fileLoop().execute(task));
+  }
+
+  /** Reports damage from another loop. */
+  private void report(StoreDamage damage) {
+    seams.loop().execute(() -> damaged(damage));
   }
 
   /** Reports damage. */

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /**
  * Deletes files so that their space returns. A deleted file keeps its space while it is mapped, and
- * only a garbage collection ends a mapping. So files are also cut to nothing. On the file loop.
+ * only a garbage collection ends a mapping. So files are also cut to nothing, unless somebody has
+ * given them a second name to keep a copy. On the file loop.
  */
 public final class MappedFiles {
   private final Disk disk;
@@ -42,7 +43,7 @@ public final class MappedFiles {
   void deleteLeftover(String directory, String name) throws DiskException {
     String path = directory + "/" + name;
     Readers pinned = readers.get(directory);
-    if (pinned == null) {
+    if (pinned == null || disk.isLinked(path)) {
       deleteUnread(path);
     } else {
       pinned.deleted.add(disk.open(path));
@@ -53,12 +54,18 @@ public final class MappedFiles {
   /** Deletes a file that nobody will read again, if it exists. */
   void deleteUnread(String path) throws DiskException {
     if (disk.exists(path)) {
-      try (DiskFile file = disk.open(path)) {
-        file.truncate(0);
-      } catch (DiskException.Full full) {
-        // A full copy-on-write file system may fail to truncate a file and still delete it.
+      if (!disk.isLinked(path)) {
+        truncate(path);
       }
       disk.delete(path);
+    }
+  }
+
+  private void truncate(String path) throws DiskException {
+    try (DiskFile file = disk.open(path)) {
+      file.truncate(0);
+    } catch (DiskException.Full | DiskException.Unreadable failure) {
+      // A full copy-on-write file system or a damaged disk may still delete the file.
     }
   }
 

@@ -11,7 +11,9 @@ import io.flotilla.shardkv.store.table.Parity;
 import io.flotilla.shardkv.store.table.TableEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -48,34 +50,52 @@ public final class Parities {
   /**
    * Restores the damaged pages of a file of the closed store in {@code directory}. Blocks.
    *
-   * @return whether the file was damaged, and is now what the manifest says
+   * @return whether the file is now what the manifest says
+   * @throws DiskException if another try may succeed
    */
-  public static boolean mend(Disk disk, String directory, String path) {
-    try {
-      for (FileEntry file : CheckpointDirectory.readManifest(disk, directory).files()) {
-        if (path.equals(directory + "/" + file.name()) && mend(disk, directory, file)) {
-          // SAFETY mended-files-are-verified: the parity may be that of other contents
-          FileCheck.verify(disk, directory, file);
-          return true;
-        }
-      }
+  static boolean mend(Disk disk, String directory, FileEntry file) throws DiskException {
+    String path = directory + "/" + file.name();
+    Optional<Parity> parity = read(disk, directory, file);
+    if (parity.isEmpty() || !disk.exists(path)) {
       return false;
-    } catch (DiskException | StoreDamage beyondMending) {
+    }
+    SortedMap<Long, ByteBuffer> pages = parity.get().restore(disk, path);
+    if (pages.isEmpty() || !write(disk, path, pages)) {
+      return false;
+    }
+    try {
+      // SAFETY mended-files-are-verified: the parity may be that of other contents
+      FileCheck.verify(disk, directory, file);
+      return true;
+    } catch (StoreDamage beyondMending) {
       return false;
     }
   }
 
-  private static boolean mend(Disk disk, String directory, FileEntry file) throws DiskException {
-    Optional<Parity> parity =
-        new SealedFile(disk, directory, nameOf(file))
-            .read()
-            .flatMap(bytes -> Parity.of(file.bytes(), bytes));
-    if (parity.isEmpty()) {
-      return false;
+  private static Optional<Parity> read(Disk disk, String directory, FileEntry file)
+      throws DiskException {
+    try {
+      return new SealedFile(disk, directory, nameOf(file))
+          .read()
+          .flatMap(bytes -> Parity.of(file.bytes(), bytes));
+    } catch (DiskException.Unreadable damagedToo) {
+      return Optional.empty();
     }
-    String path = directory + "/" + file.name();
-    try (DiskFile damaged = disk.open(path)) {
-      return parity.get().mend(path, damaged);
+  }
+
+  /** Returns false if the disk does not take the pages, as a bad sector may not. */
+  private static boolean write(Disk disk, String path, SortedMap<Long, ByteBuffer> pages)
+      throws DiskException {
+    try (DiskFile file = disk.open(path)) {
+      try {
+        for (Map.Entry<Long, ByteBuffer> page : pages.entrySet()) {
+          file.write(page.getKey(), page.getValue());
+        }
+        file.datasync();
+        return true;
+      } catch (DiskException.Broken refused) {
+        return false;
+      }
     }
   }
 

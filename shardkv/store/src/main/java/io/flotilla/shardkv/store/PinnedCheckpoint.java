@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -13,17 +14,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Reads a checkpoint that the creator has retained. */
 final class PinnedCheckpoint implements PinnedRows {
   private final Checkpoint checkpoint;
   private final Supplier<Checkpoint> newest;
+  private final Consumer<StoreDamage> onDamage;
   private final Runnable unpin;
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
 
-  /** {@code unpin} runs once, on the closing thread. */
-  PinnedCheckpoint(Checkpoint checkpoint, Supplier<Checkpoint> newest, Runnable unpin) {
+  /** {@code onDamage} runs on the reading thread, and {@code unpin} once on the closing one. */
+  PinnedCheckpoint(
+      Checkpoint checkpoint,
+      Supplier<Checkpoint> newest,
+      Consumer<StoreDamage> onDamage,
+      Runnable unpin) {
+    this.onDamage = onDamage;
     this.newest = newest;
     this.checkpoint = checkpoint;
     this.unpin = unpin;
@@ -41,11 +49,40 @@ final class PinnedCheckpoint implements PinnedRows {
 
   @Override
   public RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive) {
-    return checkpoint.scan(namespace, kind, fromInclusive);
+    RowCursor cursor = checkpoint.scan(namespace, kind, fromInclusive);
+    return new RowCursor() {
+      @Override
+      public boolean next() throws StoreDamage {
+        return reporting(cursor::next);
+      }
+
+      @Override
+      public ByteString key() {
+        return cursor.key();
+      }
+
+      @Override
+      public Row row() {
+        return cursor.row();
+      }
+    };
   }
 
   @Override
   public Page page(List<Namespace> namespaces, PageQuery query) throws StoreDamage {
+    return reporting(() -> read(namespaces, query));
+  }
+
+  private <T> T reporting(FileReads.Look<T> look) throws StoreDamage {
+    try {
+      return look.look();
+    } catch (StoreDamage damage) {
+      onDamage.accept(damage);
+      throw damage;
+    }
+  }
+
+  private Page read(List<Namespace> namespaces, PageQuery query) throws StoreDamage {
     Direction direction = query.direction();
     ByteString start = direction.start(query.range());
     NamespacesWalk walk = new NamespacesWalk(query.range(), direction);

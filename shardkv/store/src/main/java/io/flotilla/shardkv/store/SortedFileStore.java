@@ -2,7 +2,6 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
@@ -57,18 +56,18 @@ public final class SortedFileStore implements KvStore {
   private SnapshotHeader recovered;
   private ByteString recoveredMeta;
 
-  private SortedFileStore(StoreSeams seams, FiledRows files, LostMark mark) throws DiskException {
+  private SortedFileStore(StoreSeams seams, String path) throws DiskException, StoreDamage {
     this.seams = seams;
+    this.mark = new LostMark(seams.disk(), path);
+    this.lost = mark.read();
     this.recent = new RecentRows(seams.memory());
     this.brief = new BriefRows(recent);
-    this.files = files;
+    this.files = new FiledRows(seams, path, lost.isPresent());
     this.filedHeads = files::head;
     this.upkeep = new Upkeep(seams, recent, files);
     this.ranges = new RangeHeads(seams.loop(), recent, files);
     this.recovered = files.header();
     this.recoveredMeta = files.meta();
-    this.mark = mark;
-    this.lost = mark.read();
   }
 
   /**
@@ -80,21 +79,9 @@ public final class SortedFileStore implements KvStore {
    */
   public static SortedFileStore open(StoreSeams seams, String path)
       throws DiskException, StoreDamage {
-    FiledRows files = new FiledRows(seams, path);
-    SortedFileStore store = new SortedFileStore(seams, files, new LostMark(seams.disk(), path));
+    SortedFileStore store = new SortedFileStore(seams, path);
     seams.loop().execute(() -> seams.memory().add(store.recent));
     return store;
-  }
-
-  /**
-   * Discards the damaged checkpoint in {@code path}. The next {@link #open} finds an empty store
-   * whose {@link #lost} returns {@code promised}: the replica must catch up to there before it
-   * votes again. Blocks; on the file loop, with no store open.
-   */
-  public static void discard(Disk disk, String path, LogPosition promised) throws DiskException {
-    new LostMark(disk, path).write(promised);
-    disk.delete(path + "/" + CheckpointDirectory.MANIFEST);
-    disk.dirSync(path);
   }
 
   /**
@@ -121,6 +108,7 @@ public final class SortedFileStore implements KvStore {
             () -> {
               try {
                 mark.delete();
+                files.regained();
               } catch (DiskException failure) {
                 // After the next start, the mark is deleted again once the replica has caught up.
                 seams.meter().count("flotilla_store_marks_not_deleted_total", 1);

@@ -11,11 +11,13 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
+import io.flotilla.shardkv.store.Examination.Verdict;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.IoKind;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +89,7 @@ final class CheckpointDamageTest {
     world.disk().flipBit(file, 1_000);
     assertDamaged(file);
     LogPosition promised = new LogPosition(4, 70);
-    SortedFileStore.discard(world.disk(), StoreScript.PATH, promised);
+    new CondemnedCheckpoint(world.disk(), StoreScript.PATH).damaged(promised);
     world.node.crash(true);
     world.restart();
     SortedFileStore store = StoreScript.open(world, StoreScript.PATH);
@@ -103,10 +105,131 @@ final class CheckpointDamageTest {
   }
 
   @Test
+  void aCondemnedCheckpointKeepsItsFilesAndComesBackWhenTheyVerify() throws Exception {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    String file = script.files().get(1);
+    CondemnedCheckpoint condemned = new CondemnedCheckpoint(world.disk(), StoreScript.PATH);
+    world.disk().flipBit(file, 1_000);
+    condemned.damaged(new LogPosition(4, 70));
+    StoreScript.open(world, StoreScript.PATH).close();
+    world.settle();
+    assertThat(condemned.takeBack()).isFalse();
+
+    world.disk().flipBit(file, 1_000);
+
+    assertThat(condemned.takeBack()).isTrue();
+    script.verify(StoreScript.open(world, StoreScript.PATH));
+  }
+
+  @Test
+  void anOutvotedCheckpointNeverComesBack() throws Exception {
+    new StoreScript(world).run();
+    CondemnedCheckpoint condemned = new CondemnedCheckpoint(world.disk(), StoreScript.PATH);
+    condemned.outvoted(new LogPosition(4, 70));
+
+    assertThat(condemned.takeBack()).isFalse();
+  }
+
+  @Test
+  void aCondemnedCheckpointGivesItsSpaceOnlyToASnapshotThatNeedsIt() throws Exception {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    SnapshotSource source = StoreScript.open(world, StoreScript.PATH).openSnapshot();
+    send(source, StoreScript.open(world, "other"));
+    CondemnedCheckpoint condemned = new CondemnedCheckpoint(world.disk(), "other");
+    condemned.damaged(new LogPosition(4, 70));
+    List<String> setAside = world.disk().list("other");
+
+    send(source, StoreScript.open(world, "other"));
+    assertThat(world.disk().list("other")).containsAll(setAside);
+
+    condemned.damaged(new LogPosition(4, 70));
+    world.disk().capacity(world.disk().used() + source.length() / 2);
+    send(source, StoreScript.open(world, "other"));
+    script.verify(StoreScript.open(world, "other"));
+  }
+
+  private void send(SnapshotSource source, SortedFileStore to) throws Exception {
+    SnapshotSink sink = to.beginRestore(source.header(), source.length());
+    for (long at = 0; at < source.length(); ) {
+      ByteString piece = source.read(at, 1 << 20);
+      sink.write(at, piece);
+      at += piece.size();
+    }
+    assertThat(sink.commit()).isTrue();
+    to.close();
+    world.settle();
+  }
+
+  @Test
+  void tablesOutlastTheLossOfTheirManifest() throws Exception {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    world.disk().rename(StoreScript.PATH + "/MANIFEST", "aside");
+    StoreScript.open(world, StoreScript.PATH).close();
+    world.settle();
+
+    world.disk().rename("aside", StoreScript.PATH + "/MANIFEST");
+
+    script.verify(StoreScript.open(world, StoreScript.PATH));
+  }
+
+  @Test
+  void aCopyByHardLinksOutlastsTheStore() throws Exception {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    world.disk().createDirectories("copy");
+    for (String name : world.disk().list(StoreScript.PATH)) {
+      world.disk().link(StoreScript.PATH + "/" + name, "copy/" + name);
+    }
+
+    SortedFileStore.delete(world.seams(StoreSizes.DEFAULT), StoreScript.PATH);
+
+    script.verify(StoreScript.open(world, "copy"));
+  }
+
+  @Test
+  void onlyProofIsDamage() throws Exception {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    String file = script.files().get(1);
+    long intact = world.disk().digest();
+    assertThat(examine(file)).isEqualTo(Verdict.UNPROVEN);
+    assertThat(examine("shard 3")).as("a broken rule").isEqualTo(Verdict.UNPROVEN);
+
+    world.simulation.faults(
+        new FaultPlan(FaultPlan.NONE.net(), new FaultPlan.Io(1, 0, 0, 0, 0, 0), 2_000, 0));
+    assertThat(examine(file)).as("all files fail").isEqualTo(Verdict.UNPROVEN);
+    assertThat(examine(StoreScript.PATH + "/MANIFEST")).isEqualTo(Verdict.UNREADABLE);
+    world.simulation.faults(FaultPlan.NONE);
+    assertThat(world.disk().digest()).isEqualTo(intact);
+
+    world.disk().flipBit(file, 1_000);
+    assertThat(examine(file)).isEqualTo(Verdict.DAMAGED);
+    world.disk().flipBit(file, 1_000);
+    try (var open = world.disk().open(file)) {
+      open.write(open.size(), ByteBuffer.allocate(1));
+    }
+    assertThat(examine(file)).isEqualTo(Verdict.DAMAGED);
+    world.disk().delete(file);
+    assertThat(examine(file)).isEqualTo(Verdict.DAMAGED);
+  }
+
+  private Verdict examine(String file) {
+    StoreDamage sign = new StoreDamage(file, "unreadable", new IOException("mincore failed"));
+    Examination found = Examination.of(world.disk(), StoreScript.PATH, sign);
+    if (found.verdict() == Verdict.UNPROVEN) {
+      assertThat(found.reason()).contains("mincore failed");
+    }
+    return found.verdict();
+  }
+
+  @Test
   void lostMarkSurvivesRepeatedDamage() throws Exception {
     StoreScript.open(world, StoreScript.PATH);
-    SortedFileStore.discard(world.disk(), StoreScript.PATH, new LogPosition(4, 70));
-    SortedFileStore.discard(world.disk(), StoreScript.PATH, new LogPosition(5, 3));
+    new CondemnedCheckpoint(world.disk(), StoreScript.PATH).damaged(new LogPosition(4, 70));
+    new CondemnedCheckpoint(world.disk(), StoreScript.PATH).damaged(new LogPosition(5, 3));
     LogPosition both = new LogPosition(5, 70);
     assertThat(StoreScript.open(world, StoreScript.PATH).lost()).contains(both);
     world.disk().flipBit(StoreScript.PATH + "/lost", 77);

@@ -57,8 +57,7 @@ final class PageRunTest {
     world.checkpoint(store, 2, "");
 
     int scans = 0;
-    while (scans < 10_000
-        && CheckpointDirectory.readManifest(world.disk(), "s").layers().size() > 1) {
+    while (scans < 10_000 && ManifestFile.inForce(world.disk(), "s").read().layers().size() > 1) {
       store.page(List.of(SHARD), ALL, new Reader());
       world.simulation.runFor(10_000_000);
       scans++;

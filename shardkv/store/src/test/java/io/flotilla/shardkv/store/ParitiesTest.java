@@ -4,9 +4,11 @@ import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.shardkv.store.Examination.Verdict;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +50,17 @@ final class ParitiesTest {
     assertThat(mend()).isTrue();
     world.node.crash(true);
     assertThat(world.disk().digest()).isEqualTo(intact);
+  }
+
+  @Test
+  void aRepairWithoutSpaceIsTriedAgain() {
+    world.disk().flipBit(VALUES, 0);
+    world.disk().copyOnWrite();
+    world.disk().capacity(world.disk().used());
+    assertThat(examine()).isEqualTo(Verdict.UNPROVEN);
+
+    world.disk().capacity(Long.MAX_VALUE);
+    assertThat(examine()).isEqualTo(Verdict.MENDED);
   }
 
   @Test
@@ -100,6 +113,11 @@ final class ParitiesTest {
   }
 
   private boolean mend() {
-    return Parities.mend(world.disk(), "s", VALUES);
+    return examine() == Verdict.MENDED;
+  }
+
+  private Verdict examine() {
+    return Examination.of(world.disk(), "s", new StoreDamage(VALUES, "a read has failed"))
+        .verdict();
   }
 }

@@ -10,7 +10,7 @@ import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import java.nio.file.Files;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,12 +68,13 @@ final class RealDiskStoreTest extends KvStoreContract {
     put(ONE, "a", "1");
     world.checkpoint(store, 1, "");
     Path table = directory.resolve("groups/one/sorted-1.sdb");
-    Path sameFile = Files.createLink(directory.resolve("link"), table);
-    assertThat(Files.size(sameFile)).isPositive();
-    put(ONE, "a", "2");
-    world.checkpoint(store, 2, "");
-    assertThat(table).doesNotExist();
-    assertThat(Files.size(sameFile)).isZero();
+    try (FileChannel sameFile = FileChannel.open(table)) {
+      assertThat(sameFile.size()).isPositive();
+      put(ONE, "a", "2");
+      world.checkpoint(store, 2, "");
+      assertThat(table).doesNotExist();
+      assertThat(sameFile.size()).isZero();
+    }
     assertThat(get(ONE, "a")).isEqualTo("2");
   }
 }

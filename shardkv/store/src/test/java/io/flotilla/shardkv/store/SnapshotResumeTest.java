@@ -96,18 +96,27 @@ final class SnapshotResumeTest {
   }
 
   @Test
-  void aDiscardedCheckpointCostsOnlyItsDamagedFile() throws Exception {
+  void aCondemnedCheckpointCostsOnlyItsDamagedFileWhichStaysMeanwhile() throws Exception {
     install(SENDER);
     receiver.close();
     here.settle();
     here.disk().flipBit(files().get(0), 9_000);
-    SortedFileStore.discard(here.disk(), "s", new LogPosition(3, 10));
+    new CondemnedCheckpoint(here.disk(), "s").damaged(new LogPosition(3, 10));
     open();
     sent = 0;
+    List<String> setAside = files();
+
+    assertThat(send(SENDER, Long.MAX_VALUE).commit()).isFalse();
 
     install(SENDER);
 
-    assertThat(sent).isBetween(1_000L, ONE_FILE);
+    assertThat(sent).isBetween(1_000L, ONE_FILE + CHUNK_BYTES);
+    assertThat(files()).containsAll(setAside).hasSizeGreaterThan(setAside.size());
+    receiver.regained();
+    here.settle();
+    assertThat(files()).hasSameSizeAs(setAside);
+    restart(true);
+    assertThat(StoreWorld.rows(receiver).equals(StoreWorld.rows(source))).isTrue();
   }
 
   @Test

@@ -1,8 +1,9 @@
 package io.flotilla.shardkv.store.row;
 
 /**
- * A checkpoint is corrupt. None of it may be served; the replica must fetch its state from the
- * leader.
+ * A store has failed in a way that damage would explain, so none of it may be served. That is only
+ * a sign: a refused system call or a bug looks the same, and strikes all replicas at once. An
+ * {@code Examination} of the named file decides whether anything is given up.
  */
 public final class StoreDamage extends Exception {
   private static final long serialVersionUID = 1;
@@ -10,16 +11,16 @@ public final class StoreDamage extends Exception {
   private final String file;
 
   public StoreDamage(String file, String message) {
-    super("checkpoint damaged: " + file + ": " + message);
+    super(file + ": " + message);
     this.file = file;
   }
 
   public StoreDamage(String file, String message, Throwable cause) {
-    super("checkpoint damaged: " + file + ": " + message, cause);
+    super(file + ": " + message + " (" + cause + ")", cause);
     this.file = file;
   }
 
-  /** Path of the damaged file. */
+  /** The path of the suspected file, or words for the rows that break a rule. */
   public String file() {
     return file;
   }

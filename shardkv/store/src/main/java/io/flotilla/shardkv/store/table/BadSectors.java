@@ -1,25 +1,45 @@
 package io.flotilla.shardkv.store.table;
 
+import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
 
-/** Distinguishes a bad sector from a transient failure by reading twice. On the file loop. */
+/** Reads files so that only a repeated error of the disk is a sign of damage. On the file loop. */
 public final class BadSectors {
   private BadSectors() {}
 
-  /** Fills all of {@code target} from {@code position} of the file at {@code path}. */
-  public static void read(String path, DiskFile file, long position, ByteBuffer target)
-      throws StoreDamage {
+  /** A use of an open file, which may be repeated. */
+  public interface Read<T> {
+    T from(DiskFile file) throws DiskException, StoreDamage;
+  }
+
+  /** Opens the file at {@code path} for {@code read}. */
+  public static <T> T read(Disk disk, String path, Read<T> read) throws DiskException, StoreDamage {
     try {
-      file.read(position, target.clear());
-    } catch (DiskException first) {
+      return once(disk, path, read);
+    } catch (DiskException.Unreadable first) {
       try {
-        file.read(position, target.clear());
-      } catch (DiskException second) {
+        return once(disk, path, read);
+      } catch (DiskException.Unreadable second) {
         throw new StoreDamage(path, "unreadable", second);
       }
+    }
+  }
+
+  /** Reads {@code length} bytes from {@code position}, or fewer at the end of the file. */
+  public static ByteBuffer read(Disk disk, String path, long position, int length)
+      throws DiskException, StoreDamage {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    read(disk, path, file -> file.read(position, bytes.clear()));
+    return bytes.flip();
+  }
+
+  private static <T> T once(Disk disk, String path, Read<T> read)
+      throws DiskException, StoreDamage {
+    try (DiskFile file = disk.open(path)) {
+      return read.from(file);
     }
   }
 }

@@ -29,6 +29,10 @@ public final class FileCheck {
     if (!disk.exists(check.path)) {
       throw new StoreDamage(check.path, "missing");
     }
+    long length = BadSectors.read(disk, check.path, DiskFile::size);
+    if (length != entry.bytes()) {
+      throw new StoreDamage(check.path, "holds " + length + " bytes, not " + entry.bytes());
+    }
     while (!check.isDone()) {
       check.readPiece(disk);
     }
@@ -48,11 +52,13 @@ public final class FileCheck {
    * unreadable page of a mapping would kill the JVM with SIGBUS. On the file loop.
    */
   public int readPiece(Disk disk) throws DiskException, StoreDamage {
-    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, entry.bytes() - position));
-    try (DiskFile file = disk.open(path)) {
-      BadSectors.read(path, file, position, piece);
+    if (!disk.exists(path)) {
+      throw new StoreDamage(path, "missing");
     }
-    if (!piece.flip().hasRemaining()) {
+    ByteBuffer piece =
+        BadSectors.read(
+            disk, path, position, (int) Math.min(PIECE_BYTES, entry.bytes() - position));
+    if (!piece.hasRemaining()) {
       throw new StoreDamage(path, "ends early");
     }
     int length = piece.remaining();

@@ -8,7 +8,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
-/** A finished file in memory. Any failure to read it counts as damage. Any loop. */
+/** A finished file in memory. Any failure to read it is a sign of damage. Any loop. */
 record MappedFile(String path, ByteBuffer bytes) {
   /** Maps a file without reading it. On a file loop. */
   static MappedFile open(Disk disk, String path, long length) throws DiskException, StoreDamage {
@@ -20,6 +20,8 @@ record MappedFile(String path, ByteBuffer bytes) {
         throw new StoreDamage(path, "holds " + file.size() + " bytes, not " + length);
       }
       return new MappedFile(path, file.map());
+    } catch (DiskException.Unreadable failure) {
+      throw new StoreDamage(path, "unreadable", failure);
     }
   }
 

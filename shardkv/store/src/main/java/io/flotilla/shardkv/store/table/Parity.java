@@ -1,11 +1,12 @@
 package io.flotilla.shardkv.store.table;
 
 import io.flotilla.base.check.Crc;
+import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
-import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -60,35 +61,35 @@ public final class Parity {
   }
 
   /**
-   * Rewrites the pages that are damaged or unreadable, which uses this parity up. Blocks.
+   * Works out the pages of the file at {@code path} that are damaged or unreadable, which uses this
+   * parity up. Blocks.
    *
-   * @return false if there are none, or two in one column; the file is then unchanged
+   * @return their contents by position; empty if two are in one column
    */
-  public boolean mend(String path, DiskFile file) throws DiskException {
+  public SortedMap<Long, ByteBuffer> restore(Disk disk, String path) throws DiskException {
     TreeMap<Integer, Integer> damagedByColumn = new TreeMap<>();
     for (int page = 0; page < pages; page++) {
-      Optional<ByteBuffer> intact = read(path, file, page);
+      Optional<ByteBuffer> intact = read(disk, path, page);
       if (intact.isPresent()) {
         xor(page, intact.get());
       } else if (damagedByColumn.put(page % columns, page) != null) {
-        return false;
+        return new TreeMap<>();
       }
     }
+    SortedMap<Long, ByteBuffer> restored = new TreeMap<>();
     for (int page : damagedByColumn.values()) {
-      file.write((long) page * PAGE_BYTES, bytes.slice(columnAt(page), lengthOf(page)));
+      restored.put((long) page * PAGE_BYTES, bytes.slice(columnAt(page), lengthOf(page)));
     }
-    file.datasync();
-    return !damagedByColumn.isEmpty();
+    return restored;
   }
 
-  private Optional<ByteBuffer> read(String path, DiskFile file, int page) {
-    ByteBuffer found = ByteBuffer.allocate(lengthOf(page));
+  private Optional<ByteBuffer> read(Disk disk, String path, int page) throws DiskException {
     try {
-      BadSectors.read(path, file, (long) page * PAGE_BYTES, found);
+      return Optional.of(BadSectors.read(disk, path, (long) page * PAGE_BYTES, lengthOf(page)))
+          .filter(read -> Crc.of(read) == bytes.getInt(crcAt(page)));
     } catch (StoreDamage unreadable) {
       return Optional.empty();
     }
-    return Optional.of(found.flip()).filter(read -> Crc.of(read) == bytes.getInt(crcAt(page)));
   }
 
   /** The compiler uses vector instructions only for arrays with the same index, so this copies. */
