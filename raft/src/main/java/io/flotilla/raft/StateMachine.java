@@ -22,7 +22,7 @@ public interface StateMachine<R> {
   SnapshotHeader recovered();
 
   /**
-   * Present if a damaged checkpoint was discarded: the last index this replica may have
+   * Present if a damaged checkpoint was set aside: the last index this replica may have
    * acknowledged, and its term at that time. The replica neither votes nor leads until it has
    * recovered those entries. The machine stores this until {@link #regained}.
    */

@@ -49,6 +49,11 @@ public final class DataRole implements NodeRole {
   }
 
   @Override
+  public boolean hasFilesOn(Disk disk) throws DiskException {
+    return !groupsOn(disk).isEmpty();
+  }
+
+  @Override
   public List<GroupId> groupsOn(Disk disk) throws DiskException {
     return DataNode.groupsOn(disk);
   }

@@ -1,5 +1,7 @@
 package io.flotilla.client;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Caller;
@@ -17,6 +19,7 @@ import io.flotilla.internal.v1.BackupOpenResponse;
 import io.flotilla.internal.v1.BackupPageRequest;
 import io.flotilla.internal.v1.BackupPageResponse;
 import io.flotilla.internal.v1.BackupShard;
+import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasRequest;
 import io.flotilla.internal.v1.ReplicasResponse;
 import java.util.List;
@@ -104,13 +107,24 @@ public final class ReplicaClient {
 
   /** Returns the states of a node's replicas. Fails if the node does not respond within 2 s. */
   public CompletableFuture<List<ReplicaState>> replicas(NodeAddress node) {
-    ReplicasRequest request = ReplicasRequest.getDefaultInstance();
+    return replicas(node, ReplicasResponse::getReplicasList);
+  }
+
+  /** The same with the replicas that the node cannot open. Their replica number is 0. */
+  @Internal
+  public CompletableFuture<List<ReplicaState>> replicasOnDisk(NodeAddress node) {
+    return replicas(
+        node, response -> Iterables.concat(response.getReplicasList(), response.getClosedList()));
+  }
+
+  private CompletableFuture<List<ReplicaState>> replicas(
+      NodeAddress node, Function<ReplicasResponse, Iterable<ReplicaStatus>> which) {
     return ask(
         node,
         InternalApi.Node.REPLICAS,
-        request,
+        ReplicasRequest.getDefaultInstance(),
         STEP_NANOS,
-        response -> Optional.of(readReplicas(response)));
+        response -> Optional.of(readReplicas(which.apply(response))));
   }
 
   /** Rows of a shard after {@code after}, which is empty for the first page. */
@@ -209,8 +223,8 @@ public final class ReplicaClient {
                     response.getUnresolvedWrites()));
   }
 
-  private static List<ReplicaState> readReplicas(ReplicasResponse response) {
-    return response.getReplicasList().stream()
+  private static List<ReplicaState> readReplicas(Iterable<ReplicaStatus> replicas) {
+    return Streams.stream(replicas)
         .map(
             replica ->
                 new ReplicaState(

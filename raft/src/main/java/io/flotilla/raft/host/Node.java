@@ -155,6 +155,12 @@ public final class Node {
     if (seams.disk().exists(WAL)) {
       throw new StartFailure("the data directory has a log but no " + IdentityFile.NAME);
     }
+    for (NodeRole role : roles) {
+      // Under a new identity, no group would want these replicas, and they would be deleted.
+      if (role.hasFilesOn(seams.disk())) {
+        throw new StartFailure("the data directory has replicas but no " + IdentityFile.NAME);
+      }
+    }
     Identity uninitialized = Identity.uninitialized(config.node(), newStore);
     file.write(uninitialized);
     return uninitialized;

@@ -23,6 +23,11 @@ public interface NodeRole {
     return List.of();
   }
 
+  /** Whether {@code disk} has files of replicas, so that it must not get a new identity. */
+  default boolean hasFilesOn(Disk disk) throws DiskException {
+    return false;
+  }
+
   /** Ends the role's own work; its groups are closed by the host. Called on the loop. */
   void stop();
 }

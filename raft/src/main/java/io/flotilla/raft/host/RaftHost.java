@@ -119,7 +119,10 @@ public final class RaftHost {
     Check.that(seams.loop().inLoop(), "groups are opened on their loop");
     Check.that(!runners.containsKey(spec.id()), "group %s is open", spec.id());
     RecoveredGroup log = closed.take(spec.id()).orElse(null);
-    Optional<LogPosition> lost = log == null ? machine.lost() : lossOf(machine, log);
+    Optional<LogPosition> lost =
+        log == null
+            ? machine.lost()
+            : GroupRecovery.loss(machine.lost(), machine.recovered().position(), log);
     GroupRecovery recovery =
         log == null
             ? GroupRecovery.fresh(spec.id(), spec.initial(), machine.recovered())
@@ -184,24 +187,6 @@ public final class RaftHost {
         seams.random(),
         seams.loop()::nanoTime,
         target -> observer.transferStarted(spec.id(), target));
-  }
-
-  private static Optional<LogPosition> lossOf(StateMachine<?> machine, RecoveredGroup log) {
-    LogPosition checkpoint = machine.recovered().position();
-    return further(
-        log.lost(), machine.lost().filter(upTo -> !GroupRecovery.holds(upTo, checkpoint, log)));
-  }
-
-  /** Combines the losses of the log and the checkpoint. */
-  private static Optional<LogPosition> further(
-      Optional<LogPosition> log, Optional<LogPosition> checkpoint) {
-    if (log.isEmpty() || checkpoint.isEmpty()) {
-      return log.or(() -> checkpoint);
-    }
-    return Optional.of(
-        new LogPosition(
-            Math.max(log.get().term(), checkpoint.get().term()),
-            Math.max(log.get().index(), checkpoint.get().index())));
   }
 
   /** Closes a replica, if it is open; its log stays until it is forgotten. */

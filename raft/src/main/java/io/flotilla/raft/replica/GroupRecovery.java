@@ -13,6 +13,7 @@ import io.flotilla.raft.wal.WalRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reconciles a replica's checkpoint with its log. Pure.
@@ -69,14 +70,24 @@ public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRe
     return new GroupRecovery(new CoreStart(hard, base, tail), repairs, replacing);
   }
 
+  /** Combines the loss of a log with {@code ofCheckpoint}, unless that one is over. */
+  public static Optional<LogPosition> loss(
+      Optional<LogPosition> ofCheckpoint, LogPosition checkpoint, RecoveredGroup log) {
+    Optional<LogPosition> lasting = ofCheckpoint.filter(upTo -> !holds(upTo, checkpoint, log));
+    return Stream.concat(lasting.stream(), log.lost().stream())
+        .reduce(
+            (one, other) ->
+                new LogPosition(
+                    Math.max(one.term(), other.term()), Math.max(one.index(), other.index())));
+  }
+
   /**
    * Whether a checkpoint and its log hold every entry up to {@code promised}. A loss of the
    * checkpoint is then over without a leader: the log has all its entries, or the checkpoint was
    * intact after all. Entries from after the loss are a later leader's, who had all committed ones.
    */
-  public static boolean holds(LogPosition promised, LogPosition checkpoint, RecoveredGroup log) {
-    // SAFETY losses-end-with-the-whole-log: a vote with fewer entries may elect a leader without
-    // them
+  static boolean holds(LogPosition promised, LogPosition checkpoint, RecoveredGroup log) {
+    // SAFETY losses-end-with-the-whole-log: a shorter one may elect a leader that lacks entries
     return log.lost().isEmpty()
         && log.compacted().index() <= checkpoint.index()
         && checkpoint.index() + tailAfter(checkpoint, log).size() >= promised.index();

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A file that records that a state machine's checkpoint was discarded, with the last position the
- * replica had acknowledged. It is durable before the checkpoint is deleted, and removed when the
+ * A file that records that a state machine's checkpoint was given up, with the last position the
+ * replica had acknowledged. It is durable before the checkpoint is set aside, and removed when the
  * data is recovered. On the file loop.
  *
  * <p>Format: term and index of the position, CRC32C of both; big-endian.

@@ -44,6 +44,11 @@ public final class ControllerRole implements NodeRole {
   }
 
   @Override
+  public boolean hasFilesOn(Disk disk) throws DiskException {
+    return !groupsOn(disk).isEmpty();
+  }
+
+  @Override
   public List<GroupId> groupsOn(Disk disk) throws DiskException {
     return SeatFiles.groupsOn(disk);
   }

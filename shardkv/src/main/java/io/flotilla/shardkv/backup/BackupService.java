@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.InternalApi.Backup;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.ChangePage;
 import io.flotilla.internal.v1.BackupCloseRequest;
@@ -117,6 +118,44 @@ public final class BackupService {
       }
       return;
     }
+    if (node.host().suspects().contains(id)) {
+      node.seams().fileLoop().execute(() -> openCondemned(group, reply));
+    } else {
+      salvageOpen(group, reply);
+    }
+  }
+
+  /** A condemned checkpoint and its log hold more than the empty replica in their place. */
+  private void openCondemned(OpenGroup group, Reply<BackupOpenResponse> reply) {
+    try {
+      Optional<PinnedGroup> left = group.machine().salvage();
+      node.seams()
+          .loop()
+          .execute(
+              () ->
+                  left.ifPresentOrElse(
+                      pinned -> replayOldLog(group.raft().id(), pinned, reply),
+                      () -> salvageOpen(group, reply)));
+    } catch (DiskException | StoreDamage failure) {
+      reply.fail(RpcFailure.Code.UNAVAILABLE, String.valueOf(failure.getMessage()));
+    }
+  }
+
+  /** The replica no longer knows which entries of that log were committed. */
+  private void replayOldLog(GroupId id, PinnedGroup pinned, Reply<BackupOpenResponse> reply) {
+    long commitIndex = pinned.position().index();
+    node.host()
+        .readLog(
+            id,
+            pinned.position(),
+            log ->
+                node.seams()
+                    .fileLoop()
+                    .execute(() -> replay(id.gid(), pinned, log, commitIndex, reply)));
+  }
+
+  private void salvageOpen(OpenGroup group, Reply<BackupOpenResponse> reply) {
+    GroupId id = group.raft().id();
     written(
         group,
         reply,
@@ -234,8 +273,11 @@ public final class BackupService {
 
   private static BackupShard describe(PinnedGroup pinned, int shard) {
     ShardState state = pinned.shard(shard);
-    return BackupShard.newBuilder()
+    BackupShard.Builder described = BackupShard.newBuilder();
+    pinned.unreadable(shard).ifPresent(described::setUnreadable);
+    return described
         .setShard(shard)
+        .setVersion(state.tally().counter())
         .setEpoch(state.epoch())
         .setRows(state.tally().rows())
         .setExpireBefore(state.tally().expireBefore())

@@ -402,7 +402,14 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Keeps the newest durable checkpoint for reading; see {@link RaftGroup#checkpoint}. */
   public PinnedGroup pin() {
-    return new PinnedGroup(group, store.pin(), sizes);
+    return new PinnedGroup(group, store.pin(), Optional.empty(), sizes);
+  }
+
+  /** See {@link KvStore#salvage}. On the file loop. */
+  public Optional<PinnedGroup> salvage() throws DiskException, StoreDamage {
+    return store
+        .salvage()
+        .map(left -> new PinnedGroup(group, left.rows(), Optional.of(left), sizes));
   }
 
   /** See {@link KvStore#checkpointsBegun}. */

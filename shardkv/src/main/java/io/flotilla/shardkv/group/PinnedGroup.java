@@ -6,6 +6,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.BackupRows;
 import io.flotilla.internal.v1.UncommittedChanges;
+import io.flotilla.internal.v1.UnreadableRows;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
@@ -24,8 +25,10 @@ import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
+import io.flotilla.shardkv.store.ReadableRemains;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -46,6 +49,7 @@ public final class PinnedGroup implements AutoCloseable {
   private static final int ROW_OVERHEAD_BYTES = 16;
 
   private final PinnedRows pinned;
+  private final Optional<ReadableRemains> salvage;
   private final ReplayedRows rows;
   private final ShardStates states;
   private final MoveSizes sizes;
@@ -55,7 +59,9 @@ public final class PinnedGroup implements AutoCloseable {
 
   private LogPosition position;
 
-  PinnedGroup(GroupId group, PinnedRows pinned, MoveSizes sizes) {
+  PinnedGroup(
+      GroupId group, PinnedRows pinned, Optional<ReadableRemains> salvage, MoveSizes sizes) {
+    this.salvage = salvage;
     this.sizes = sizes;
     this.pinned = pinned;
     this.rows = new ReplayedRows(pinned);
@@ -89,10 +95,36 @@ public final class PinnedGroup implements AutoCloseable {
           entry.kind() != Entry.Kind.COMMAND || KvCommandCodec.isKnown(entry.data()),
           "the log has a command that this release does not know: install a newer one");
       if (command.isPresent()) {
-        rules.apply(command.get());
+        replay(rules, command.get());
       }
       position = entry.position();
     }
+  }
+
+  private void replay(GroupRules rules, KvCommand command) throws StoreDamage {
+    try {
+      rules.apply(command);
+    } catch (StoreDamage | RuntimeException | AssertionError broken) {
+      // The rules rely on rows that a damaged checkpoint may lack. Later commands still count.
+      if (salvage.isEmpty()) {
+        throw broken;
+      }
+    }
+  }
+
+  /** What a damaged checkpoint lacks of a shard; empty if all of it can be read. */
+  public Optional<UnreadableRows> unreadable(int shard) {
+    if (salvage.isEmpty()) {
+      return Optional.empty();
+    }
+    Namespace namespace = states.get(shard).namespace(shard);
+    Optional<KeyRange> keys = salvage.get().unreadable(namespace, RowKind.DATA);
+    UnreadableRows.Builder rows =
+        UnreadableRows.newBuilder()
+            .setKeys(keys.isPresent())
+            .setSessions(salvage.get().unreadable(namespace, RowKind.SESSION).isPresent());
+    keys.ifPresent(range -> rows.setFrom(range.from()).setTo(range.to()));
+    return rows.getKeys() || rows.getSessions() ? Optional.of(rows.build()) : Optional.empty();
   }
 
   /** The last entry it contains. */

@@ -37,6 +37,9 @@ final class ReplicaService {
     for (OpenGroup group : operations.groups()) {
       response.addReplicas(status(group).setDamaged(damaged.contains(group.raft().id())));
     }
+    for (GroupId id : host.unopened()) {
+      response.addClosedBuilder().setGid(id.gid()).setIncarnation(id.incarnation());
+    }
     addLoads(response);
     host.space().shortage().ifPresent(response::setNoSpace);
     return response.build();

@@ -33,14 +33,34 @@ final class Preconditions {
                         : order.gids().contains(group.gid()))
             .toList();
     for (Prospect group : chosen) {
-      if (group.best().isPresent() && order.directory().isEmpty()) {
-        throw refused(group.gid(), "node " + group.best().get() + " has a replica: use --save DIR");
+      if (!group.sources().isEmpty() && order.directory().isEmpty()) {
+        throw refused(
+            group.gid(), "node " + group.sources().get(0) + " has a replica: use --save DIR");
       }
-      if (group.hasMajority() || (group.best().isEmpty() && !order.nothingLeft())) {
+      if (group.hasMajority()
+          || group.hasClosedReplica()
+          || (group.sources().isEmpty() && !order.nothingLeft())) {
         throw refused(group.gid(), group.text());
       }
     }
     return chosen.stream().map(Prospect::gid).toList();
+  }
+
+  /** Replicas that answer but hold nothing are no better than lost ones. */
+  static void requireSomethingLeft(RecoveryOrder order, RecoveryPlan plan, ShardMap map) {
+    for (LostGroup group : plan.getGroupsList()) {
+      List<SavedShard> owned =
+          plan.getShardsList().stream()
+              .filter(shard -> map.shard(shard.getShard()).owner() == group.getGid())
+              .toList();
+      boolean isEmpty = !owned.isEmpty() && owned.stream().allMatch(shard -> shard.getGid() == 0);
+      if (isEmpty && !order.nothingLeft()) {
+        throw refused(
+            group.getGid(),
+            "no replica that can be reached holds any of its shards: start its other nodes, or give"
+                + " it up with --nothing-left and restore a backup");
+      }
+    }
   }
 
   /** A move cannot end without both of its groups, and the operator has given up only one. */

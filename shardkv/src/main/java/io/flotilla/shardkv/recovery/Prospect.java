@@ -6,11 +6,13 @@ import io.flotilla.client.ReplicaState;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -27,6 +29,12 @@ public final class Prospect {
   /** By node, without empty replicas. */
   private final TreeMap<Integer, ReplicaState> reachable = new TreeMap<>();
 
+  /** The nodes whose replicas are damaged. What they have set aside may still be readable. */
+  private final TreeSet<Integer> damaged = new TreeSet<>();
+
+  /** The nodes that run, but cannot open their replicas. */
+  private final TreeSet<Integer> closed = new TreeSet<>();
+
   /**
    * @param byNode the replica states of the nodes that responded
    */
@@ -36,8 +44,19 @@ public final class Prospect {
       byNode.getOrDefault(member.node(), List.of()).stream()
           .filter(replica -> replica.gid() == group.gid())
           .filter(replica -> replica.incarnation() == group.incarnation())
-          .filter(replica -> !replica.voters().isEmpty())
-          .forEach(replica -> reachable.put(member.node(), replica));
+          .forEach(replica -> add(member.node(), replica));
+    }
+  }
+
+  private void add(int node, ReplicaState replica) {
+    if (replica.replica() == 0) {
+      closed.add(node);
+    }
+    if (replica.isDamaged()) {
+      damaged.add(node);
+    }
+    if (!replica.voters().isEmpty()) {
+      reachable.put(node, replica);
     }
   }
 
@@ -70,21 +89,45 @@ public final class Prospect {
   /** The node with the most advanced log, which most likely has all acknowledged writes. */
   Optional<Integer> best() {
     return reachable.entrySet().stream()
+        .filter(replica -> replica.getValue().lastIndex() > 0)
         .max(Map.Entry.comparingByValue(ADVANCED))
         .map(Map.Entry::getKey);
   }
 
+  /** The nodes that a recovery reads: the {@link #best}, and those with damaged replicas. */
+  List<Integer> sources() {
+    return Stream.concat(best().stream(), damaged.stream()).distinct().toList();
+  }
+
+  /** Whether a running node cannot open its replica, whose files may hold all writes. */
+  boolean hasClosedReplica() {
+    return !closed.isEmpty();
+  }
+
   /** A one-line summary for the operator. */
   public String text() {
-    if (reachable.isEmpty()) {
-      return "no replica can be reached: start nodes "
-          + group.nodeIds()
-          + ", or give it up with --nothing-left and restore a backup";
-    }
     if (hasMajority()) {
       return isLed()
           ? "serves; nothing to recover"
           : "has a majority and no leader yet; it elects one by itself";
+    }
+    if (hasClosedReplica()) {
+      return "NO MAJORITY: nodes "
+          + closed
+          + " run, but cannot open their replicas. Their logs name the cause, and nothing is lost"
+          + " once it is gone. To go on without such a replica, stop its node";
+    }
+    if (best().isEmpty() && !damaged.isEmpty()) {
+      return "NO MAJORITY: the replicas on nodes "
+          + damaged
+          + " are damaged, and no other can be reached. If the cause may have passed, restart these"
+          + " nodes, which then verify their files again. A recovery saves what can still be read,"
+          + " and names the rest";
+    }
+    if (best().isEmpty()) {
+      return "no replica can be reached: start nodes "
+          + group.nodeIds()
+          + ", or give it up with --nothing-left and restore a backup";
     }
     List<Integer> missing =
         Stream.concat(newest().voters().stream(), newest().outgoing().stream())
@@ -95,14 +138,14 @@ public final class Prospect {
             .toList();
     // A write is acknowledged once a majority has it; the missing ones may be that majority alone.
     boolean mayLose = isQuorum(voter -> !counts(voter));
-    List<Integer> damaged =
-        missing.stream()
-            .filter(node -> on(node).filter(ReplicaState::isDamaged).isPresent())
-            .toList();
     List<Integer> absent = missing.stream().filter(node -> !damaged.contains(node)).toList();
     return "NO MAJORITY: "
         + (absent.isEmpty() ? "" : "start nodes " + absent + " again if that is possible at all. ")
-        + (damaged.isEmpty() ? "" : "The replicas on nodes " + damaged + " are damaged. ")
+        + (damaged.isEmpty()
+            ? ""
+            : "The replicas on nodes "
+                + damaged
+                + " are damaged; if the cause may have passed, restart these nodes. ")
         + "The most advanced log is on node "
         + best().orElseThrow()
         + "; going on from it "
@@ -115,7 +158,7 @@ public final class Prospect {
   }
 
   private ReplicaState newest() {
-    return on(best().orElseThrow()).orElseThrow();
+    return Collections.max(reachable.values(), ADVANCED);
   }
 
   private boolean isLed() {

@@ -1,18 +1,22 @@
 package io.flotilla.shardkv.recovery;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.AdminClient;
 import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
+import io.flotilla.internal.v1.UnreadableRows;
 import io.flotilla.shardkv.recovery.RecoveryException.Kind;
 import io.flotilla.v1.NodeMessage;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -91,6 +95,7 @@ public final class Recovery {
       do {
         plan = save(order, chosen, emptyPlan(status.getCluster(), chosen).toBuilder(), savedShards);
       } while (hasGainedShards(chosen));
+      Preconditions.requireSomethingLeft(order, plan, map);
       savedShards.seal(plan);
       directory.get().export(savedShards, plan, map);
       return move(order, plan, Optional.of(savedShards));
@@ -179,14 +184,16 @@ public final class Recovery {
             savedShards,
             shard -> chosen.contains(map.shard(shard).owner()));
     for (Prospect lost : census.lost(map)) {
-      if (lost.best().isPresent()) {
-        listener.say("reading group " + lost.gid() + " from node " + lost.best().get());
-        LostGroup read = saver.read(lost.group(), census.address(lost.best().get()));
-        if (chosen.contains(lost.gid())) {
-          plan.setGroups(chosen.indexOf(lost.gid()), read);
+      for (int node : lost.sources()) {
+        listener.say("reading group " + lost.gid() + " from node " + node);
+        LostGroup read = saver.read(lost.group(), census.address(node));
+        int at = chosen.indexOf(lost.gid());
+        if (at >= 0 && Saver.ADVANCED.compare(read, plan.getGroups(at)) > 0) {
+          plan.setGroups(at, read);
         }
       }
     }
+    saver.passedOver().forEach(listener::say);
     Preconditions.requireNoSharedCopy(chosen, lost(map), saver.best().values(), map);
     for (int i = 0; i < plan.getShardsCount(); i++) {
       SavedShard none = plan.getShards(i);
@@ -211,6 +218,9 @@ public final class Recovery {
         "these shards were saved by a release before 0.4.0, so their last writes may have the"
             + " versions of lost writes",
         shard -> shard.getGid() != 0 && !shard.hasUncommitted());
+    plan.getShardsList().stream()
+        .filter(SavedShard::hasUnreadable)
+        .forEach(shard -> listener.say(unreadable(shard)));
     long records =
         plan.getShardsList().stream().mapToLong(shard -> shard.getCounts().getRows()).sum();
     listener.say(
@@ -246,6 +256,29 @@ public final class Recovery {
               + "; replace them with flotilla ctl drain NODE");
     }
     return lost(after);
+  }
+
+  private static String unreadable(SavedShard shard) {
+    UnreadableRows rows = shard.getUnreadable();
+    List<String> parts = new ArrayList<>();
+    if (rows.getKeys()) {
+      parts.add(
+          "its keys"
+              + (rows.getFrom().isEmpty() ? "" : " from " + quoted(rows.getFrom()))
+              + (rows.getTo().isEmpty() ? "" : " below " + quoted(rows.getTo())));
+    }
+    if (rows.getSessions()) {
+      parts.add("its leases, locks and recorded answers");
+    }
+    return "no replica can read all of shard "
+        + shard.getShard()
+        + ": "
+        + String.join(", and ", parts)
+        + " may be missing or outdated, and so may the last writes that depended on them";
+  }
+
+  private static String quoted(ByteString key) {
+    return "'" + Printable.of(key.toStringUtf8()) + "'";
   }
 
   private void warn(RecoveryPlan plan, String what, Predicate<SavedShard> test) {

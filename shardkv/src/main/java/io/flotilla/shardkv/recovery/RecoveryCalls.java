@@ -98,7 +98,7 @@ final class RecoveryCalls {
     return seams
         .client()
         .replicas()
-        .replicas(node)
+        .replicasOnDisk(node)
         .thenApply(Optional::of)
         .exceptionally(silent -> Optional.empty());
   }

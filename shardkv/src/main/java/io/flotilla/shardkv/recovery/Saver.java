@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.recovery;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.InternalApi.Backup;
 import io.flotilla.base.rpc.Method;
@@ -17,7 +18,10 @@ import io.flotilla.internal.v1.MovedRow;
 import io.flotilla.internal.v1.SavedShard;
 import io.flotilla.shardkv.recovery.RecoveryException.Kind;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -31,15 +35,29 @@ final class Saver {
   /** The node first writes a checkpoint of the whole group. */
   private static final long OPEN_NANOS = 600_000_000_000L;
 
+  /** Orders replicas by the end of their logs. */
+  static final Comparator<LostGroup> ADVANCED =
+      Comparator.comparingLong(LostGroup::getTerm).thenComparingLong(LostGroup::getIndex);
+
+  /** A whole copy beats a newer one with gaps, which may lack any number of old rows. */
   private static final Comparator<SavedShard> BETTER =
-      Comparator.comparing(SavedShard::getComplete).thenComparingLong(SavedShard::getEpoch);
+      Comparator.comparing(SavedShard::getComplete)
+          .thenComparingLong(SavedShard::getEpoch)
+          .thenComparing(copy -> !copy.hasUnreadable());
 
   private final RecoveryCalls calls;
   private final StallWatch watch;
   private final SavedShards savedShards;
   private final IntPredicate isWanted;
-  private final TreeMap<Integer, SavedShard> best = new TreeMap<>();
+  private final TreeMap<Integer, Copy> best = new TreeMap<>();
+
+  /** The highest version of each shard in a copy with gaps. */
+  private final TreeMap<Integer, Long> versionsWithGaps = new TreeMap<>();
+
   private long records;
+
+  /** A copy of a shard, with its version and the replica that has it. */
+  private record Copy(SavedShard saved, long version, LostGroup replica) {}
 
   /**
    * @param isWanted which shards to save; of the others it only notes the best copy
@@ -53,7 +71,27 @@ final class Saver {
 
   /** The best copy of each shard in the replicas read so far. */
   SortedMap<Integer, SavedShard> best() {
-    return best;
+    return new TreeMap<>(Maps.transformValues(best, Copy::saved));
+  }
+
+  /** A line for each shard whose newest writes are only in a copy that cannot be read whole. */
+  List<String> passedOver() {
+    List<String> lines = new ArrayList<>();
+    versionsWithGaps.forEach(
+        (shard, version) -> {
+          Copy taken = Objects.requireNonNull(best.get(shard));
+          if (isWanted.test(shard) && version > taken.version) {
+            lines.add(
+                "shard "
+                    + shard
+                    + " is taken from node "
+                    + taken.replica.getNode()
+                    + ", because a newer copy is damaged; its last "
+                    + (version - taken.version)
+                    + " changes are lost");
+          }
+        });
+    return lines;
   }
 
   /** Reads the replica of {@code group} on {@code node}, and says how far its log went. */
@@ -73,28 +111,34 @@ final class Saver {
           group.gid());
     }
     progressed();
+    LostGroup replica =
+        LostGroup.newBuilder()
+            .setGid(group.gid())
+            .setIncarnation(group.incarnation())
+            .setNode(node.node())
+            .setTerm(opened.getTerm())
+            .setIndex(opened.getIndex())
+            .build();
     for (BackupShard shard : opened.getShardsList()) {
-      offer(node, opened.getBackup(), copyOf(group, shard).setComplete(true));
+      SavedShard copy = copyOf(group, shard).setComplete(true).build();
+      offer(node, opened.getBackup(), new Copy(copy, shard.getVersion(), replica));
     }
     for (BackupShard shard : opened.getPartialList()) {
-      offer(node, opened.getBackup(), copyOf(group, shard));
+      offer(node, opened.getBackup(), new Copy(copyOf(group, shard).build(), 0, replica));
     }
     BackupCloseRequest close =
         BackupCloseRequest.newBuilder().setBackup(opened.getBackup()).build();
     ask(node, Backup.CLOSE, close, RecoveryCalls.CALL_NANOS);
-    return LostGroup.newBuilder()
-        .setGid(group.gid())
-        .setIncarnation(group.incarnation())
-        .setNode(node.node())
-        .setTerm(opened.getTerm())
-        .setIndex(opened.getIndex())
-        .build();
+    return replica;
   }
 
   private static SavedShard.Builder copyOf(GroupMembers group, BackupShard shard) {
     SavedShard.Builder copy = SavedShard.newBuilder();
     if (shard.hasUncommitted()) {
       copy.setUncommitted(shard.getUncommitted());
+    }
+    if (shard.hasUnreadable()) {
+      copy.setUnreadable(shard.getUnreadable());
     }
     return copy.setShard(shard.getShard())
         .setGid(group.gid())
@@ -107,22 +151,42 @@ final class Saver {
                 .setLastLease(shard.getLastLease()));
   }
 
-  private void offer(NodeAddress node, long backup, SavedShard.Builder copy) throws IOException {
-    int shard = copy.getShard();
-    if (BETTER.compare(copy.build(), best.getOrDefault(shard, SavedShard.getDefaultInstance()))
-        <= 0) {
-      return;
+  private void offer(NodeAddress node, long backup, Copy offered) throws IOException {
+    int shard = offered.saved.getShard();
+    boolean hasGaps = offered.saved.hasUnreadable();
+    if (hasGaps) {
+      versionsWithGaps.merge(shard, offered.version, Math::max);
     }
-    if (isWanted.test(shard)) {
-      BackupRowsRequest first =
-          BackupRowsRequest.newBuilder().setBackup(backup).setShard(shard).build();
-      copy.setStart(savedShards.end());
-      save(node, first.toBuilder(), copy.getCountsBuilder());
-      // Without the sessions, a client's retry would take effect a second time.
-      save(node, first.toBuilder().setSessions(true), copy.getCountsBuilder());
-      copy.setEnd(savedShards.end());
+    Copy known = best.get(shard);
+    int order = known == null ? 1 : BETTER.compare(offered.saved, known.saved);
+    if (known == null || order > 0 || (order == 0 && !hasGaps && isNewer(offered, known))) {
+      best.put(shard, save(node, backup, offered));
+    } else if (order == 0 && hasGaps) {
+      // Only reading them shows which of two damaged copies has more left.
+      Copy read = save(node, backup, offered);
+      if (read.saved.getCounts().getRows() > known.saved.getCounts().getRows()) {
+        best.put(shard, read);
+      }
     }
-    best.put(shard, copy.build());
+  }
+
+  private static boolean isNewer(Copy offered, Copy known) {
+    return offered.replica.getGid() == known.replica.getGid()
+        && ADVANCED.compare(offered.replica, known.replica) > 0;
+  }
+
+  private Copy save(NodeAddress node, long backup, Copy offered) throws IOException {
+    int shard = offered.saved.getShard();
+    if (!isWanted.test(shard)) {
+      return offered;
+    }
+    SavedShard.Builder copy = offered.saved.toBuilder().setStart(savedShards.end());
+    BackupRowsRequest first =
+        BackupRowsRequest.newBuilder().setBackup(backup).setShard(shard).build();
+    save(node, first.toBuilder(), copy.getCountsBuilder());
+    // Without the sessions, a client's retry would take effect a second time.
+    save(node, first.toBuilder().setSessions(true), copy.getCountsBuilder());
+    return new Copy(copy.setEnd(savedShards.end()).build(), offered.version, offered.replica);
   }
 
   private void save(NodeAddress node, BackupRowsRequest.Builder request, FinalCounts.Builder counts)

@@ -1,11 +1,13 @@
 package io.flotilla.shardkv.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ReplicaState;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -62,6 +64,15 @@ final class ProspectTest {
   void emptyReplicaIsNoRecoverySource() {
     heard(1, 1, 0, 0, false);
     assertThat(prospect(3, 0).text()).startsWith("no replica can be reached");
+  }
+
+  @Test
+  void aReplicaThatItsNodeCannotOpenIsNotGivenUp() {
+    heard.put(2, voters -> new ReplicaState(5, 1, false, 0, 0, 0, 0, 0, List.of(), List.of()));
+    RecoveryOrder order = new RecoveryOrder(List.of(), Optional.empty(), true, 1);
+
+    assertThatThrownBy(() -> Preconditions.choose(order, List.of(prospect(3))))
+        .hasMessageContaining("nodes [2] run, but cannot open their replicas");
   }
 
   private void heard(int node, long incarnation, long term, long last, boolean isLeader) {

@@ -191,8 +191,11 @@ public abstract class DiskContract {
           try (DiskFile file = disk.create("a")) {
             file.write(0, bytes("hello"));
           }
+          assertThat(disk.isLinked("a")).isFalse();
           disk.link("a", "b");
+          assertThat(disk.isLinked("a")).isTrue();
           disk.delete("a");
+          assertThat(disk.isLinked("b")).isFalse();
           assertThat(disk.exists("a")).isFalse();
           try (DiskFile file = disk.open("b")) {
             assertThat(text(file)).isEqualTo("hello");

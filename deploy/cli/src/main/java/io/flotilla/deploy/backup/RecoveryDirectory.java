@@ -115,7 +115,7 @@ public final class RecoveryDirectory implements SaveDirectory {
         .filter(shard -> map.shard(shard).owner() != 0)
         .forEach(shards::add);
     plan.getShardsList().stream()
-        .filter(SavedShard::getComplete)
+        .filter(shard -> shard.getComplete() && !shard.getUnreadable().getKeys())
         .map(SavedShard::getShard)
         .forEach(shards::remove);
     return shards;

@@ -70,7 +70,7 @@ final class RecoverCommand extends ListingCommand {
   @Option(
       names = "--nothing-left",
       description =
-          "With --force: also give up groups of which no replica can be reached. Their"
+          "With --force: also give up groups of which nothing can be read. Their"
               + " records are lost, and their shards start empty.")
   private boolean nothingLeft;
 

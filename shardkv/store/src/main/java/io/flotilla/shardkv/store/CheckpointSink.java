@@ -258,12 +258,7 @@ final class CheckpointSink implements SnapshotSink {
   }
 
   private boolean isIntact(FileEntry file) throws DiskException {
-    try {
-      FileCheck.verify(seams.disk(), directory.path(), file);
-      return true;
-    } catch (StoreDamage damage) {
-      return false;
-    }
+    return FileCheck.isIntact(seams.disk(), directory.path(), file);
   }
 
   private String pathOf(FileEntry file) {

@@ -61,7 +61,7 @@ public record Examination(Verdict verdict, String reason) {
   private static Examination verify(Disk disk, String directory, FileEntry file, StoreDamage sign)
       throws DiskException {
     try {
-      // SAFETY only-proof-condemns: a refused call or a bug would condemn all replicas at once
+
       FileCheck.verify(disk, directory, file);
       return unproven(sign, "the file is intact");
     } catch (StoreDamage damage) {

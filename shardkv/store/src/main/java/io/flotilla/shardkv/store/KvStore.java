@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
@@ -259,6 +260,11 @@ public interface KvStore {
 
   /** Pins the newest durable checkpoint for reading its rows. */
   PinnedRows pin();
+
+  /** Opens what is left of a damaged checkpoint that is not replaced yet. On the file loop. */
+  default Optional<ReadableRemains> salvage() throws DiskException, StoreDamage {
+    return Optional.empty();
+  }
 
   /** Prepares to receive a snapshot; see {@link StateMachine}. */
   SnapshotSink beginRestore(SnapshotHeader header, long length);

@@ -63,13 +63,8 @@ public final class Parities {
     if (pages.isEmpty() || !write(disk, path, pages)) {
       return false;
     }
-    try {
-      // SAFETY mended-files-are-verified: the parity may be that of other contents
-      FileCheck.verify(disk, directory, file);
-      return true;
-    } catch (StoreDamage beyondMending) {
-      return false;
-    }
+    // SAFETY mended-files-are-verified: the parity may be that of other contents
+    return FileCheck.isIntact(disk, directory, file);
   }
 
   private static Optional<Parity> read(Disk disk, String directory, FileEntry file)

@@ -45,6 +45,7 @@ import java.util.function.Consumer;
  */
 public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
+  private final String path;
   private final RecentRows recent;
   private final BriefRows brief;
   private final FiledRows files;
@@ -58,6 +59,7 @@ public final class SortedFileStore implements KvStore {
 
   private SortedFileStore(StoreSeams seams, String path) throws DiskException, StoreDamage {
     this.seams = seams;
+    this.path = path;
     this.mark = new LostMark(seams.disk(), path);
     this.lost = mark.read();
     this.recent = new RecentRows(seams.memory());
@@ -367,6 +369,11 @@ public final class SortedFileStore implements KvStore {
   @Override
   public PinnedRows pin() {
     return files.pin();
+  }
+
+  @Override
+  public Optional<ReadableRemains> salvage() throws DiskException, StoreDamage {
+    return ReadableRemains.open(seams, path);
   }
 
   @Override

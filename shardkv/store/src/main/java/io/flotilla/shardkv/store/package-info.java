@@ -22,6 +22,8 @@
  * │ │ └ MergeRules, MergeSpace             when layers merge; the free space for that
  * │ ├ CheckpointDirectory                  the files of one store
  * │ │ ├ MappedFiles                        deletes files so that their space returns
+ * │ │ ├ Leftovers                          the files that no manifest lists, and when they go
+ * │ │ ├ ManifestFile                       reads the manifest in force, or a condemned one
  * │ │ ├ Manifest, LayerEntry               list the files of a checkpoint
  * │ │ └ ManifestCodec, HeaderCodec         that list as bytes
  * │ ├ CheckpointSource, CheckpointSink     send and receive a snapshot
@@ -31,6 +33,9 @@
  * ├ RangeHeads                             finds the first keys of a range for a rule
  * ├ SampleRun, SamplePlan                  read a sample of a range
  * └ PageRun, PageCut, FiledPage            read one page of a scan
+ * Examination                              what is proved about a file after a failed read
+ * CondemnedCheckpoint                      sets a checkpoint aside, and takes it back
+ * ReadableRemains                          what can still be read of it
  * </pre>
  */
 package io.flotilla.shardkv.store;

@@ -7,7 +7,7 @@
  * RowHead                a row without its value
  * Lifetime               when a row ends
  * RowSource, RowCursor   iterate rows
- * StoreDamage            the exception for corrupt data
+ * StoreDamage            a failure that damage would explain
  * </pre>
  */
 package io.flotilla.shardkv.store.row;

@@ -5,8 +5,12 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.ColdReads.Care;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -109,6 +113,45 @@ final class BlockRecords implements Records {
   public TableSearch index(int page) throws StoreDamage {
     announce(page * TableFile.PAGE_BYTES, INDEX_BYTES);
     return search;
+  }
+
+  /** The end of each block that a lookup finds intact, by its start. Reads the whole table. */
+  NavigableMap<byte[], byte[]> intactBlocks() {
+    NavigableMap<byte[], byte[]> intact = new TreeMap<>(Arrays::compareUnsigned);
+    Block block = new Block();
+    for (int page = 0; page < fencesAt / TableFile.PAGE_BYTES; page++) {
+      for (byte[] start : startsIn(page)) {
+        try {
+          read(block, start, true, SHORT_WALK_BLOCKS);
+          byte[] first = block.start();
+          byte[] end = block.end().length == 0 ? TableKey.aboveAll() : block.end();
+          // An index that leads here from both ends does so for every key between them.
+          read(block, end, false, SHORT_WALK_BLOCKS);
+          intact.put(first, end);
+        } catch (StoreDamage damaged) {
+          // The block is left out.
+        }
+      }
+    }
+    return intact;
+  }
+
+  /** What the index of a page gives as the starts of its blocks, as far as it can be read. */
+  private List<byte[]> startsIn(int page) {
+    List<byte[]> starts = new ArrayList<>();
+    try {
+      file.guarded(
+          () -> {
+            int nodes = Math.min(search.nodes(page), TableFile.PAGE_BYTES / Long.BYTES);
+            for (int node = 0; node < nodes; node++) {
+              starts.add(search.key(page, node));
+            }
+            return starts;
+          });
+    } catch (StoreDamage damaged) {
+      // The other blocks of the page are left out.
+    }
+    return starts;
   }
 
   private KeyFilter readFilter() throws StoreDamage {

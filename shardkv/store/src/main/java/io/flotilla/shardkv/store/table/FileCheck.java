@@ -38,6 +38,17 @@ public final class FileCheck {
     }
   }
 
+  /** Whether {@link #verify} finds nothing. */
+  public static boolean isIntact(Disk disk, String directory, FileEntry entry)
+      throws DiskException {
+    try {
+      verify(disk, directory, entry);
+      return true;
+    } catch (StoreDamage damage) {
+      return false;
+    }
+  }
+
   /** How many bytes it has taken. */
   public long position() {
     return position;

@@ -5,7 +5,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 
 /** The verified records in a table's MapDB map, in one of the two layouts. Any loop. */
-sealed interface Records permits PairRecords, BlockRecords {
+sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
   /** A record with its key. */
   final class Pair {
     final byte[] key;

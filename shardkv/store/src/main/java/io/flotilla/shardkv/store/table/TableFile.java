@@ -49,7 +49,7 @@ public final class TableFile {
     Optional<Found> next() throws StoreDamage;
   }
 
-  private TableFile(
+  TableFile(
       TableEntry entry,
       MappedFile table,
       List<MappedFile> values,
@@ -147,8 +147,7 @@ public final class TableFile {
 
   /** Walks all keys. */
   public Cursor walkAll() throws StoreDamage {
-    // A shard number is not negative, so every key sorts before this one.
-    return walk(firstKey, new byte[] {(byte) 0xff}, Direction.FORWARD);
+    return walk(firstKey, TableKey.aboveAll(), Direction.FORWARD);
   }
 
   /** Walks the keys from {@code from} on that lie before {@code to}. */

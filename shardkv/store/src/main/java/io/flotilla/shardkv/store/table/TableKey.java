@@ -35,6 +35,11 @@ public final class TableKey {
     return bytes;
   }
 
+  /** A key above all others, because a shard number is not negative. */
+  public static byte[] aboveAll() {
+    return new byte[] {(byte) 0xff};
+  }
+
   /** The client's part of such a key. */
   public static ByteString keyOf(byte[] tableKey) {
     return ByteString.copyFrom(tableKey, PREFIX_BYTES, tableKey.length - PREFIX_BYTES);

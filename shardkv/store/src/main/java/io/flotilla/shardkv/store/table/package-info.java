@@ -7,14 +7,16 @@
  * ├ LargeValue                            reads a value from a values file
  * ├ Records                               the two layouts
  * │ ├ BlockRecords, Block, Packing        compressed blocks, verified when they are read
- * │ └ PairRecords                         one pair for each row
+ * │ ├ PairRecords                         one pair for each row
+ * │ └ IntactRecords                       either, without what cannot be read
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
  * ├ Stretch                               divides a run of blocks by the index
  * ├ TableCache                            bounds the filters on the heap
  * ├ ColdReads                             knows whether lookups wait for the disk
  * ├ TableKey, TableRecord, TableChecksum  its format
  * ├ BufferVolume, BytesSerializer         adapters for MapDB
- * └ MappedFile, BadSectors                turn failed reads into damage
+ * └ MappedFile, BadSectors                turn failed reads into signs of damage
+ * DamagedTables                           opens tables as far as they can be read
  * TableWriter, TableFormat                write a table
  * ├ BlockSink, ValuesSink                 gather its blocks; its large values
  * └ TableVolume, AppendFile               files while they are written

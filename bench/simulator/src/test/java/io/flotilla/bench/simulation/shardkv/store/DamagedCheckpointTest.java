@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.shardkv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.runtime.DiskException;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
@@ -93,11 +94,36 @@ final class DamagedCheckpointTest {
     until("the replica to have caught up", () -> isBack(node));
   }
 
+  @Test
+  void aNodeThatHasLostTheFolderOfItsGroupsFetchesAllOfThemAgain() throws DiskException {
+    Workload workload =
+        begin(1, ClusterConfig.smallest().with(ClusterConfig.raft(512, 128, false)));
+    until("the load to end", workload::isDone);
+    ClusterNode node = victim(false);
+    GroupId controller = node.controllerGroup();
+    SimDisk disk = node.process().disk();
+    for (String file : disk.files()) {
+      if (file.startsWith("groups/")) {
+        disk.delete(file);
+      }
+    }
+    node.process().crash(false);
+    node.restart();
+
+    until("both losses", () -> node.host().filter(host -> host.suspects().size() == 2).isPresent());
+    until("both to heal", () -> node.host().orElseThrow().suspects().isEmpty());
+    assertThat(node.host().orElseThrow().groups()).containsExactly(controller, GROUP);
+  }
+
   /** Starts a cluster and its load. */
   private Workload begin(long seed) {
+    return begin(seed, ClusterConfig.smallest());
+  }
+
+  private Workload begin(long seed, ClusterConfig config) {
     simulation = new Simulation(seed);
     random = new SplittableRandom(seed);
-    cluster = new SimCluster(simulation, ClusterConfig.smallest());
+    cluster = new SimCluster(simulation, config);
     ReplicaObserver watch = new ReplicaObserver(cluster);
     Judges.of(new Truth(), () -> {}).forEach(watch::add);
     cluster.bootstrap();
