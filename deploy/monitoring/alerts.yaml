@@ -43,6 +43,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} found replicas that differ"
           description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+      - alert: FlotillaDamageOnSeveralNodes
+        expr: sum by (job, namespace) (flotilla_node_damaged_recently) > 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Several nodes have found damaged data in the last hour"
+          description: Empty no disk. Take a backup, and look for a common cause in node.log.
+      - alert: FlotillaReplicasFailingOnSeveralNodes
+        expr: count by (job, namespace) (increase(flotilla_shard_groups_not_opened_total[5m]) > 0) > 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Replicas fail or cannot be opened on several nodes"
+          description: Their node.log names the cause. The files are kept, so do not empty a disk or force a recovery.
       - alert: FlotillaDiskAboveQuota
         expr: flotilla_disk_above_quota == 1
         for: 1m
@@ -133,11 +145,17 @@ groups:
           summary: "Log writes on {{ $labels.instance }} wait more than 250 ms"
           description: Check the disk and its other users, or drain the node.
       - alert: FlotillaDiskCorruption
-        expr: flotilla_wal_damages_total + flotilla_shard_checkpoints_damaged_total > 0
+        expr: flotilla_wal_damages_total + flotilla_shard_checkpoints_damaged_total > 0 or flotilla_controller_checkpoints_damaged_total > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has found corrupt data since it started"
           description: The node mends the data or fetches it from its peers. Check or replace the disk.
+      - alert: FlotillaReplicaFailing
+        expr: increase(flotilla_shard_groups_not_opened_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A replica on {{ $labels.instance }} fails or cannot be opened"
+          description: Its node.log names the cause. The files are kept, so do not empty the disk or force a recovery.
       - alert: FlotillaCheckpointsFailing
         expr: rate(flotilla_store_checkpoint_failures_total[5m]) > 0
         for: 5m

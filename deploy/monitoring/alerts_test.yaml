@@ -77,6 +77,41 @@ tests:
             exp_annotations:
               summary: a found replicas that differ
               description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+  - name: FlotillaDamageOnSeveralNodes
+    interval: 1m
+    input_series:
+      - series: 'flotilla_node_damaged_recently{job="flotilla",instance="a"}'
+        values: 1x29 0x20
+      - series: 'flotilla_node_damaged_recently{job="flotilla",instance="b"}'
+        values: 0x19 1x30
+      - series: 'flotilla_node_damaged_recently{job="flotilla-other",instance="c"}'
+        values: 1x50
+    alert_rule_test:
+      - {alertname: FlotillaDamageOnSeveralNodes, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaDamageOnSeveralNodes
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: Several nodes have found damaged data in the last hour
+              description: Empty no disk. Take a backup, and look for a common cause in node.log.
+      - {alertname: FlotillaDamageOnSeveralNodes, eval_time: 31m, exp_alerts: []}
+  - name: FlotillaReplicasFailingOnSeveralNodes
+    interval: 1m
+    input_series:
+      - series: 'flotilla_shard_groups_not_opened_total{job="flotilla",instance="a"}'
+        values: 0x9 1+1x19 20x20
+      - series: 'flotilla_shard_groups_not_opened_total{job="flotilla",instance="b"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaReplicasFailingOnSeveralNodes, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaReplicasFailingOnSeveralNodes
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: Replicas fail or cannot be opened on several nodes
+              description: Their node.log names the cause. The files are kept, so do not empty a disk or force a recovery.
   - name: FlotillaDiskAboveQuota
     interval: 1m
     input_series:
@@ -333,6 +368,23 @@ tests:
             exp_annotations:
               summary: a has found corrupt data since it started
               description: The node mends the data or fetches it from its peers. Check or replace the disk.
+  - name: FlotillaReplicaFailing
+    interval: 1m
+    input_series:
+      - series: 'flotilla_shard_groups_not_opened_total{job="flotilla",instance="a"}'
+        values: 0x9 1+1x19 20x20
+      - series: 'flotilla_shard_groups_not_opened_total{job="flotilla",instance="b"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaReplicaFailing, eval_time: 9m, exp_alerts: []}
+      - alertname: FlotillaReplicaFailing
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: A replica on a fails or cannot be opened
+              description: Its node.log names the cause. The files are kept, so do not empty the disk or force a recovery.
+      - {alertname: FlotillaReplicaFailing, eval_time: 36m, exp_alerts: []}
   - name: FlotillaCheckpointsFailing
     interval: 1m
     input_series:

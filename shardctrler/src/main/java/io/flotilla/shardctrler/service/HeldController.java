@@ -128,6 +128,7 @@ final class HeldController implements LocalSeat.Replica, Backend {
       return;
     }
     if (blobs.lost().isPresent()) {
+      node.seams().meter().count("flotilla_controller_checkpoints_damaged_total", 1);
       node.listener().damaged("the controller's checkpoint is damaged and fetched from the peers");
     }
     RaftGroup<CtrlResult> group =

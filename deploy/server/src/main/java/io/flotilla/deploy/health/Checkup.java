@@ -62,6 +62,7 @@ public final class Checkup implements JsonText {
     problems.addAll(health.remedies());
     reserved.ifPresent(this::checkRole);
     reports.byNode().values().forEach(this::checkSpace);
+    reports.byNode().values().forEach(this::checkEarlierDamage);
     checkBackups();
     controller.ifPresent(this::check);
     if (controller.isEmpty()) {
@@ -157,6 +158,15 @@ public final class Checkup implements JsonText {
           Urgency.WARNING,
           "the disk of node " + node.getNode() + " has only " + percent + "% of its space left",
           ClusterHealth.MAKE_ROOM);
+    }
+  }
+
+  private void checkEarlierDamage(NodeHealth node) {
+    if (node.getDamages() > 0 && !node.getDamagedRecently()) {
+      add(
+          Urgency.NOTE,
+          "node " + node.getNode() + " has found damage since its start, but not in the last hour",
+          ClusterHealth.CHECK_DISK);
     }
   }
 

@@ -19,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /** The verdict on a cluster and its reasons: the body of {@code /api/health}. Pure. */
@@ -33,6 +32,14 @@ public final class ClusterHealth implements JsonText {
       "grow the volume, add a node, or delete data that you find with: flotilla ctl usage";
   private static final String SEE_EVENTS = "flotilla ctl events --all";
   private static final String SET_CLOCK = "correct the clock; timedatectl shows whether NTP works";
+  static final String CHECK_DISK =
+      "node.log names the file; run flotilla ctl verify --wait, and check or replace the disk";
+  private static final String FIND_COMMON_CAUSE =
+      "disks rarely fail together, so empty none of them; take a backup, and look for a common"
+          + " cause in node.log";
+  private static final String REMOVE_CAUSE =
+      "node.log names the cause, and the replicas open by themselves once it is gone; their files"
+          + " are kept, so do not empty a disk or force a recovery";
   private static final String RENEW =
       "issue new files with flotilla certs, and copy them over the old ones";
 
@@ -95,6 +102,7 @@ public final class ClusterHealth implements JsonText {
                 canDrain
                     ? "start it; if it is lost for good: flotilla ctl drain " + node
                     : "start it"));
+    addStoreProblems();
     nodes.values().forEach(this::addProblems);
     addGroupProblems();
   }
@@ -194,6 +202,31 @@ public final class ClusterHealth implements JsonText {
     remedies.add(new Problem(urgency, text, remedy));
   }
 
+  /** Replication protects only from independent faults, so the same one twice is critical. */
+  private void addStoreProblems() {
+    List<Integer> damaged = nodesWhere(NodeHealth::getDamagedRecently);
+    addForNodes(
+        damaged,
+        "a log or a checkpoint was found damaged in the last hour",
+        damaged.size() > 1 ? FIND_COMMON_CAUSE : CHECK_DISK);
+    addForNodes(
+        nodesWhere(NodeHealth::getReplicasFailing),
+        "a replica has failed or could not be opened in the last five minutes",
+        REMOVE_CAUSE);
+  }
+
+  private List<Integer> nodesWhere(Predicate<NodeHealth> applies) {
+    return nodes.values().stream().filter(applies).map(NodeHealth::getNode).toList();
+  }
+
+  private void addForNodes(List<Integer> hit, String text, String remedy) {
+    if (hit.size() == 1) {
+      add(Urgency.WARNING, text + " on node " + hit.get(0), remedy);
+    } else if (hit.size() > 1) {
+      add(Urgency.CRITICAL, text + " on each of the nodes " + hit, remedy);
+    }
+  }
+
   private void addProblems(NodeHealth report) {
     String node = "node " + report.getNode();
     for (int peer : report.getLinksDownList()) {
@@ -251,24 +284,22 @@ public final class ClusterHealth implements JsonText {
         group -> !group.hasMajority(),
         group -> "has no majority" + missing(group),
         Urgency.CRITICAL,
-        gid ->
-            "start or repair those nodes; if they are lost for good: flotilla ctl "
-                + (gid == 0 ? "recover-controller" : "recover"));
+        this::regainMajority);
     addProblem(
         group -> group.hasMajority() && !group.hasLeader(),
         group -> "has no leader",
         Urgency.CRITICAL,
-        gid -> "an election takes seconds; if it lasts: " + SEE_EVENTS);
+        group -> "an election takes seconds; if it lasts: " + SEE_EVENTS);
     addProblem(
         group -> !group.diverged().isEmpty(),
         group -> "has replicas that differ, on nodes " + group.diverged(),
         Urgency.CRITICAL,
-        gid -> "flotilla ctl verify");
+        group -> "flotilla ctl verify");
     addProblem(
         ClusterHealth::isDegraded,
         group -> "is degraded" + missing(group),
         Urgency.WARNING,
-        gid -> "stop no other node, and follow the repair with: flotilla ctl placement");
+        group -> "stop no other node, and follow the repair with: flotilla ctl placement");
     if (shardsWithoutOwner > 0) {
       add(
           Urgency.CRITICAL,
@@ -277,11 +308,20 @@ public final class ClusterHealth implements JsonText {
     }
   }
 
+  /** A recovery would give up writes that a failing replica still holds. */
+  private String regainMajority(GroupHealth group) {
+    if (nodesWhere(NodeHealth::getReplicasFailing).stream().anyMatch(group.missing()::contains)) {
+      return REMOVE_CAUSE;
+    }
+    return "start or repair those nodes; if they are lost for good: flotilla ctl "
+        + (group.gid() == 0 ? "recover-controller" : "recover");
+  }
+
   private void addProblem(
       Predicate<GroupHealth> applies,
       Function<GroupHealth, String> text,
       Urgency urgency,
-      IntFunction<String> remedy) {
+      Function<GroupHealth, String> remedy) {
     List<GroupHealth> found = groups.stream().filter(applies).toList();
     Function<GroupHealth, String> line =
         group -> Event.groupName(group.gid()) + " " + text.apply(group);
@@ -291,7 +331,7 @@ public final class ClusterHealth implements JsonText {
     }
     Map<List<String>, List<GroupHealth>> alike = new LinkedHashMap<>();
     for (GroupHealth group : found) {
-      List<String> key = List.of(text.apply(group), remedy.apply(group.gid()));
+      List<String> key = List.of(text.apply(group), remedy.apply(group));
       alike.computeIfAbsent(key, any -> new ArrayList<>()).add(group);
     }
     alike.forEach(

@@ -10,7 +10,7 @@ import java.util.Locale;
 public record Problem(Urgency urgency, String text, String remedy) {
   /** In descending order. */
   public enum Urgency {
-    /** Calls fail, or replicas differ. */
+    /** Calls fail, replicas differ, or one fault has hit several nodes. */
     CRITICAL,
     /** A fault that the cluster bears for now, or one that is coming. */
     WARNING,

@@ -48,6 +48,7 @@ public final class NodeMonitor {
   private final MissingVotes votes;
   private final ProcessFacts process;
   private final FailureWatch failures;
+  private final DamageWatch damages;
   private Runnable onReadiness = () -> {};
   private boolean hasCaughtUp;
 
@@ -74,6 +75,7 @@ public final class NodeMonitor {
     this.reporter = new HealthReporter(node, controller, data, process.controllers());
     this.process = process;
     this.failures = new FailureWatch(id, log, process.counters());
+    this.damages = new DamageWatch(meter, process.counters());
     this.groupEvents = new GroupEvents(id, log, meter);
     this.controllerEvents = new ControllerEvents(log);
     this.quorums = new QuorumWatch(id, log, meter);
@@ -109,8 +111,9 @@ public final class NodeMonitor {
 
   /** The node's health report, without its id and readiness. */
   public NodeHealth.Builder report(long knownMapVersion) {
-    return reporter
-        .report(knownMapVersion)
+    damages.sample(loop.nanoTime());
+    return damages
+        .addTo(reporter.report(knownMapVersion))
         .setDiskSlow(disk.isSlow())
         .addAllWarnings(process.expiryWarning().stream().toList());
   }
@@ -162,6 +165,7 @@ public final class NodeMonitor {
     quorums.sample(now, groups, host.linksDown());
     disk.sample(host.isDiskFull(), host.writeDelayMillis());
     failures.sample(now);
+    damages.sample(now);
     disk.sampleQuota(host.space().shortage());
     disk.sampleStall(
         groups.keySet().stream().map(host.space()::stall).flatMap(Optional::stream).findFirst());

@@ -50,6 +50,17 @@ final class CheckupTest {
   }
 
   @Test
+  void damageBecomesANoteAfterAnHour() {
+    node.setDamages(1).setDamagedRecently(true);
+    assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
+    assertThat(checkup().problems()).hasSize(1);
+
+    node.setDamagedRecently(false);
+    assertThat(checkup().status()).isEqualTo(Status.OK);
+    assertThat(checkup().problems()).singleElement().asString().contains("NOTE", "found damage");
+  }
+
+  @Test
   void whatMayBeIntendedIsANoteAndLeavesTheClusterOk() {
     node.clearBackupMs().clearArchiveMs();
     placement.setEnabled(false);

@@ -3,6 +3,7 @@ package io.flotilla.deploy.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.health.ClusterHealth.Status;
+import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
@@ -84,6 +85,45 @@ final class ClusterHealthTest {
     assertThat(judge(node(1, 1), node(2, 1), stalled).problems())
         .containsExactly(
             "its snapshot does not fit", "group 1 is degraded: no working replica on nodes [3]");
+  }
+
+  @Test
+  void healedDamageIsAWarningOnOneNodeAndCriticalOnSeveral() {
+    ClusterHealth one = judge(node(1, 1), node(2, 1).setDamagedRecently(true), node(3, 1));
+    assertThat(one.status()).isEqualTo(Status.DEGRADED);
+    assertThat(one.remedies()).map(Problem::urgency).containsExactly(Urgency.WARNING);
+    assertThat(one.summary()).contains("damaged", "node 2");
+
+    ClusterHealth two =
+        judge(node(1, 1), node(2, 1).setDamagedRecently(true), node(3, 1).setDamagedRecently(true));
+    assertThat(two.remedies()).map(Problem::urgency).containsExactly(Urgency.CRITICAL);
+    assertThat(two.summary()).contains("damaged", "nodes [2, 3]");
+  }
+
+  @Test
+  void aFailingReplicaIsNamedAlsoWhileItIsOpen() {
+    ClusterHealth health = judge(node(1, 1), node(2, 1).setReplicasFailing(true), node(3, 1));
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.summary()).contains("a replica has failed", "node 2");
+  }
+
+  @Test
+  void aRecoveryIsNotAdvisedForAMajorityThatOnlyFailsToOpen() {
+    assertThat(judge(node(1, 1)).remedies())
+        .anyMatch(problem -> problem.remedy().contains("ctl recover"));
+
+    ClusterHealth health =
+        judge(
+            node(1, 1),
+            node(2, 1).clearReplicas().setReplicasFailing(true),
+            node(3, 1).clearReplicas().setReplicasFailing(true));
+
+    assertThat(health.status()).isEqualTo(Status.UNAVAILABLE);
+    assertThat(health.remedies())
+        .hasSize(2)
+        .allMatch(problem -> problem.urgency() == Urgency.CRITICAL)
+        .allMatch(problem -> problem.remedy().startsWith("node.log names the cause"));
   }
 
   @Test
