@@ -131,7 +131,7 @@ public final class GroupRunner<R>
 
   /** Whether acknowledged entries may be missing from its log. */
   public boolean isSuspect() {
-    return isSuspect;
+    return isSuspect && core.lost().isPresent();
   }
 
   /** Log bytes a restart would read back and apply again; they change only in turns. */

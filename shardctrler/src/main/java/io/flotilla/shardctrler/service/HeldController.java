@@ -4,6 +4,7 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.host.GroupSpec;
@@ -118,6 +119,11 @@ final class HeldController implements LocalSeat.Replica, Backend {
     }
   }
 
+  /** Whether a checkpoint that was missing or damaged at an earlier start is whole again. */
+  private boolean isBack(GroupId id, BlobStateMachine<CtrlResult> blobs) {
+    return blobs.recovered().position().index() > 0 && !node.host().suspects().contains(id);
+  }
+
   private void join(
       GroupSpec spec,
       ControllerMachine machine,
@@ -127,12 +133,13 @@ final class HeldController implements LocalSeat.Replica, Backend {
     if (life.isClosed() || node.host().isLatched()) {
       return;
     }
-    if (blobs.lost().isPresent()) {
+
+    RaftGroup<CtrlResult> group =
+        node.host().open(spec, blobs, status -> replica.ifPresent(open -> open.onStatus(status)));
+    if (blobs.lost().isPresent() && !isBack(spec.id(), blobs)) {
       node.seams().meter().count("flotilla_controller_checkpoints_damaged_total", 1);
       node.listener().damaged("the controller's checkpoint is damaged and fetched from the peers");
     }
-    RaftGroup<CtrlResult> group =
-        node.host().open(spec, blobs, status -> replica.ifPresent(open -> open.onStatus(status)));
     ControllerReplica opened = new ControllerReplica(node, config, machine, group, announced);
     replica = Optional.of(opened);
     replicated.onApplied(

@@ -117,12 +117,18 @@ public final class PinnedGroup implements AutoCloseable {
     if (salvage.isEmpty()) {
       return Optional.empty();
     }
+    if (position.index() < salvage.get().promised().index()) {
+      String missing = "the newest checkpoint or a part of the log";
+      return Optional.of(
+          UnreadableRows.newBuilder().setKeys(true).setSessions(true).setMissing(missing).build());
+    }
     Namespace namespace = states.get(shard).namespace(shard);
     Optional<KeyRange> keys = salvage.get().unreadable(namespace, RowKind.DATA);
     UnreadableRows.Builder rows =
         UnreadableRows.newBuilder()
             .setKeys(keys.isPresent())
             .setSessions(salvage.get().unreadable(namespace, RowKind.SESSION).isPresent());
+    salvage.get().missingFile().ifPresent(rows::setMissing);
     keys.ifPresent(range -> rows.setFrom(range.from()).setTo(range.to()));
     return rows.getKeys() || rows.getSessions() ? Optional.of(rows.build()) : Optional.empty();
   }

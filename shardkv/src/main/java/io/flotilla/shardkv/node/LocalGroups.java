@@ -184,10 +184,11 @@ final class LocalGroups {
     group.nodes().forEach(node::learn);
     node.learn(node.self());
     boolean mayTakeBack = !repairs.hasCondemned(id);
-    node.seams().fileLoop().execute(() -> openStore(group, id, mayTakeBack));
+    long compacted = node.host().compacted(id);
+    node.seams().fileLoop().execute(() -> openStore(group, id, mayTakeBack, compacted));
   }
 
-  private void openStore(GroupMembers group, GroupId id, boolean mayTakeBack) {
+  private void openStore(GroupMembers group, GroupId id, boolean mayTakeBack, long compacted) {
     try {
       files.write(group);
       String path = GroupFile.storeOf(id);
@@ -195,7 +196,7 @@ final class LocalGroups {
         String line = "group " + id + " has its checkpoint back, because all its files are intact";
         scope.execute(() -> node.listener().noticed(line));
       }
-      KvStore store = SortedFileStore.open(stores, path);
+      KvStore store = SortedFileStore.open(stores, path, compacted);
       scope.execute(() -> opened(group, id, store));
     } catch (DiskException failure) {
       scope.execute(() -> notOpened(group, id, failure));

@@ -63,6 +63,23 @@ final class Preconditions {
     }
   }
 
+  /** A recovery deletes the replicas, so a file that was only moved away could not come back. */
+  static void requireNothingMissing(RecoveryOrder order, RecoveryPlan plan) {
+    List<SavedShard> lacking =
+        plan.getShardsList().stream()
+            .filter(shard -> !shard.getUnreadable().getMissing().isEmpty())
+            .toList();
+    if (!lacking.isEmpty() && !order.nothingLeft()) {
+      throw refused(
+          lacking.get(0).getGid(),
+          lacking.size()
+              + " shards would lose rows, because files are missing, such as "
+              + lacking.get(0).getUnreadable().getMissing()
+              + ". Put them back and restart the nodes, which loses nothing, or give those rows up"
+              + " with --nothing-left");
+    }
+  }
+
   /** A move cannot end without both of its groups, and the operator has given up only one. */
   static void requireNoSharedMove(List<Integer> chosen, List<Integer> lost, MovesResponse moves) {
     for (MoveMessage move : moves.getMovesList()) {

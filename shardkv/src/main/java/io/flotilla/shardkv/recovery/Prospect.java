@@ -120,7 +120,7 @@ public final class Prospect {
     if (best().isEmpty() && !damaged.isEmpty()) {
       return "NO MAJORITY: the replicas on nodes "
           + damaged
-          + " are damaged, and no other can be reached. If the cause may have passed, restart these"
+          + " are damaged, and no other can be reached. If files were moved, put them back; if the cause may have passed, restart these"
           + " nodes, which then verify their files again. A recovery saves what can still be read,"
           + " and names the rest";
     }

@@ -96,6 +96,7 @@ public final class Recovery {
         plan = save(order, chosen, emptyPlan(status.getCluster(), chosen).toBuilder(), savedShards);
       } while (hasGainedShards(chosen));
       Preconditions.requireSomethingLeft(order, plan, map);
+      Preconditions.requireNothingMissing(order, plan);
       savedShards.seal(plan);
       directory.get().export(savedShards, plan, map);
       return move(order, plan, Optional.of(savedShards));
@@ -265,7 +266,7 @@ public final class Recovery {
       parts.add(
           "its keys"
               + (rows.getFrom().isEmpty() ? "" : " from " + quoted(rows.getFrom()))
-              + (rows.getTo().isEmpty() ? "" : " below " + quoted(rows.getTo())));
+              + endOf(rows.getTo()));
     }
     if (rows.getSessions()) {
       parts.add("its leases, locks and recorded answers");
@@ -275,6 +276,17 @@ public final class Recovery {
         + ": "
         + String.join(", and ", parts)
         + " may be missing or outdated, and so may the last writes that depended on them";
+  }
+
+  /** The key that follows another directly ends with a zero byte. */
+  private static String endOf(ByteString to) {
+    if (to.isEmpty()) {
+      return "";
+    }
+    int last = to.size() - 1;
+    return to.byteAt(last) == 0
+        ? " up to " + quoted(to.substring(0, last))
+        : " below " + quoted(to);
   }
 
   private static String quoted(ByteString key) {

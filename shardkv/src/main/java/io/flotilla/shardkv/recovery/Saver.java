@@ -228,7 +228,10 @@ final class Saver {
         switch (failure.code()) {
           case INVALID_ARGUMENT ->
               throw new RecoveryException(
-                  Kind.REFUSED, "%s; nothing was changed", failure.reason());
+                  Kind.REFUSED,
+                  "%s; nothing was changed%s",
+                  failure.reason(),
+                  method.equals(Backup.OPEN) ? "" : ", so run the command again");
           case UNIMPLEMENTED -> throw Preconditions.outdated(node.node());
           default -> watch.stalled(failure.reason());
         }

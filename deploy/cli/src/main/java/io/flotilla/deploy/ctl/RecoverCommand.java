@@ -70,8 +70,8 @@ final class RecoverCommand extends ListingCommand {
   @Option(
       names = "--nothing-left",
       description =
-          "With --force: also give up groups of which nothing can be read. Their"
-              + " records are lost, and their shards start empty.")
+          "With --force: also give up groups of which nothing can be read, whose shards then start"
+              + " empty, and the records in files that are missing.")
   private boolean nothingLeft;
 
   RecoverCommand(Shell shell) {

@@ -66,8 +66,10 @@ final class CheckpointDirectory {
    *
    * @param spared files that stay although the manifest may not list them
    * @param isLost whether the store lacks rows until it has {@link #regained} them
+   * @param compacted the index that the checkpoint must reach to hold all rows with its log
    */
-  Checkpoint open(Collection<FileEntry> spared, boolean isLost) throws DiskException, StoreDamage {
+  Checkpoint open(Collection<FileEntry> spared, boolean isLost, long compacted)
+      throws DiskException, StoreDamage {
     disk.createDirectories(path);
     // These names may exist only in the page cache: a killed process may have renamed the manifest,
     // or created the directory, without syncing.
@@ -79,9 +81,10 @@ final class CheckpointDirectory {
     findLeftovers(manifest, spared);
     current = openTables(manifest, table -> !table.hasBlocks());
     retain(current);
-    this.isLost = isLost;
+    // An old manifest that somebody has put back does not list the newest files.
+    this.isLost = isLost || manifest.header().position().index() < compacted;
     // SAFETY condemned-files-stay: they may be the last copy until their replacement is complete
-    if (!isLost && manifestFile.exists()) {
+    if (!this.isLost && manifestFile.exists()) {
       leftovers.delete();
     }
     return current;

@@ -57,12 +57,13 @@ final class FiledRows {
   private boolean isClosed;
 
   /** Blocks: on the file loop. */
-  FiledRows(StoreSeams seams, String path, boolean isLost) throws DiskException, StoreDamage {
+  FiledRows(StoreSeams seams, String path, boolean isLost, long compacted)
+      throws DiskException, StoreDamage {
     this.seams = seams;
     this.directory = new CheckpointDirectory(seams, path);
     this.reads = new FileReads(seams, this::damaged);
     SnapshotOrigin origin = SnapshotOrigin.read(seams.disk(), path);
-    this.newest = directory.open(origin.copies().values(), isLost);
+    this.newest = directory.open(origin.copies().values(), isLost, compacted);
     this.arrived =
         new ArrivedFiles(
             seams,

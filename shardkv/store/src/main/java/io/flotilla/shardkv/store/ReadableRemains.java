@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.raft.LogPosition;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -30,11 +31,16 @@ import java.util.TreeSet;
 public final class ReadableRemains {
   private final PinnedRows rows;
   private final List<Gaps> newestFirst;
+  private final Optional<String> missingFile;
+  private final LogPosition promised;
 
   /** The ranges of table keys that cannot be read in a layer: the end of each, by its start. */
   private record Gaps(Layer layer, NavigableMap<byte[], byte[]> ends) {}
 
-  private ReadableRemains(PinnedRows rows, List<Gaps> newestFirst) {
+  private ReadableRemains(
+      PinnedRows rows, List<Gaps> newestFirst, Optional<String> missingFile, LogPosition promised) {
+    this.missingFile = missingFile;
+    this.promised = promised;
     this.rows = rows;
     this.newestFirst = newestFirst;
   }
@@ -43,7 +49,7 @@ public final class ReadableRemains {
    * Reads all files of the checkpoint. Empty if there is none, or if another one has replaced it,
    * or if its manifest is damaged itself.
    */
-  static Optional<ReadableRemains> open(StoreSeams seams, String directory)
+  static Optional<ReadableRemains> open(StoreSeams seams, String directory, LogPosition promised)
       throws DiskException, StoreDamage {
     Optional<Manifest> manifest = condemnedManifest(seams.disk(), directory);
     if (manifest.isEmpty()) {
@@ -62,7 +68,7 @@ public final class ReadableRemains {
     seams.mapped().pin(directory);
     Runnable unpin = () -> seams.fileLoop().execute(() -> seams.mapped().unpin(directory));
     PinnedRows rows = new PinnedCheckpoint(checkpoint, () -> checkpoint, damage -> {}, unpin);
-    return Optional.of(new ReadableRemains(rows, layers));
+    return Optional.of(new ReadableRemains(rows, layers, opener.missingFile(), promised));
   }
 
   private static Optional<Manifest> condemnedManifest(Disk disk, String directory)
@@ -95,6 +101,16 @@ public final class ReadableRemains {
   /** The rows that can be read. The caller closes them. */
   public PinnedRows rows() {
     return rows;
+  }
+
+  /** A file of the checkpoint that does not exist. Unlike a damaged one, it may come back. */
+  public Optional<String> missingFile() {
+    return missingFile;
+  }
+
+  /** How far the replica's log went. The checkpoint and the log that is left may end earlier. */
+  public LogPosition promised() {
+    return promised;
   }
 
   /** The least range around all keys of a namespace and kind that may be missing or outdated. */

@@ -57,14 +57,15 @@ public final class SortedFileStore implements KvStore {
   private SnapshotHeader recovered;
   private ByteString recoveredMeta;
 
-  private SortedFileStore(StoreSeams seams, String path) throws DiskException, StoreDamage {
+  private SortedFileStore(StoreSeams seams, String path, long compacted)
+      throws DiskException, StoreDamage {
     this.seams = seams;
     this.path = path;
     this.mark = new LostMark(seams.disk(), path);
     this.lost = mark.read();
     this.recent = new RecentRows(seams.memory());
     this.brief = new BriefRows(recent);
-    this.files = new FiledRows(seams, path, lost.isPresent());
+    this.files = new FiledRows(seams, path, lost.isPresent(), compacted);
     this.filedHeads = files::head;
     this.upkeep = new Upkeep(seams, recent, files);
     this.ranges = new RangeHeads(seams.loop(), recent, files);
@@ -81,7 +82,15 @@ public final class SortedFileStore implements KvStore {
    */
   public static SortedFileStore open(StoreSeams seams, String path)
       throws DiskException, StoreDamage {
-    SortedFileStore store = new SortedFileStore(seams, path);
+    return open(seams, path, 0);
+  }
+
+  /**
+   * The same beside a log that begins after {@code compacted}. An older checkpoint deletes nothing.
+   */
+  public static SortedFileStore open(StoreSeams seams, String path, long compacted)
+      throws DiskException, StoreDamage {
+    SortedFileStore store = new SortedFileStore(seams, path, compacted);
     seams.loop().execute(() -> seams.memory().add(store.recent));
     return store;
   }
@@ -373,7 +382,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public Optional<ReadableRemains> salvage() throws DiskException, StoreDamage {
-    return ReadableRemains.open(seams, path);
+    return ReadableRemains.open(seams, path, lost.orElse(LogPosition.ZERO));
   }
 
   @Override

@@ -26,6 +26,7 @@ public final class DamagedTables {
   private final TableCache cache = new TableCache(0, 0);
 
   private final Map<FileEntry, Remains> files = new LinkedHashMap<>();
+  private Optional<String> missingFile = Optional.empty();
 
   /**
    * What is left of a table.
@@ -77,6 +78,11 @@ public final class DamagedTables {
     return new Table(file, gaps);
   }
 
+  /** The first file of the opened tables that does not exist. */
+  public Optional<String> missingFile() {
+    return missingFile;
+  }
+
   private static void addGaps(
       NavigableMap<byte[], byte[]> intact, byte[] start, byte[] end, Map<byte[], byte[]> gaps) {
     byte[] at = start;
@@ -123,9 +129,12 @@ public final class DamagedTables {
 
   private MappedFile map(String path) throws DiskException {
     ByteBuffer nothing = ByteBuffer.allocate(0);
+    if (!disk.exists(path)) {
+      missingFile = missingFile.or(() -> Optional.of(path));
+      return new MappedFile(path, nothing);
+    }
     try {
-      return new MappedFile(
-          path, disk.exists(path) ? BadSectors.read(disk, path, DiskFile::map) : nothing);
+      return new MappedFile(path, BadSectors.read(disk, path, DiskFile::map));
     } catch (StoreDamage unreadable) {
       return new MappedFile(path, nothing);
     }

@@ -2,11 +2,11 @@ package io.flotilla.bench.simulation.shardkv.recovery;
 
 import static io.flotilla.bench.simulation.scene.Outage.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -17,7 +17,6 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +41,7 @@ final class AllReplicasDamagedTest {
   private static final String STORE = "groups/" + GROUP + "/store/";
   private static final Pattern GAP =
       Pattern.compile(
-          "no replica can read all of shard (\\d+): its keys(?: from '(.*?)')?(?: below '(.*?)')?"
+          "no replica can read all of shard (\\d+): its keys(?: from '(.*?)')?(?: (below|up to) '(.*?)')?"
               + "(?:,| may be).*");
 
   private final Simulation simulation = new Simulation(3);
@@ -66,11 +65,7 @@ final class AllReplicasDamagedTest {
         .toList()
         .forEach(this::await);
     simulation.runFor(SECOND);
-    for (ClusterNode node : cluster.nodes()) {
-      OpenGroup replica = node.operations().orElseThrow().group(1).orElseThrow();
-      node.process().loop("main").execute(() -> replica.raft().checkpoint(() -> {}));
-    }
-    simulation.runFor(SECOND);
+    checkpoint();
     IntStream.range(790, 820).forEach(i -> await(put("key" + i, 20)));
     simulation.runFor(SECOND);
   }
@@ -108,10 +103,11 @@ final class AllReplicasDamagedTest {
   }
 
   @Test
-  void aMissingTableLeavesTheWritesOfTheLog() {
+  void aMissingTableIsGivenUpOnlyWhenAskedForAndLeavesTheWritesOfTheLog() {
     damage(node -> delete(node, file(node, "sorted-")));
 
-    assertThat(tool.run()).isEmpty();
+    assertThatThrownBy(tool::run).hasMessageContainingAll("missing", "sorted-", "--nothing-left");
+    assertThat(tool.run(true)).isEmpty();
 
     assertThat(wrongKeys()).hasSize(790).allMatch(this::isNamed);
   }
@@ -142,12 +138,46 @@ final class AllReplicasDamagedTest {
     assertThat(disk(node).files()).contains(STORE + "MANIFEST", file(node, "sorted-"));
   }
 
-  private static void delete(ClusterNode node, String file) {
-    try {
-      disk(node).delete(file);
-    } catch (DiskException failure) {
-      throw new UncheckedIOException(failure);
+  @Test
+  void anOldManifestThatIsPutBackDeletesNoNewerFile() {
+    cluster.nodes().forEach(node -> rename(node, STORE + "MANIFEST", "old"));
+    cluster.nodes().forEach(node -> link(node, file(node, "sorted-"), file(node, "values-")));
+    checkpoint();
+    damage(
+        node -> {
+          rename(node, STORE + "MANIFEST", "new");
+          rename(node, "old", STORE + "MANIFEST");
+          disk(node).files().stream()
+              .filter(file -> file.endsWith(".copy"))
+              .forEach(file -> rename(node, file, file.replace(".copy", "")));
+        });
+    assertThatThrownBy(tool::run).hasMessageContainingAll("newest checkpoint", "--nothing-left");
+
+    restart(node -> rename(node, "new", STORE + "MANIFEST"));
+
+    assertThat(wrongKeys()).isEmpty();
+  }
+
+  private void checkpoint() {
+    for (ClusterNode node : cluster.nodes()) {
+      OpenGroup replica = node.operations().orElseThrow().group(1).orElseThrow();
+      node.process().loop("main").execute(() -> replica.raft().checkpoint(() -> {}));
     }
+    simulation.runFor(SECOND);
+  }
+
+  private static void link(ClusterNode node, String... files) {
+    for (String file : files) {
+      assertThatNoException().isThrownBy(() -> disk(node).link(file, file + ".copy"));
+    }
+  }
+
+  private static void rename(ClusterNode node, String from, String to) {
+    assertThatNoException().isThrownBy(() -> disk(node).rename(from, to));
+  }
+
+  private static void delete(ClusterNode node, String file) {
+    assertThatNoException().isThrownBy(() -> disk(node).delete(file));
   }
 
   private void damage(Consumer<ClusterNode> how) {
@@ -184,7 +214,7 @@ final class AllReplicasDamagedTest {
             gap ->
                 (gap.group(2) == null || key.compareTo(gap.group(2)) >= 0)
                     && (gap.group(3) == null
-                        || key.compareTo(gap.group(3).replace("<U+0000>", "\0")) < 0));
+                        || key.compareTo(gap.group(4)) < (gap.group(3).equals("below") ? 0 : 1)));
   }
 
   private CompletableFuture<?> put(String key, int length) {
