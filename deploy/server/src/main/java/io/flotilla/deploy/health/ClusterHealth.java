@@ -35,8 +35,8 @@ public final class ClusterHealth implements JsonText {
   static final String CHECK_DISK =
       "node.log names the file; run flotilla ctl verify --wait, and check or replace the disk";
   private static final String FIND_COMMON_CAUSE =
-      "disks rarely fail together, so empty none of them; take a backup, and look for a common"
-          + " cause in node.log";
+      "disks rarely fail together, so empty none of them; look for a common cause in node.log, and"
+          + " take a backup when all groups serve";
   private static final String REMOVE_CAUSE =
       "node.log names the cause, and the replicas open by themselves once it is gone; their files"
           + " are kept, so do not empty a disk or force a recovery";
@@ -213,6 +213,10 @@ public final class ClusterHealth implements JsonText {
         nodesWhere(NodeHealth::getReplicasFailing),
         "a replica has failed or could not be opened in the last five minutes",
         REMOVE_CAUSE);
+    addForNodes(
+        nodesWhere(node -> node.getCheckpointsFailing() && !node.getDiskFull()),
+        "checkpoints cannot be written",
+        "flotilla ctl compact --wait names the cause");
   }
 
   private List<Integer> nodesWhere(Predicate<NodeHealth> applies) {
@@ -313,8 +317,13 @@ public final class ClusterHealth implements JsonText {
     if (nodesWhere(NodeHealth::getReplicasFailing).stream().anyMatch(group.missing()::contains)) {
       return REMOVE_CAUSE;
     }
-    return "start or repair those nodes; if they are lost for good: flotilla ctl "
-        + (group.gid() == 0 ? "recover-controller" : "recover");
+    String recover = "flotilla ctl " + (group.gid() == 0 ? "recover-controller" : "recover");
+    if (nodesWhere(NodeHealth::getDamagedRecently).stream().anyMatch(group.missing()::contains)) {
+      return "if files were moved or the disks' errors have passed, put the files back and restart"
+          + " those nodes, which loses nothing; otherwise: "
+          + recover;
+    }
+    return "start or repair those nodes; if they are lost for good: " + recover;
   }
 
   private void addProblem(

@@ -23,6 +23,10 @@ final class DamageWatch {
   private final Events failures =
       new Events(Duration.ofMinutes(5), List.of("flotilla_shard_groups_not_opened_total"));
 
+  /** A replica repeats a failed checkpoint after ten seconds. */
+  private final Events unwritten =
+      new Events(Duration.ofSeconds(15), List.of("flotilla_store_checkpoint_failures_total"));
+
   /** The sum of some counters, and whether it has grown recently. */
   private final class Events {
     private final Duration memory;
@@ -54,6 +58,7 @@ final class DamageWatch {
   void sample(long nowNanos) {
     damages.sample(nowNanos);
     failures.sample(nowNanos);
+    unwritten.sample(nowNanos);
     meter.gauge("flotilla_node_damaged_recently", damages.isRecent ? 1 : 0);
   }
 
@@ -61,6 +66,7 @@ final class DamageWatch {
     return report
         .setDamages(damages.count)
         .setDamagedRecently(damages.isRecent)
-        .setReplicasFailing(failures.isRecent);
+        .setReplicasFailing(failures.isRecent)
+        .setCheckpointsFailing(unwritten.isRecent);
   }
 }

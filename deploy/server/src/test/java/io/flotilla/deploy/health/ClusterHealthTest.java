@@ -127,6 +127,21 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aRestartIsAdvisedBeforeARecoveryOfDamagedReplicas() {
+    ClusterHealth health = judge(node(1, 1), node(2, 1).clearReplicas().setDamagedRecently(true));
+
+    assertThat(health.remedies())
+        .anyMatch(problem -> problem.remedy().matches(".*restart those nodes.*ctl recover"));
+  }
+
+  @Test
+  void checkpointsThatCannotBeWrittenAreNamed() {
+    ClusterHealth health = judge(node(1, 1), node(2, 1).setCheckpointsFailing(true), node(3, 1));
+
+    assertThat(health.problems()).containsExactly("checkpoints cannot be written on node 2");
+  }
+
+  @Test
   void wrongTimesAreNamed() {
     assertThat(
             judge(node(1, 1).setClockStepMs(90_000), node(2, 1).setTimeAheadMs(70_000), node(3, 1))

@@ -42,6 +42,14 @@ final class DamageWatchTest {
     assertThat(atMinute(5).getReplicasFailing()).isFalse();
   }
 
+  @Test
+  void checkpointsFailOnlyWhileTheirFailuresRepeat() {
+    counters.put("flotilla_store_checkpoint_failures_total", 1L);
+
+    assertThat(atMinute(0).getCheckpointsFailing()).isTrue();
+    assertThat(atMinute(1).getCheckpointsFailing()).isFalse();
+  }
+
   private NodeHealth atMinute(int minute) {
     watch.sample(TimeUnit.MINUTES.toNanos(minute));
     return watch.addTo(NodeHealth.newBuilder()).build();
