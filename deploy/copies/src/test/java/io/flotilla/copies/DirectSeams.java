@@ -11,6 +11,11 @@ import java.util.concurrent.CompletionException;
 public final class DirectSeams implements CopySeams {
   private final StringBuilder text = new StringBuilder();
   private int draws;
+  private Instant now = Instant.EPOCH;
+
+  public void setClock(Instant time) {
+    now = time;
+  }
 
   public String text() {
     return text.toString();
@@ -45,7 +50,7 @@ public final class DirectSeams implements CopySeams {
 
   @Override
   public Instant now() {
-    return Instant.EPOCH;
+    return now;
   }
 
   @Override

@@ -2,13 +2,16 @@ package io.flotilla.deploy.backup;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.backup.Retention;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +49,15 @@ public final class BackupCommand extends ClientCommand {
           "With --into: afterwards delete all but the newest N good backups (default: keep all).")
   private Optional<Integer> keep = Optional.empty();
 
+  @Option(
+      names = "--keep-for",
+      converter = Converters.Span.class,
+      paramLabel = "DURATION",
+      description =
+          "With --keep: also keep the backups that a restore to any time of the last DURATION"
+              + " needs, such as 7d.")
+  private Optional<Duration> keepFor = Optional.empty();
+
   @Mixin private EncodingOptions encoding = new EncodingOptions();
 
   public BackupCommand(Shell shell) {
@@ -78,12 +90,17 @@ public final class BackupCommand extends ClientCommand {
     if (keep.isPresent() && (into.isEmpty() || keep.get() < 1)) {
       throw CommandFailure.usage("--keep needs --into, and a number of at least 1");
     }
+    if (keepFor.isPresent() && keep.isEmpty()) {
+      throw CommandFailure.usage("--keep-for needs --keep; without that, all backups stay");
+    }
   }
 
   private SavedBackup save(BackupJob job) {
+    Optional<Retention> retention =
+        keep.map(count -> new Retention(count, keepFor.orElse(Duration.ZERO)));
     try {
       return into.isPresent()
-          ? job.addTo(place(into.get()), keep)
+          ? job.addTo(place(into.get()), retention)
           : job.save(place(target.orElseThrow()), since.map(this::place));
     } catch (IOException failure) {
       throw Failures.ofWriter(failure);

@@ -84,8 +84,8 @@ final class BackupSeriesTest {
               throw StoreFailure.lasting("AccessDenied");
             });
 
-    job.addTo(guarded, Optional.of(1));
-    SavedBackup second = job.addTo(guarded, Optional.of(1));
+    job.addTo(guarded, newest(1));
+    SavedBackup second = job.addTo(guarded, newest(1));
 
     assertThat(second.flaw()).isEmpty();
     assertThat(BackupSeries.good(guarded)).hasSize(2);
@@ -93,9 +93,9 @@ final class BackupSeriesTest {
 
   @Test
   void poolKeepsExactlyTheFilesThatABackupLists() throws IOException {
-    job.addTo(bucket(), Optional.of(1));
+    job.addTo(bucket(), newest(1));
     client.put("small", "1").join();
-    SavedBackup increment = job.addTo(bucket(), Optional.of(1));
+    SavedBackup increment = job.addTo(bucket(), newest(1));
     assertThat(BackupSeries.names(bucket())).hasSize(1);
     assertThat(increment.index().orElseThrow().increments()).isOne();
     assertPoolHoldsOnly(increment);
@@ -105,26 +105,26 @@ final class BackupSeriesTest {
     Files.writeString(temp.resolve("records/records-of-a-killed-backup.jsonl"), "");
     Files.writeString(temp.resolve("records/running-20200101T000000Z-00000000"), "");
     Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
-    assertPoolHoldsOnly(job.addTo(compressed, Optional.of(1)));
+    assertPoolHoldsOnly(job.addTo(compressed, newest(1)));
     CommandResult.run("ctl", "verify-backup", copy).succeeded();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void overtakenBackupKeepsItsBaseAndDisplacesNoLaterOne(int keep) throws IOException {
-    job.addTo(bucket(), Optional.of(1));
+    job.addTo(bucket(), newest(1));
     Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
     Place overtaken =
         FakeBucket.at(
             temp,
             name -> {
               for (int i = 0; i < keep && name.startsWith(BackupWriter.PREFIX); i++) {
-                job.addTo(compressed, Optional.of(keep));
+                job.addTo(compressed, newest(keep));
               }
             });
     client.put("overtaken", "by " + keep).join();
 
-    SavedBackup saved = job.addTo(overtaken, Optional.of(keep));
+    SavedBackup saved = job.addTo(overtaken, newest(keep));
 
     List<SavedBackup> kept = List.copyOf(BackupSeries.byCut(bucket()).values());
     assertThat(kept).hasSize(1 + keep).first().hasToString(saved.toString());
@@ -133,7 +133,7 @@ final class BackupSeriesTest {
 
   @Test
   void backupThatCannotWriteLeavesNoFileAndDeletesNone() throws IOException {
-    SavedBackup good = job.addTo(bucket(), Optional.of(1));
+    SavedBackup good = job.addTo(bucket(), newest(1));
     client.put("unsaved", "1").join();
     Place full =
         FakeBucket.at(
@@ -144,7 +144,7 @@ final class BackupSeriesTest {
               }
             });
 
-    assertThatThrownBy(() -> job.addTo(full, Optional.of(1))).hasMessageContaining("No space");
+    assertThatThrownBy(() -> job.addTo(full, newest(1))).hasMessageContaining("No space");
 
     assertThat(BackupSeries.good(bucket())).map(String::valueOf).containsExactly(good.toString());
     assertPoolHoldsOnly(good);
@@ -175,6 +175,10 @@ final class BackupSeriesTest {
         .containsExactlyInAnyOrder(temp.resolve(StoredFile.POOL).toFile().list());
   }
 
+  private static Optional<Retention> newest(int count) {
+    return Optional.of(Retention.newest(count));
+  }
+
   private Place bucket() {
     return FakeBucket.at(temp, name -> {});
   }
@@ -187,7 +191,7 @@ final class BackupSeriesTest {
     try (BackupSeries series = BackupSeries.join(parent, new ShellSeams(Shell.real()))) {
       series.home(isGood).write(Checksums.NAME, new byte[0]);
       String saved = series.commit(isGood);
-      series.prune(keep);
+      series.prune(Retention.newest(keep));
       return saved;
     }
   }

@@ -132,6 +132,7 @@ final class IncrementalBackupTest {
     node.run("ctl", "backup").refused("DIR or --into");
     node.run("ctl", "backup", target, "--keep", "2").refused("--keep needs --into");
     node.run("ctl", "backup", "--into", target, "--keep", "0").refused("at least 1");
+    node.run("ctl", "backup", "--into", target, "--keep-for", "7d").refused("needs --keep");
     node.run("ctl", "backup", target, "--since", temp.toString()).refused("SHA256SUMS");
     assertThat(Path.of(target)).doesNotExist();
     Path base = next("saved 500");
@@ -143,6 +144,15 @@ final class IncrementalBackupTest {
       assertThat(node.run("ctl", "backup", "--into", series()).exit()).isEqualTo(3);
       assertThat(BackupSeries.good(parent)).map(String::valueOf).containsExactly(base.toString());
     }
+  }
+
+  @Test
+  void youngBackupsStayBeyondTheirCount() {
+    Path first = next("saved 500 records");
+
+    node.run("ctl", "backup", "--into", series(), "--keep=1", "--keep-for=07d").succeeded();
+
+    assertThat(first).exists();
   }
 
   @Test

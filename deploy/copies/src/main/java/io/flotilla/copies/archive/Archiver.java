@@ -51,6 +51,9 @@ public final class Archiver {
     /** The cuts of the good backups, oldest first. */
     List<Cut> backups() throws IOException;
 
+    /** The first of those cuts. It fails if any backup cannot be read, which may be older. */
+    Optional<Cut> earliestBackup() throws IOException;
+
     /** Adds a good backup to the series. */
     Cut backUp() throws IOException;
 
@@ -187,9 +190,9 @@ public final class Archiver {
     }
     prunedAt = now;
     try {
-      List<Cut> backups = source.backups();
-      if (!backups.isEmpty()) {
-        pieces.deleteBelow(pieces.startFor(backups.get(0), next - 1));
+      Optional<Cut> earliest = source.earliestBackup();
+      if (earliest.isPresent()) {
+        pieces.deleteBelow(pieces.startFor(earliest.get(), next - 1));
       }
     } catch (IOException failure) {
       seams.warn("old pieces are not deleted: " + Reasons.of(failure));

@@ -101,6 +101,11 @@ public final class ArchiveJob implements Archiver.Source {
     return List.copyOf(BackupSeries.byCut(series).keySet());
   }
 
+  @Override
+  public Optional<Cut> earliestBackup() throws IOException {
+    return BackupSeries.earliest(series);
+  }
+
   /** While no piece follows them, backups come ever more slowly, so that they fill no disk. */
   @Override
   public Cut backUp() throws IOException {

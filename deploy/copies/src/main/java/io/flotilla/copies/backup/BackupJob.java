@@ -57,8 +57,8 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
     return SavedBackup.open(target);
   }
 
-  /** Adds a backup to the series below {@code parent}, and then keeps so many good ones. */
-  public SavedBackup addTo(Place parent, Optional<Integer> keep) throws IOException {
+  /** Adds a backup to the series below {@code parent}, and then prunes the series. */
+  public SavedBackup addTo(Place parent, Optional<Retention> keep) throws IOException {
     String cluster = seams.await(client.admin().status()).getCluster();
     create(parent.storage());
     try (BackupSeries series = BackupSeries.join(parent, seams)) {

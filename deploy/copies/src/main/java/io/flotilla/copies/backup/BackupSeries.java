@@ -2,6 +2,7 @@ package io.flotilla.copies.backup;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopyFailure;
@@ -13,6 +14,7 @@ import io.flotilla.copies.storage.Place;
 import io.flotilla.copies.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -24,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
@@ -95,6 +98,30 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     return Maps.toMap(cuts, cut -> Objects.requireNonNull(byNumber.get(cut)));
   }
 
+  /**
+   * The earliest cut of the good backups. Unlike {@link #byCut}, it passes over none of them.
+   *
+   * @throws IOException if one cannot be read, or if two listings differ
+   */
+  static Optional<Cut> earliest(Place parent) throws IOException {
+    List<String> names = names(parent);
+    List<Cut> cuts = new ArrayList<>();
+    for (String name : Lists.reverse(names)) {
+      if (isGood(name)) {
+        Place home = parent.child(name);
+        SavedBackup.find(home)
+            .orElseThrow(() -> Damaged.missing(home.storage().path(Checksums.NAME)))
+            .cut()
+            .ifPresent(cuts::add);
+      }
+    }
+    if (!names.equals(names(parent))) {
+      throw new IOException(parent + ": its backups have changed while they were read");
+    }
+    CutOrder.sort(cuts);
+    return cuts.stream().findFirst();
+  }
+
   /** Where the archive ended when each of these backups began. */
   static ToLongFunction<Cut> piecesBefore(Map<Cut, SavedBackup> backups) {
     return cut -> Objects.requireNonNull(backups.get(cut)).manifest().pieces();
@@ -152,15 +179,17 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** Deletes a backup. No interruption leaves a part of it that looks complete. */
   abstract void delete(String name) throws IOException;
 
-  /** Frees what no backup needs any more. */
-  abstract void sweep() throws IOException;
+  /** Frees what no backup needs any more. The {@code kept} ones exist, whatever a listing says. */
+  abstract void sweep(List<String> kept) throws IOException;
 
   /**
    * Keeps the newest {@code count} good backups, and a few marked ones that are newer than all of
    * them. While there is such a marked one, it keeps every good one. The backups of the {@code
-   * count} latest moments stay too, because a slower one can get a higher number.
+   * count} latest moments stay too, because a slower one can get a higher number. So do all that
+   * are too young.
    */
-  final void prune(int count) throws IOException {
+  final void prune(Retention keep) throws IOException {
+    int count = keep.count();
     List<String> names = complete(parent);
     List<String> marked =
         names.stream().takeWhile(name -> !isGood(name)).limit(Math.min(count, MARKED_MAX)).toList();
@@ -169,19 +198,50 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
             .filter(BackupSeries::isGood)
             .limit(marked.isEmpty() ? count : names.size())
             .toList();
+    Map<Cut, SavedBackup> backups = byCut(parent);
     List<String> latest =
-        Lists.reverse(List.copyOf(byCut(parent).values())).stream()
+        Lists.reverse(List.copyOf(backups.values())).stream()
             .limit(count)
             .map(Object::toString)
             .toList();
+    List<String> young = keep.age().isZero() ? List.of() : neededFor(keep.age(), names, backups);
+    List<String> kept = new ArrayList<>();
     for (String name : names) {
       // SAFETY the-latest-backups-stay: the archive may begin at one of them
       boolean isLatest = latest.contains(parent.child(name).toString());
-      if (!marked.contains(name) && !good.contains(name) && !isLatest) {
+      if (marked.contains(name) || good.contains(name) || young.contains(name) || isLatest) {
+        kept.add(name);
+      } else {
         delete(name);
       }
     }
-    sweep();
+    sweep(kept);
+  }
+
+  /**
+   * The good backups from the last readable one on that is older than {@code age}. A clock may be
+   * wrong, so this machine's and the cluster's must both call it old, and all backups before it.
+   */
+  private List<String> neededFor(Duration age, List<String> names, Map<Cut, SavedBackup> backups) {
+    Map<String, Instant> cuts = new TreeMap<>();
+    backups.forEach((cut, backup) -> cuts.put(backup.toString(), cut.time()));
+    Instant clusterNow = Streams.findLast(backups.keySet().stream()).map(Cut::time).orElse(began);
+    String oldEnough = TIME.format(began.minus(age));
+    List<String> good = Lists.reverse(names).stream().filter(BackupSeries::isGood).toList();
+    int first = 0;
+    for (int at = 0; at < good.size(); at++) {
+      Optional<Instant> cut = Optional.ofNullable(cuts.get(parent.child(good.get(at)).toString()));
+      if (timeIn(good.get(at)).compareTo(oldEnough) > 0
+          || cut.filter(clusterNow.minus(age)::isBefore).isPresent()) {
+        break;
+      }
+      first = cut.isPresent() ? at : first;
+    }
+    return good.subList(first, good.size());
+  }
+
+  private static String timeIn(String goodName) {
+    return goodName.substring(goodName.indexOf('-') + 1);
   }
 
   final String nextName(boolean isGood) throws IOException {
@@ -203,7 +263,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
         .toList();
   }
 
-  static List<String> complete(Place parent) throws IOException {
+  private static List<String> complete(Place parent) throws IOException {
     List<String> complete = new ArrayList<>();
     for (String name : names(parent)) {
       if (Checksums.isIn(parent.child(name))) {

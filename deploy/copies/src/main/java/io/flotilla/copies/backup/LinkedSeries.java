@@ -6,6 +6,7 @@ import io.flotilla.copies.storage.Directory;
 import io.flotilla.copies.storage.Place;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -54,7 +55,7 @@ final class LinkedSeries extends BackupSeries {
 
   /** A file goes with its last link. */
   @Override
-  void sweep() {}
+  void sweep(List<String> kept) {}
 
   @Override
   public void close() throws IOException {

@@ -1,5 +1,6 @@
 package io.flotilla.copies.backup;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.storage.Damaged;
@@ -7,6 +8,7 @@ import io.flotilla.copies.storage.Place;
 import io.flotilla.copies.storage.Storage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -46,18 +48,31 @@ final class PooledSeries extends BackupSeries {
 
   @Override
   Place home(boolean isGood) throws IOException {
-    if (!pooled(NOTE).contains(NOTE + id)) {
-      throw CopyFailure.unavailable(
-          "%s: this backup took over a day, and another one has deleted its files",
-          parent.storage());
+    if (isGivenUp()) {
+      throw givenUp();
     }
     name = nextName(isGood);
     return parent.child(name);
   }
 
+  /** A backup whose records may be gone must not take the place of a whole one. */
   @Override
-  String commit(boolean isGood) {
+  String commit(boolean isGood) throws IOException {
+    if (isGivenUp()) {
+      Cleanup.ifAllowed(seams, () -> delete(name));
+      throw givenUp();
+    }
     return name;
+  }
+
+  private boolean isGivenUp() throws IOException {
+    return !pooled(NOTE).contains(NOTE + id);
+  }
+
+  private CopyFailure givenUp() {
+    return CopyFailure.unavailable(
+        "%s: this backup took over a day, or a clock is wrong, and another one has deleted its files",
+        parent.storage());
   }
 
   @Override
@@ -69,32 +84,46 @@ final class PooledSeries extends BackupSeries {
   }
 
   @Override
-  void sweep() throws IOException {
+  void sweep(List<String> kept) throws IOException {
     // What appears after these two looks belongs to a backup that began later.
     Set<String> unused = pooled(BackupWriter.PREFIX);
-    List<String> names = names(parent);
+    List<String> earlier = names(parent);
     // SAFETY sweeps-spare-running-backups: no list names their files or their base yet
-    if (isAnotherRunning()) {
+    if (mayAnotherRun()) {
       return;
     }
-    List<String> complete = complete(parent);
-    for (String backup : complete) {
-      try {
+    Set<String> all = new TreeSet<>(kept);
+    all.addAll(earlier);
+    all.addAll(names(parent));
+    List<String> incomplete = new ArrayList<>();
+    try {
+      for (String backup : all) {
         Place place = parent.child(backup);
-        for (Checksums list : Checksums.find(place).stream().toList()) {
-          list.files().keySet().forEach(file -> unused.remove(StoredFile.of(place, file).name()));
+        Optional<SavedBackup> saved = SavedBackup.find(place);
+        if (saved.isPresent()) {
+          Set<String> listed = saved.get().checksums().files().keySet();
+          listed.forEach(file -> unused.remove(StoredFile.of(place, file).name()));
+        } else if (kept.contains(backup) || showsChecksums(place)) {
+          throw Damaged.missing(place.storage().path(Checksums.NAME));
+        } else if (earlier.contains(backup)) {
+          incomplete.add(backup);
         }
-      } catch (Damaged unknown) {
-        return; // It may need any file, until it is pruned itself.
       }
+    } catch (Damaged unknown) {
+      // It may need any file, until it is pruned itself.
+      seams.warn(Reasons.of(unknown) + "; files that may no longer be needed stay");
+      return;
     }
-    for (String backup : names) {
-      if (!complete.contains(backup)) {
-        delete(backup);
-      }
+    for (String backup : incomplete) {
+      delete(backup);
     }
     Workers.forEach(seams, unused, pool::delete);
     pool.sweep();
+  }
+
+  /** One answer that a file is absent is too little to delete a backup for. */
+  private static boolean showsChecksums(Place backup) throws IOException {
+    return backup.storage().list().stream().anyMatch(file -> file.name().equals(Checksums.NAME));
   }
 
   @Override
@@ -102,10 +131,12 @@ final class PooledSeries extends BackupSeries {
     Cleanup.ifAllowed(seams, () -> pool.delete(NOTE + id));
   }
 
-  private boolean isAnotherRunning() throws IOException {
+  /** A listing that lacks this backup's own note may lack others too. */
+  private boolean mayAnotherRun() throws IOException {
     String oldest = NOTE + TIME.format(began.minus(RUNNING_MAX));
-    boolean isRunning = false;
-    for (String note : pooled(NOTE)) {
+    Set<String> notes = pooled(NOTE);
+    boolean isRunning = !notes.contains(NOTE + id);
+    for (String note : notes) {
       if (note.compareTo(oldest) < 0) {
         pool.delete(note);
       } else {

@@ -3,7 +3,7 @@
  *
  * <pre>
  * BackupJob                        chooses the place and the base of a backup
- * ├ BackupSeries                   numbered backups below one directory
+ * ├ BackupSeries, Retention        numbered backups below one directory; which of them stay
  * │ └ LinkedSeries, PooledSeries   share files by hard links; in an object store
  * ├ Backup, ShardChanges           copy every shard from a view; compare one with its last copy
  * └ BackupWriter                   writes the files

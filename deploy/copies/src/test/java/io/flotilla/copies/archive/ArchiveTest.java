@@ -230,6 +230,20 @@ class ArchiveTest {
   }
 
   @Test
+  void piecesOfABackupThatIsUnreadableForAWhileStay() throws IOException {
+    cluster.archive(4, tick -> cluster.write());
+    cluster.backUp();
+    Cut oldest = cluster.backups.remove(0);
+    cluster.hasUnreadableBackup = true;
+    cluster.archive(2, tick -> cluster.write());
+    cluster.backups.add(0, oldest);
+
+    Cut early = cluster.reported.get(1);
+    assertThat(cluster.restore(early.time()).reached()).isEqualTo(early);
+    assertThat(cluster.screen.text()).contains("old pieces are not deleted: a backup: is missing");
+  }
+
+  @Test
   void anyChangedByteAndAMissingPieceAreNamedBeforeAnythingIsWritten() throws IOException {
     cluster.archive(4, tick -> cluster.write());
     String third = "archive/000000000/000000000003.jsonl";

@@ -10,6 +10,7 @@ import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.copies.DirectSeams;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Encoding;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.v1.UserList;
@@ -37,6 +38,7 @@ final class FakeCluster implements Archiver.Source {
   final List<Cut> backups = new ArrayList<>();
   final List<Cut> reported = new ArrayList<>();
   String id = "one";
+  boolean hasUnreadableBackup;
   Instant now = Instant.parse("2030-01-01T00:00:00Z");
   UserList users = UserList.getDefaultInstance();
 
@@ -110,6 +112,14 @@ final class FakeCluster implements Archiver.Source {
   @Override
   public List<Cut> backups() {
     return List.copyOf(backups);
+  }
+
+  @Override
+  public Optional<Cut> earliestBackup() throws IOException {
+    if (hasUnreadableBackup) {
+      throw Damaged.missing("a backup");
+    }
+    return backups.stream().findFirst();
   }
 
   @Override

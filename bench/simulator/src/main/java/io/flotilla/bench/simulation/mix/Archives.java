@@ -8,6 +8,7 @@ import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.backup.Retention;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.shardkv.history.HistoryLimits;
 import java.time.Duration;
@@ -107,7 +108,7 @@ final class Archives implements Activity, ArchiveJob.Listener {
         .start(
             "backup",
             (command, place) -> {
-              SavedBackup saved = job(run, command).addTo(place, keep);
+              SavedBackup saved = job(run, command).addTo(place, keep.map(Retention::newest));
               saved.cut().ifPresent(cut -> taken.add(new Taken(begin, cut)));
               run.reached("marked backup", saved.flaw().isPresent() ? 1 : 0);
             });

@@ -8,6 +8,7 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.copies.SimStore;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.backup.Retention;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.sim.Simulation;
 import java.io.IOException;
@@ -55,7 +56,7 @@ final class CopyScene {
 
   /** Starts a backup that prunes the series to one. */
   SimProcess startBackup() {
-    return start((job, series) -> job.addTo(series, Optional.of(1)));
+    return start((job, series) -> job.addTo(series, Optional.of(Retention.newest(1))));
   }
 
   void backUp() {
