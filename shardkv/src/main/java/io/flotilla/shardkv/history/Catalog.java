@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -22,7 +23,7 @@ final class Catalog {
 
   void add(List<Extent> extents) {
     for (Extent extent : extents) {
-      byShard.computeIfAbsent(extent.shard(), any -> new TreeSet<>(BY_END)).add(extent);
+      extentsOf(extent.shard()).add(extent);
       byFile.computeIfAbsent(extent.file(), any -> new ArrayList<>()).add(extent);
     }
   }
@@ -41,6 +42,13 @@ final class Catalog {
     return isKnown;
   }
 
+  /** Takes a forgotten extent back, unless its file has been sealed or deleted since then. */
+  void restore(Extent extent) {
+    if (byFile.getOrDefault(extent.file(), List.of()).contains(extent)) {
+      extentsOf(extent.shard()).add(extent);
+    }
+  }
+
   /** An extent that holds the change after {@code position}. */
   Optional<Extent> continuing(int shard, long position) {
     TreeSet<Extent> extents = byShard.get(shard);
@@ -53,6 +61,10 @@ final class Catalog {
       }
     }
     return Optional.empty();
+  }
+
+  private Set<Extent> extentsOf(int shard) {
+    return byShard.computeIfAbsent(shard, any -> new TreeSet<>(BY_END));
   }
 
   private boolean forget(Extent extent) {

@@ -33,6 +33,9 @@ public final class DiskHistory {
   /** With more than this waiting for a stuck file loop, batches are dropped. */
   private static final long WRITING_BYTES_MAX = 64 << 20;
 
+  /** After a failed read, readers turn to the other nodes for this long. */
+  private static final long RETRY_NANOS = 5_000_000_000L;
+
   private final Seams seams;
   private final HistoryLimits limits;
   private final WallClock clock;
@@ -171,6 +174,9 @@ public final class DiskHistory {
               (extent, parts) -> {
                 if (catalog.narrow(extent, parts)) {
                   seams.meter().count("flotilla_feed_history_damaged_total", 1);
+                  if (read.hasFailed) {
+                    seams.loop().schedule(RETRY_NANOS, () -> catalog.restore(extent));
+                  }
                 }
               });
           then.accept(read.runs);

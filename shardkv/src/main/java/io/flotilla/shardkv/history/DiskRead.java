@@ -24,6 +24,9 @@ final class DiskRead {
   /** The extents that cannot be read, each with its parts that still may be. */
   final Map<Extent, List<Extent>> unreadable = new LinkedHashMap<>();
 
+  /** Whether a call of the disk has failed, which proves nothing about the file. */
+  boolean hasFailed;
+
   private final List<Step> steps = new ArrayList<>();
   private long bytes;
 
@@ -50,6 +53,7 @@ final class DiskRead {
         read(file, step);
       } catch (DiskException failure) {
         unreadable.put(step.extent(), List.of());
+        hasFailed = true;
       }
     }
   }

@@ -16,6 +16,7 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.sim.IoKind;
 import io.flotilla.sim.SimDisk;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,19 @@ final class FeedHistoryTest extends WatchScene {
 
     assertThat(valuesAfter(start)).isEqualTo(written);
     assertThat(scene.simulation().meter().counted("flotilla_feed_history_damaged_total")).isOne();
+  }
+
+  @Test
+  void aReadThatFailsOnAllNodesLosesNoChange() {
+    Cut start = begin(AMPLE);
+    write(150);
+    scene.nodes(4, 6).forEach(node -> node.disk().fail(IoKind.READ, 1));
+    expectFailure(
+        scene.await(client.feed(OFTEN.from(start.token()))).next(), FlotillaException.Code.TOO_OLD);
+
+    scene.pass(6 * SECOND);
+
+    assertThat(valuesAfter(start)).isEqualTo(written);
   }
 
   @Test
