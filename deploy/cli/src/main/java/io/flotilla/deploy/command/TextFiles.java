@@ -20,6 +20,8 @@ public final class TextFiles {
     try {
       Files.writeString(part, text, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException failure) {
+      throw FileFailures.named(file, failure);
     } finally {
       Files.deleteIfExists(part);
     }

@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.FileFailures;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.MonitorClient;
 import java.io.BufferedOutputStream;
@@ -56,7 +57,10 @@ final class BundleCommand extends ClientCommand {
         ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out));
         GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       missing = new Bundle(zip, new MonitorClient(rpc, timeout())).collect(endpoints(), client);
-    } catch (IOException | RuntimeException failure) {
+    } catch (IOException failure) {
+      Files.deleteIfExists(file);
+      throw FileFailures.named(file, failure);
+    } catch (RuntimeException failure) {
       Files.deleteIfExists(file);
       throw failure;
     }

@@ -10,6 +10,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.FileFailures;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedPath;
@@ -82,6 +83,8 @@ public final class ExportCommand extends ClientCommand {
       long records = write(client, draft.out(), progress);
       draft.saveAs(target, StandardCopyOption.ATOMIC_MOVE);
       return records;
+    } catch (IOException failure) {
+      throw FileFailures.named(named, failure);
     }
   }
 

@@ -8,6 +8,7 @@ import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.FileFailures;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedPath;
 import io.flotilla.deploy.view.JsonText;
@@ -61,7 +62,11 @@ public final class GetCommand extends ClientCommand {
     }
     ByteString result = format == ValueFormat.JSON ? json(name, row) : row.getValue();
     if (target.isPresent()) {
-      Files.write(target.get(), result.toByteArray());
+      try {
+        Files.write(target.get(), result.toByteArray());
+      } catch (IOException failure) {
+        throw FileFailures.named(target.get(), failure);
+      }
     } else if (shell().destination() == Destination.SCREEN && !ByteEscapes.isHarmless(result)) {
       shell().warn("the value is not plain text and is shown with \\xHH; --file saves its bytes");
       shell().out().println(ByteEscapes.escaped(result));

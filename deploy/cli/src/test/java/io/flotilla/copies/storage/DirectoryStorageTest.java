@@ -34,6 +34,14 @@ class DirectoryStorageTest extends StorageContract {
   }
 
   @Test
+  void failedReadNamesItsFile() throws IOException {
+    Path unreadable = Files.createDirectory(directory.resolve("file"));
+
+    assertThatThrownBy(() -> plain(new DirectoryStorage(directory)).read("file"))
+        .hasMessageStartingWith(unreadable + ": ");
+  }
+
+  @Test
   void sweepRemovesOnlyUploadsThatAreOverADayOld() throws IOException {
     Storage storage = new DirectoryStorage(directory);
     plain(storage.child("below")).write("done", noise(1));

@@ -32,6 +32,15 @@ final class UnwritableFileTest {
   }
 
   @Test
+  void getNamesTheFileThatFailed() throws IOException {
+    try (SingleNode node = new SingleNode(temp)) {
+      node.run("put", "key", "value").succeeded();
+
+      assertThat(node.run("get", "key", "--file", "/dev/full").err()).contains("/dev/full: ");
+    }
+  }
+
+  @Test
   void playgroundRefusesADirectoryThatItsConfigurationCannotName() {
     String dir = temp + "/" + ByteText.of(new byte[] {(byte) 0xff});
     CommandResult.run("playground", "--base-port=" + Ports.base(3), "--dir", dir)

@@ -5,9 +5,11 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.CopyFailure;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -63,7 +65,8 @@ public final class DirectoryStorage implements Directory {
 
   @Override
   public InputStream open(String name, long offset) throws IOException {
-    return Channels.newInputStream(FileChannel.open(directory.resolve(name)).position(offset));
+    Path file = directory.resolve(name);
+    return new NamedInput(file, Channels.newInputStream(FileChannel.open(file).position(offset)));
   }
 
   @Override
@@ -105,7 +108,7 @@ public final class DirectoryStorage implements Directory {
     createDurably(directory.toAbsolutePath());
     if (from instanceof DirectoryStorage source
         && tryLink(directory.resolve(name), source.directory.resolve(name))) {
-      FileDisk.sync(directory);
+      sync(directory);
     } else {
       Upload.copy(from, name, this);
     }
@@ -163,18 +166,21 @@ public final class DirectoryStorage implements Directory {
     return Optional.empty();
   }
 
-  private static boolean tryLock(FileChannel file) throws IOException {
+  private boolean tryLock(FileChannel file) throws IOException {
     try {
       return file.tryLock() != null;
     } catch (OverlappingFileLockException heldByThisProcess) {
       return false;
+    } catch (IOException refused) {
+      file.close();
+      throw unreadable(directory.resolve(LOCK), refused);
     }
   }
 
   @Override
   public void rename(String from, String to) throws IOException {
     Files.move(directory.resolve(from), directory.resolve(to));
-    FileDisk.sync(directory);
+    sync(directory);
   }
 
   @Override
@@ -189,7 +195,30 @@ public final class DirectoryStorage implements Directory {
       return List.of();
     } catch (NotDirectoryException file) {
       throw new FileSystemException(toString(), null, "is not a directory");
+    } catch (UncheckedIOException midway) {
+      throw unreadable(directory, Objects.requireNonNull(midway.getCause()));
     }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try {
+      FileDisk.sync(directory);
+    } catch (FileSystemException named) {
+      throw named;
+    } catch (IOException refused) {
+      throw unwritable(directory, refused);
+    }
+  }
+
+  /** The failure of a call on an open file does not name the file. */
+  private static IOException unreadable(Path file, IOException failure) {
+    return failure instanceof FileSystemException
+        ? failure
+        : new FileSystemException(file.toString(), null, Reasons.of(failure));
+  }
+
+  private static StoreFailure unwritable(Path file, IOException failure) {
+    return StoreFailure.passing(file + ": " + Reasons.of(failure));
   }
 
   private static boolean isUnfinished(Path path) {
@@ -228,12 +257,36 @@ public final class DirectoryStorage implements Directory {
           throw new FileSystemException(absolute.toString(), null, "is not a directory");
         }
       }
-      FileDisk.sync(parent);
+      sync(parent);
     }
   }
 
   private static FileAttribute<?> rights(String text) {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+  }
+
+  private static final class NamedInput extends FilterInputStream {
+    private final Path file;
+
+    NamedInput(Path file, InputStream in) {
+      super(in);
+      this.file = file;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return readNBytes(one, 0, 1) == 1 ? Byte.toUnsignedInt(one[0]) : -1;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      try {
+        return in.read(bytes, offset, length);
+      } catch (IOException refused) {
+        throw unreadable(file, refused);
+      }
+    }
   }
 
   /** Writes under a hidden name, and gives the file its own when it is on disk. */
@@ -258,7 +311,7 @@ public final class DirectoryStorage implements Directory {
       try {
         out.write(bytes, offset, length);
       } catch (IOException refused) {
-        throw StoreFailure.passing(named + ": " + Reasons.of(refused));
+        throw unwritable(named, refused);
       }
     }
 
@@ -268,20 +321,25 @@ public final class DirectoryStorage implements Directory {
         out.flush();
         channel.force(true);
       } catch (IOException refused) {
-        throw StoreFailure.passing(named + ": " + Reasons.of(refused));
+        throw unwritable(named, refused);
       }
       // A link fails atomically if the name is taken. A move only looks first.
       if (!tryLink(named, hidden)) {
         Files.move(hidden, named);
       }
       close();
-      FileDisk.sync(directory);
+      sync(directory);
     }
 
     @Override
     public void close() throws IOException {
-      channel.close();
-      Files.deleteIfExists(hidden);
+      try {
+        channel.close();
+      } catch (IOException refused) {
+        throw unwritable(named, refused);
+      } finally {
+        Files.deleteIfExists(hidden);
+      }
     }
   }
 }

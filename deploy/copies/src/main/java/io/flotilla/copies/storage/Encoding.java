@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
@@ -120,6 +122,9 @@ public final class Encoding {
   }
 
   private static IOException blame(IOException failure, String path, String sign) {
+    if (failure instanceof FileSystemException ofDisk) {
+      return new Damaged(path, Objects.requireNonNullElse(ofDisk.getReason(), sign));
+    }
     return failure instanceof StoreFailure || failure instanceof Damaged
         ? failure
         : new Damaged(path, sign);
