@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "join",
     header = "Create a group, and move shards to it.",
-    description = "Create group GID on these nodes and rebalance shards to it.")
+    description =
+        "Create group GID on these nodes and rebalance shards to it. Spaces or commas separate the nodes.")
 final class JoinCommand extends WaitingCommand {
   @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
   private boolean hold;
@@ -22,7 +23,7 @@ final class JoinCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "GID")
   private int gid;
 
-  @Parameters(index = "1", arity = "1", split = ",", paramLabel = "NODE")
+  @Parameters(index = "1..*", arity = "1..*", split = ",", paramLabel = "NODE")
   private List<Integer> nodes = new ArrayList<>();
 
   JoinCommand(Shell shell) {

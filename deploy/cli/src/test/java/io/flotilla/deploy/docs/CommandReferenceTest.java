@@ -46,6 +46,14 @@ final class CommandReferenceTest {
   }
 
   @Test
+  void everyArgumentThatThePageRepeatsTakesSeveralWords() {
+    assertThat(withNested(root).flatMap(command -> command.positionalParameters().stream()))
+        .filteredOn(PositionalParamSpec::isMultiValue)
+        .isNotEmpty()
+        .allMatch(each -> each.arity().max() > 1);
+  }
+
+  @Test
   void pageExplainsEveryExitCode() throws IllegalAccessException {
     List<String> codes = new ArrayList<>();
     for (Field code : Exit.class.getFields()) {
@@ -54,6 +62,20 @@ final class CommandReferenceTest {
     assertThat(Page.of(PAGE).section("Exit codes").rows())
         .extracting(Page.Row::subject)
         .containsExactlyInAnyOrderElementsOf(codes);
+  }
+
+  @Test
+  void joinTakesItsNodesWithSpacesOrCommas() {
+    for (String nodes : List.of("1 2 3", "1,2,3")) {
+      var join =
+          new CommandTree(Shell.real())
+              .parser()
+              .parseArgs(("ctl join 4 " + nodes + " --wait").split(" "))
+              .subcommand()
+              .subcommand();
+      assertThat(join.commandSpec().positionalParameters().get(1).<List<Integer>>getValue())
+          .containsExactly(1, 2, 3);
+    }
   }
 
   private String part(String name) {
