@@ -11,6 +11,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.internal.v1.HelloRequest;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -43,6 +45,11 @@ public final class ClusterBootstrap {
 
   /** With its suffix, the longest id that a node takes. */
   private static final int NAME_CHARS_MAX = 112;
+
+  private static final long POLL_MILLIS = 200;
+
+  /** A shorter try would report its own deadline in place of the cause. */
+  private static final long LAST_TRY_NANOS = 1_000_000_000L;
 
   private final Caller caller;
   private final long timeoutNanos;
@@ -67,6 +74,52 @@ public final class ClusterBootstrap {
     String address(int id) {
       return controllers.getOrDefault(id, "");
     }
+  }
+
+  /**
+   * Waits up to the timeout until all these nodes answer. A starting server refuses connections.
+   *
+   * @param onWait learns the first reason for waiting
+   */
+  public void awaitAnswers(SortedMap<Integer, String> controllers, Consumer<String> onWait) {
+    long startNanos = System.nanoTime();
+    for (boolean isFirst = true; ; isFirst = false) {
+      long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+      Optional<String> silence = silence(controllers, Math.max(leftNanos, LAST_TRY_NANOS));
+      if (silence.isEmpty()) {
+        return;
+      }
+      if (System.nanoTime() - startNanos >= timeoutNanos) {
+        throw silent(silence.get());
+      }
+      if (isFirst) {
+        onWait.accept(silence.get());
+      }
+      Await.pause(POLL_MILLIS);
+    }
+  }
+
+  /** Names the first node that gives no answer. A denial is an answer. */
+  private Optional<String> silence(SortedMap<Integer, String> controllers, long nanos) {
+    HelloRequest hello = HelloRequest.getDefaultInstance();
+    for (Map.Entry<Integer, String> node : controllers.entrySet()) {
+      Optional<RpcFailure> failure =
+          caller.ask(node.getValue(), InternalApi.Node.HELLO, hello, nanos).join().failure();
+      if (failure.isPresent()) {
+        return failure
+            .filter(each -> !each.isDenial())
+            .map(each -> silenceOf(node.getKey(), node.getValue(), each));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String silenceOf(int id, String address, RpcFailure failure) {
+    return "node " + id + " at " + address + " does not answer (" + failure.message() + ")";
+  }
+
+  private static CommandFailure silent(String silence) {
+    return CommandFailure.of(Exit.UNAVAILABLE, "%s; start it, then run init again", silence);
   }
 
   /** Whether all these nodes, client addresses by id, belong to one cluster already. */
@@ -130,12 +183,7 @@ public final class ClusterBootstrap {
       throw FlotillaException.denied(answer.failure().get());
     }
     if (answer.failure().isPresent()) {
-      throw CommandFailure.of(
-          Exit.UNAVAILABLE,
-          "node %d at %s does not answer (%s); start it, then run init again",
-          id,
-          address,
-          answer.failure().get().message());
+      throw silent(silenceOf(id, address, answer.failure().get()));
     }
     HelloResponse hello = answer.response().orElseThrow();
     if (hello.getNode() != id) {

@@ -5,6 +5,7 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.client.ClientConfig;
@@ -74,7 +75,7 @@ final class InitCommand extends TlsCommand {
       names = "--timeout",
       converter = Converters.Span.class,
       paramLabel = "DURATION",
-      description = "How long a node may take to answer (default 10s).")
+      description = "How long a node may take to start and to answer (default 10s).")
   private Duration timeout = Duration.ofSeconds(10);
 
   @Option(
@@ -98,6 +99,7 @@ final class InitCommand extends TlsCommand {
     }
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       ClusterBootstrap bootstrap = new ClusterBootstrap(rpc, new SecureRandom(), timeout.toNanos());
+      bootstrap.awaitAnswers(named(), silence -> shell().say("waiting: %s", Printable.of(silence)));
       shell()
           .out()
           .println(

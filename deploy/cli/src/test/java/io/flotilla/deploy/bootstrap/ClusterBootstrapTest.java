@@ -5,20 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.internal.v1.HelloResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The name that {@code init} gives a cluster. */
+/** The name that {@code init} gives a cluster, and its wait for the nodes. */
 final class ClusterBootstrapTest {
   private final List<String> initialized = new ArrayList<>();
   private String existing = "";
+  private int refusals;
 
   @Test
   void theNameComesFromTheOptionOrTheConfigurationOrIsTheDefault() {
@@ -45,6 +49,23 @@ final class ClusterBootstrapTest {
     assertThat(init("", "prod", "prod")).isEqualTo(existing);
   }
 
+  @Test
+  void aStartingNodeIsAwaitedUntilTheTimeout() {
+    TreeMap<Integer, String> controllers = new TreeMap<>(Map.of(1, "1"));
+    Nodes nodes = new Nodes(new String[] {""});
+    List<String> reasons = new ArrayList<>();
+    refusals = 2;
+    new ClusterBootstrap(nodes, new SplittableRandom(1), TimeUnit.MINUTES.toNanos(1))
+        .awaitAnswers(controllers, reasons::add);
+    assertThat(refusals).isZero();
+    assertThat(reasons).containsExactly("node 1 at 1 does not answer (connection refused)");
+
+    refusals = Integer.MAX_VALUE;
+    ClusterBootstrap impatient = new ClusterBootstrap(nodes, new SplittableRandom(1), 1);
+    assertThatThrownBy(() -> impatient.awaitAnswers(controllers, reasons::add))
+        .hasMessageContainingAll("connection refused", "start it");
+  }
+
   private String init(String option, String... configured) {
     TreeMap<Integer, String> controllers = new TreeMap<>();
     for (int id = 1; id <= configured.length; id++) {
@@ -65,6 +86,11 @@ final class ClusterBootstrapTest {
     @Override
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+      if (refusals > 0) {
+        refusals--;
+        reply.fail(new RpcFailure(RpcFailure.Code.UNSENT, "connection refused"));
+        return;
+      }
       if (method.endsWith("/Init")) {
         initialized.add(address);
         reply.answer(ByteString.EMPTY);

@@ -85,6 +85,7 @@ final class MethodRouter implements RpcServer {
   private final Map<String, StreamHandler> streams = new ConcurrentHashMap<>();
 
   private final AccessGuard guard;
+  private volatile String withoutCluster = "; it is starting, or belongs to no cluster yet";
 
   MethodRouter(AccessGuard guard) {
     this.guard = guard;
@@ -100,6 +101,11 @@ final class MethodRouter implements RpcServer {
   public void bindStream(String method, StreamHandler handler) {
     requireKnown(method);
     streams.put(method, handler);
+  }
+
+  /** The node has waited for a cluster for so long that no playground or script is making one. */
+  void adviseInit() {
+    withoutCluster = "; a new cluster needs 'flotilla init'";
   }
 
   /** Makes {@code port} answer every declared method from here. */
@@ -151,7 +157,7 @@ final class MethodRouter implements RpcServer {
   private RpcFailure notServed(String method) {
     // Every initialized node serves the controller's calls.
     boolean isInitialized = handlers.containsKey(PublicApi.Controller.QUERY.name());
-    String hint = isInitialized ? "" : "; a new cluster needs 'flotilla init'";
+    String hint = isInitialized ? "" : withoutCluster;
     return new RpcFailure(
         RpcFailure.Code.UNAVAILABLE, "this node does not serve " + method + " now" + hint);
   }

@@ -341,11 +341,14 @@ public final class ServerNode implements AutoCloseable {
 
   /** Called on the node's loop. */
   private final class Listener implements NodeListener {
+    private static final int INIT_ADVICE_SECONDS = 60;
+
     private String lastRefusal = "";
 
     @Override
     public void waiting() {
       isNew = true;
+      loop.schedule(TimeUnit.SECONDS.toNanos(INIT_ADVICE_SECONDS), clients.router::adviseInit);
       clients.users.assumeNoUsers();
       monitoring.notServing("not initialized: it waits for flotilla init, or for its cluster");
       LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());

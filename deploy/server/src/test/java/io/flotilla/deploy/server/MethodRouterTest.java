@@ -41,12 +41,11 @@ final class MethodRouterTest {
       new MethodRights(
           new RequestRates(loop, Meter.NONE, UsersConfig.DEFAULT),
           new KeyRights(OperationRights::admit, OperationRights::checkKeys));
+  private final MethodRouter router = new MethodRouter(new AccessGuard(loop, rights));
   private ManagedChannel channel;
 
   @BeforeEach
   void open() throws IOException {
-    MethodRouter router = new MethodRouter(new AccessGuard(loop, rights));
-    router.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(call.request()));
     router.connect(
         port, new AuditedCalls(new AuditLog(1, InstantSource.system(), Meter.NONE, line -> true)));
     port.open();
@@ -66,7 +65,30 @@ final class MethodRouterTest {
   }
 
   @Test
-  void aStreamThatIsNotServedIsUnavailable() {
+  void aStreamThatIsNotServedIsUnavailableAndInitIsAdvisedOnlyAfterAWait() {
+    assertThatThrownBy(this::watch)
+        .hasMessageStartingWith("UNAVAILABLE: this node does not serve")
+        .hasMessageNotContaining("init");
+    router.adviseInit();
+    assertThatThrownBy(this::watch).hasMessageContaining("'flotilla init'");
+    initialize();
+    assertThatThrownBy(this::watch).hasMessageEndingWith(" now");
+  }
+
+  @Test
+  void aServiceIsHealthyOnlyWhereItIsServed() {
+    initialize();
+    assertThat(health("flotilla.v1.Controller")).isEqualTo(ServingStatus.NOT_SERVING);
+    port.serving(true);
+    assertThat(health("flotilla.v1.Controller")).isEqualTo(ServingStatus.SERVING);
+    assertThat(health("flotilla.v1.Kv")).isEqualTo(ServingStatus.NOT_SERVING);
+  }
+
+  private void initialize() {
+    router.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(call.request()));
+  }
+
+  private void watch() {
     var watch =
         MethodDescriptor.newBuilder(
                 ProtoUtils.marshaller(WatchRequest.getDefaultInstance()),
@@ -80,16 +102,7 @@ final class MethodRouterTest {
             watch,
             CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES),
             WatchRequest.getDefaultInstance());
-    assertThatThrownBy(maps::hasNext)
-        .hasMessageStartingWith("UNAVAILABLE: this node does not serve");
-  }
-
-  @Test
-  void aServiceIsHealthyOnlyWhereItIsServed() {
-    assertThat(health("flotilla.v1.Controller")).isEqualTo(ServingStatus.NOT_SERVING);
-    port.serving(true);
-    assertThat(health("flotilla.v1.Controller")).isEqualTo(ServingStatus.SERVING);
-    assertThat(health("flotilla.v1.Kv")).isEqualTo(ServingStatus.NOT_SERVING);
+    maps.next();
   }
 
   private ServingStatus health(String service) {

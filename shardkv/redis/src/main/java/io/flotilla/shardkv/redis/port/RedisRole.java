@@ -39,7 +39,7 @@ public final class RedisRole implements NodeRole {
 
   private static final Reply NOT_STARTED =
       new Reply.Failure(
-          "LOADING this node does not serve now; a new cluster needs 'flotilla init'");
+          "LOADING this node does not serve now; it belongs to no cluster yet, or is stopping");
 
   private record Running(Seams seams, FlotillaClient client, Face single, Optional<Face> cluster) {}
 
