@@ -2,9 +2,13 @@ package io.flotilla.deploy.setup;
 
 import io.flotilla.base.rpc.HostPort;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What the operator's file asks for.
@@ -44,6 +48,32 @@ record Cluster(
     String asController() {
       return id + "=" + endpoint();
     }
+  }
+
+  /** What is allowed, but is more likely a slip. */
+  List<String> doubts() {
+    List<String> doubts = new ArrayList<>();
+    Map<String, Host> byZone = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    boolean hasZones = hosts.stream().anyMatch(host -> !host.zone().isEmpty());
+    for (Host host : hosts) {
+      Host first = byZone.computeIfAbsent(host.zone(), any -> host);
+      if (hasZones && host.zone().isEmpty()) {
+        doubts.add(host.name() + " has no zone, but other hosts do");
+      } else if (!first.zone().equals(host.zone())) {
+        doubts.add(
+            String.format(
+                Locale.ROOT,
+                "%s and %s are in the zones '%s' and '%s', which count as two",
+                first.name(),
+                host.name(),
+                first.zone(),
+                host.zone()));
+      }
+    }
+    backup
+        .filter(target -> target.contains("$"))
+        .ifPresent(target -> doubts.add("'backup' expands no variable, and is taken as " + target));
+    return doubts;
   }
 
   /** The oldest members, so that neither a new host nor another order of the file changes them. */

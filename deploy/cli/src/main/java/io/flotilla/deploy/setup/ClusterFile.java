@@ -177,26 +177,16 @@ final class ClusterFile {
     return Optional.of(dir);
   }
 
-  /** The lines in the form that systemd reads. No message quotes them. */
   private Optional<String> secrets(Section top) throws IOException {
     Optional<Path> secrets = beside(top, "backup-secrets");
     if (secrets.isEmpty()) {
       return Optional.empty();
     }
-    StringBuilder text = new StringBuilder();
     try (InputStream in = Files.newInputStream(secrets.get())) {
-      TextLines lines = TextLines.of(in);
-      for (var next = lines.nextNonBlank(); next.isPresent(); next = lines.nextNonBlank()) {
-        String line = next.get().strip().replaceFirst("^export\\s+", "");
-        if (!line.matches("#.*|[A-Z][A-Z0-9_]*=.*")) {
-          throw new TextException(lines.line(), "write NAME=VALUE, as in AWS_REGION=eu-west-1");
-        }
-        text.append(line).append('\n');
-      }
+      return Optional.of(SecretsFile.forSystemd(TextLines.of(in)));
     } catch (TextException bad) {
       throw refusal(secrets.get(), bad);
     }
-    return Optional.of(text.toString());
   }
 
   /** A relative path starts at the file's folder, so the working directory does not matter. */

@@ -78,6 +78,7 @@ public final class SetupCommand extends FlotillaCommand {
       throws IOException {
     List<Member> controllers = cluster.controllers(members);
     boolean isNew = members.stream().noneMatch(each -> Files.exists(folder.of(each.host())));
+    cluster.doubts().forEach(doubt -> shell().warn(file + ": " + doubt));
     folder.prepare(controllers);
     List<String> steps = new ArrayList<>();
     for (Member member : members) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The folders that setup writes. deploy/packaging/checks/setup installs such folders. */
 final class SetupCommandTest {
@@ -163,6 +164,58 @@ final class SetupCommandTest {
     result.refused("cluster.yaml:", cause);
     assertThat(result.err()).doesNotContain("\u001b");
     assertThat(temp.resolve("prod")).doesNotExist();
+  }
+
+  @Test
+  void secretsAreReadAsAShellReadsThem() throws IOException {
+    Files.writeString(
+        temp.resolve("bucket.env"),
+        """
+        # ends with a backslash \\
+        export A=eu-west-1 # Ireland
+        B='$a # b\\' # it's quoted
+        C="a 'b'"
+        D=a#b/c+d=
+        E=
+        """);
+    setup(THREE + "backup-secrets: bucket.env").succeeded();
+
+    assertThat(host("db1").resolve("backup-secrets.env"))
+        .hasContent("A=eu-west-1\nB='$a # b\\'\nC=\"a 'b'\"\nD=a#b/c+d=\nE=\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "A=$secret",
+        "A=\"${secret}\"",
+        "A=`secret`",
+        "export A=secret B=2",
+        "A= secret",
+        "A=secret;",
+        "A=secret\\",
+        "A='secret",
+        "A=~/secret",
+        "a secret"
+      })
+  void aSecretThatSystemdWouldMisreadIsRefusedAndNotShown(String line) throws IOException {
+    Files.writeString(temp.resolve("bucket.env"), "# first\n" + line + "\n");
+    CommandResult result = setup(THREE + "backup-secrets: bucket.env");
+
+    result.refused("bucket.env:2:");
+    assertThat(result.err()).doesNotContain("secret");
+  }
+
+  @Test
+  void likelySlipsGetAWarning() throws IOException {
+    assertThat(setup(THREE, "--dir", temp + "/plain").succeeded().err()).doesNotContain("warning");
+
+    String file =
+        THREE
+            .replace("db1, db2", "{name: db1, zone: A}, {name: db2, zone: a}")
+            .replace("/srv/backups", "s3://bucket/${CLUSTER}");
+    assertThat(setup(file).succeeded().err())
+        .contains("zones 'A' and 'a'", "db3 has no zone", "'backup' expands no variable");
   }
 
   @Test
