@@ -14,6 +14,15 @@ resources:
   requests: {cpu: "2", memory: 8Gi}
   limits: {memory: 8Gi}
 
+# For the servers only, not for the backups or the mirror.
+javaOptions: "" # As in "-Xmx6g -XX:+UseZGC".
+env: [] # More variables, as a container has them. Settings go below config.
+
+# For all pods.
+podLabels: {}
+podAnnotations: {}
+priorityClassName: ""
+
 # Kubernetes refuses to change these two after the installation.
 storage:
   size: 100Gi

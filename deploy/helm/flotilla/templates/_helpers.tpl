@@ -2,9 +2,12 @@
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{/* The fields of every pod that pull its image. */}}
-{{- define "flotilla.pull" -}}
+{{/* The fields that all pods share. */}}
+{{- define "flotilla.pod" -}}
 enableServiceLinks: false
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -75,12 +78,16 @@ metadata:
   labels:
     app.kubernetes.io/name: flotilla-{{ $name }}
     app.kubernetes.io/part-of: flotilla-backups
+    {{- with $.Values.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- with $.Values.podAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   {{- if eq $name "backup" }}
   restartPolicy: Never
   {{- end }}
   serviceAccountName: flotilla-backup
-  {{- include "flotilla.pull" $ | nindent 2 }}
+  {{- include "flotilla.pod" $ | nindent 2 }}
   securityContext:
     {{- include "flotilla.user" $ | nindent 4 }}
   containers:

@@ -1,7 +1,9 @@
+{{- include "flotilla.checkValues" . }}
+{{- include "flotilla.checkSettings" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: flotilla
 data:
   flotilla.yaml: |
-    {{- toYaml .Values.config | nindent 4 }}
+    {{- include "flotilla.config" . | nindent 4 }}

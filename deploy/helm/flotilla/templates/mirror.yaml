@@ -16,9 +16,13 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: flotilla-mirror
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       automountServiceAccountToken: false
-      {{- include "flotilla.pull" . | nindent 6 }}
+      {{- include "flotilla.pod" . | nindent 6 }}
       securityContext:
         {{- include "flotilla.user" . | nindent 8 }}
       containers:

@@ -27,13 +27,15 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: flotilla
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         checksum/config: {{ toYaml .Values.config | sha256sum | quote }}
         prometheus.io/scrape: "{{ not (or $tls .Values.monitoring.podMonitor) }}"
         prometheus.io/port: "7201"
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
-      {{- include "flotilla.pull" . | nindent 6 }}
+      {{- include "flotilla.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: 30
       securityContext:
         {{- include "flotilla.user" . | nindent 8 }}
@@ -70,6 +72,10 @@ spec:
       containers:
         - name: flotilla
           image: {{ include "flotilla.image" . }}
+          {{- with .Values.javaOptions }}
+          # As a variable of the container, the options would also apply to each command in `kubectl exec`.
+          command: [env, {{ print "JDK_JAVA_OPTIONS=" . | quote }}, flotilla]
+          {{- end }}
           args: [server, --config, /etc/flotilla/flotilla.yaml, --log-to-stderr]
           env:
             {{- if $tls }}
@@ -104,6 +110,7 @@ spec:
             - {name: FLOTILLA_CERT, value: /certs/node$(FLOTILLA_NODE_ID).crt}
             - {name: FLOTILLA_KEY, value: /certs/node$(FLOTILLA_NODE_ID).key}
             {{- end }}
+            {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: client, containerPort: 7101}
             - {name: admin, containerPort: 7201}
