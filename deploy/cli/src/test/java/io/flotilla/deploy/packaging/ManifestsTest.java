@@ -105,7 +105,7 @@ class ManifestsTest {
     assertThat(headless.getSpec().getPublishNotReadyAddresses()).isTrue();
   }
 
-  /** deploy/packaging/check-kubernetes shows both on a real control plane. */
+  /** deploy/packaging/checks/kubelet shows both on a real Kubernetes. */
   @Test
   void applyingTheManifestsStopsNoPodAndNeedsNoZones() throws IOException {
     assertThat(statefulSet().getUpdateStrategy().getType()).isEqualTo("OnDelete");
