@@ -118,7 +118,7 @@ public final class Node {
         boot(taken, identity);
       }
     } catch (DiskException | StartFailure failure) {
-      fail(reasonOf(failure));
+      fail(failure);
     }
   }
 
@@ -127,7 +127,7 @@ public final class Node {
       LineageFile past = LineageFile.read(seams.disk());
       if (past.refusal().isPresent()) {
         taken.close();
-        fail(past.refusal().get());
+        fail(new StartFailure(past.refusal().get()));
         return;
       }
       BootFile boots = new BootFile(seams.disk());
@@ -135,7 +135,7 @@ public final class Node {
           ballast.runWithSpace(() -> boots.next(config.raft().promiseNanos(), past.lastStart()));
       seams.loop().execute(() -> directoryOpen(taken, identity, number, past));
     } catch (DiskException failure) {
-      fail(reasonOf(failure));
+      fail(failure);
     }
   }
 
@@ -196,7 +196,7 @@ public final class Node {
                 Wal.create(homeOf(identity), config.wal());
                 seams.fileLoop().execute(() -> writeIdentity(identity, written));
               } catch (DiskException failure) {
-                fail(reasonOf(failure));
+                fail(failure);
               }
             });
   }
@@ -207,7 +207,7 @@ public final class Node {
       seams.loop().execute(written);
       seams.loop().execute(() -> recover(identity));
     } catch (DiskException failure) {
-      fail(reasonOf(failure));
+      fail(failure);
     }
   }
 
@@ -228,7 +228,7 @@ public final class Node {
                 ballast.refill();
                 seams.loop().execute(() -> recovered(identity, log));
               } catch (DiskException | WalDamage failure) {
-                fail(reasonOf(failure));
+                fail(failure);
               }
             });
   }
@@ -303,7 +303,7 @@ public final class Node {
       }
       listener.started();
     } catch (StartFailure failure) {
-      fail(reasonOf(failure));
+      fail(failure);
     }
   }
 
@@ -391,8 +391,8 @@ public final class Node {
     listener.latched(reasonOf(failure));
   }
 
-  private void fail(String reason) {
-    seams.loop().execute(() -> listener.failed(reason));
+  private void fail(Exception failure) {
+    seams.loop().execute(() -> listener.failed(reasonOf(failure), failure));
   }
 
   private static String reasonOf(Exception failure) {

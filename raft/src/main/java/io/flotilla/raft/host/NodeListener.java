@@ -11,6 +11,11 @@ public interface NodeListener {
   /** It cannot start; the reason is one line for the operator. */
   void failed(String reason);
 
+  /** The same with the exception behind the reason, which shows whether a new start may succeed. */
+  default void failed(String reason, Exception cause) {
+    failed(reason);
+  }
+
   /** Something on the disk is damaged and is being fetched from peers again; one line. */
   void damaged(String what);
 

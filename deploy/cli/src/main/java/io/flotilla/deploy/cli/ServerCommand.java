@@ -12,6 +12,7 @@ import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.server.Logs;
 import io.flotilla.deploy.server.ServerProcess;
 import io.flotilla.deploy.server.ServiceNotifier;
+import io.flotilla.deploy.server.StartFaults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,8 +79,9 @@ final class ServerCommand extends FlotillaCommand {
         throw CommandFailure.of(Exit.NO, "%s", reason);
       }
       return Exit.DONE;
-    } catch (IOException refused) {
-      throw CommandFailure.usage("%s", Reasons.of(refused));
+    } catch (IOException failure) {
+      int exit = StartFaults.mayPass(failure) ? Exit.UNAVAILABLE : Exit.USAGE;
+      throw CommandFailure.of(exit, "%s", Reasons.of(failure));
     }
   }
 

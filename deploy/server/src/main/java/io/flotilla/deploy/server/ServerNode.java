@@ -7,6 +7,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.deploy.config.ServerConfig;
@@ -19,6 +20,7 @@ import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
 import io.flotilla.raft.host.Seams;
+import io.flotilla.raft.host.StartFailure;
 import io.flotilla.raft.wal.WalConfig;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -57,7 +59,7 @@ public final class ServerNode implements AutoCloseable {
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final PrometheusMeter meter = new PrometheusMeter(registry);
-  private final CompletableFuture<String> accepted = new CompletableFuture<>();
+  private final CompletableFuture<Optional<IOException>> accepted = new CompletableFuture<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final Monitoring monitoring;
   private final EventLog events;
@@ -117,9 +119,9 @@ public final class ServerNode implements AutoCloseable {
   void startWithoutAdmin() throws IOException {
     try {
       begin();
-      String problem = accepted.get();
-      if (!problem.isEmpty()) {
-        throw new IOException(problem);
+      Optional<IOException> problem = accepted.get();
+      if (problem.isPresent()) {
+        throw problem.get();
       }
       monitoring.running();
       openPorts();
@@ -306,15 +308,16 @@ public final class ServerNode implements AutoCloseable {
   /** A task of a loop has thrown: an invariant is broken, and nothing more may be promised. */
   private void fatal(Throwable failure) {
     LOG.error("a broken invariant has stopped node {}", config.node(), failure);
-    die("a broken invariant has stopped the node: " + failure);
+    die(new StartFaults.Died("a broken invariant has stopped the node: " + failure));
   }
 
-  private void die(String reason) {
+  private void die(IOException failure) {
+    String reason = Reasons.of(failure);
     isServing = false;
     defect = reason;
     monitoring.notServing(reason);
     events.warn(Kind.NODE, "node %d has failed: %s", config.node(), reason);
-    if (!accepted.complete(reason)) {
+    if (!accepted.complete(Optional.of(failure))) {
       onDeath.accept(reason);
     }
   }
@@ -352,14 +355,14 @@ public final class ServerNode implements AutoCloseable {
       clients.users.assumeNoUsers();
       monitoring.notServing("not initialized: it waits for flotilla init, or for its cluster");
       LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());
-      accepted.complete("");
+      accepted.complete(Optional.empty());
     }
 
     @Override
     public void started() {
       events.info(Kind.NODE, "node %d has started, release %s", config.node(), Resources.version());
       isServing = true;
-      accepted.complete("");
+      accepted.complete(Optional.empty());
       loop.schedule(TimeUnit.MINUTES.toNanos(1), this::warnWithoutUsers);
       if (config.process().nodes().size() > 1) {
         running
@@ -382,8 +385,13 @@ public final class ServerNode implements AutoCloseable {
 
     @Override
     public void failed(String reason) {
+      failed(reason, new StartFailure(reason));
+    }
+
+    @Override
+    public void failed(String reason, Exception cause) {
       LOG.error("node {} cannot start: {}", config.node(), reason);
-      die(reason);
+      die(new IOException(reason, cause));
     }
 
     @Override
@@ -425,7 +433,7 @@ public final class ServerNode implements AutoCloseable {
     @Override
     public void latched(String reason) {
       LOG.error("the disk of node {} has failed: {}", config.node(), reason);
-      die("the disk has failed, the node must be restarted: " + reason);
+      die(new StartFaults.Died("the disk has failed, the node must be restarted: " + reason));
     }
   }
 }

@@ -54,10 +54,10 @@ public final class ServerProcess implements AutoCloseable {
     try {
       requireHeap();
       requireNoReplicaLeftBehind();
-      Optional<String> problem =
-          onAll(this::start).stream().filter(each -> !each.isEmpty()).findFirst();
+      Optional<IOException> problem =
+          onAll(this::start).stream().flatMap(Optional::stream).findFirst();
       if (problem.isPresent()) {
-        throw new IOException(problem.get());
+        throw problem.get();
       }
       SortedMap<Integer, PrometheusRegistry> metrics = new TreeMap<>();
       nodes.forEach(node -> metrics.put(node.id(), node.metrics()));
@@ -92,17 +92,17 @@ public final class ServerProcess implements AutoCloseable {
     return nodes.stream().allMatch(ServerNode::isEmpty) && nodes.get(0).knowsNoCluster();
   }
 
-  private String start(ServerNode node) {
+  private Optional<IOException> start(ServerNode node) {
     try {
       node.startWithoutAdmin();
-      return "";
+      return Optional.empty();
     } catch (IOException failure) {
-      return named(node.id(), Reasons.of(failure));
+      return Optional.of(new IOException(named(node.id(), Reasons.of(failure)), failure));
     }
   }
 
-  private List<String> onAll(Function<ServerNode, String> work) {
-    List<CompletableFuture<String>> running = new ArrayList<>();
+  private <T> List<T> onAll(Function<ServerNode, T> work) {
+    List<CompletableFuture<T>> running = new ArrayList<>();
     for (ServerNode node : nodes) {
       running.add(
           CompletableFuture.supplyAsync(
