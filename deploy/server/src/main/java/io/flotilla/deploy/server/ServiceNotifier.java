@@ -1,9 +1,12 @@
 package io.flotilla.deploy.server;
 
+import io.flotilla.base.text.Reasons;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -15,73 +18,122 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServiceNotifier {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceNotifier.class);
-  private static final long POLL_MILLIS = 500;
+  private static final Duration POLL = Duration.ofMillis(500);
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
   private final Supplier<String> notReady;
   private final BooleanSupplier awaitsInit;
-  private final Sender sender;
+  private final Systemd systemd;
+  private Optional<Boolean> isPartOfBoot = Optional.empty();
   private boolean hasStarted;
   private String sent = "";
+  private String lastFailure = "";
 
-  /** Delivers assignments of the protocol, and returns whether they arrived. */
-  interface Sender {
-    boolean send(List<String> assignments) throws IOException, InterruptedException;
+  /** The service manager. */
+  interface Systemd {
+    /** Delivers assignments of the protocol of sd_notify(3). */
+    void send(List<String> assignments) throws IOException, InterruptedException;
+
+    boolean isBooting() throws IOException, InterruptedException;
   }
 
-  ServiceNotifier(Supplier<String> notReady, BooleanSupplier awaitsInit, Sender sender) {
+  ServiceNotifier(Supplier<String> notReady, BooleanSupplier awaitsInit, Systemd systemd) {
     this.notReady = notReady;
     this.awaitsInit = awaitsInit;
-    this.sender = sender;
+    this.systemd = systemd;
   }
 
   /** Reports on a started {@code process} until it ends. */
   public static void start(ServerProcess process) {
     ServiceNotifier notifier =
-        new ServiceNotifier(process::notReady, process::awaitsInit, ServiceNotifier::runTool);
+        new ServiceNotifier(process::notReady, process::awaitsInit, new Tools());
     Thread thread = new Thread(notifier::run, "flotilla-systemd");
     thread.setDaemon(true);
     thread.start();
   }
 
-  /** The nodes of a new cluster count as started, because {@code init} comes after their start. */
-  void report() throws IOException, InterruptedException {
+  /** Sends what has changed, and returns the time until the next report. */
+  Duration report() throws InterruptedException {
+    try {
+      sendChanges();
+      lastFailure = "";
+      return POLL;
+    } catch (IOException | RuntimeException failure) {
+      String reason = Reasons.of(failure);
+      if (!reason.equals(lastFailure)) {
+        LOG.warn("a report to systemd has failed, and is tried again: {}", reason);
+      }
+      lastFailure = reason;
+      return AFTER_FAILURE;
+    }
+  }
+
+  /**
+   * Two starts end before the node is ready. A boot must not depend on other hosts, and {@code
+   * init} comes after the start of a new cluster's nodes.
+   */
+  private void sendChanges() throws IOException, InterruptedException {
     String reason = notReady.get();
     String status = reason.isEmpty() ? "ready" : "not ready: " + reason;
-    boolean startsNow = !hasStarted && (reason.isEmpty() || awaitsInit.getAsBoolean());
+    boolean startsNow =
+        !hasStarted && (reason.isEmpty() || isPartOfBoot() || awaitsInit.getAsBoolean());
     List<String> assignments = new ArrayList<>(List.of("STATUS=" + status));
     if (startsNow) {
       assignments.add("READY=1");
     }
-    if ((startsNow || !status.equals(sent)) && sender.send(assignments)) {
+    if (startsNow || !status.equals(sent)) {
+      systemd.send(assignments);
       sent = status;
       hasStarted |= startsNow;
     }
   }
 
+  /** One answer is enough, because a boot cannot end before this start does. */
+  private boolean isPartOfBoot() throws IOException, InterruptedException {
+    if (isPartOfBoot.isEmpty()) {
+      isPartOfBoot = Optional.of(systemd.isBooting());
+    }
+    return isPartOfBoot.get();
+  }
+
   private void run() {
     try {
       while (true) {
-        report();
-        Thread.sleep(POLL_MILLIS);
+        Thread.sleep(report().toMillis());
       }
-    } catch (IOException missing) {
-      LOG.warn("NOTIFY_SOCKET is set, but systemd learns nothing: {}", missing.getMessage());
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static boolean runTool(List<String> assignments)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("systemd-notify"));
-    command.addAll(assignments);
-    Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (tool.waitFor() == 0) {
-      return true;
+  /** Reaches systemd through its commands. */
+  private static final class Tools implements Systemd {
+    @Override
+    public void send(List<String> assignments) throws IOException, InterruptedException {
+      Process tool = spawn("systemd-notify", assignments);
+      String said = outputOf(tool);
+      if (tool.exitValue() != 0) {
+        throw new IOException("systemd-notify: " + said);
+      }
     }
-    LOG.warn("systemd-notify failed: {}", said.strip());
-    Thread.sleep(20 * POLL_MILLIS);
-    return false;
+
+    /** A host without D-Bus gives this user no answer, which counts as no. */
+    @Override
+    public boolean isBooting() throws IOException, InterruptedException {
+      String state = outputOf(spawn("systemctl", List.of("is-system-running")));
+      return state.lines().anyMatch(List.of("initializing", "starting")::contains);
+    }
+
+    private static Process spawn(String tool, List<String> arguments) throws IOException {
+      List<String> command = new ArrayList<>(List.of(tool));
+      command.addAll(arguments);
+      return new ProcessBuilder(command).redirectErrorStream(true).start();
+    }
+
+    private static String outputOf(Process tool) throws IOException, InterruptedException {
+      String said = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      tool.waitFor();
+      return said.strip();
+    }
   }
 }
