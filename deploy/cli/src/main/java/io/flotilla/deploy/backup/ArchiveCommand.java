@@ -1,13 +1,16 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupJob;
 import io.flotilla.copies.storage.Place;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
@@ -16,6 +19,8 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,6 +39,16 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
 
   /** A node that does not answer must not hold the archive up. */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration WAIT_PAUSE = Duration.ofSeconds(5);
+  private static final Set<Code> NOT_YET =
+      EnumSet.of(Code.UNAVAILABLE, Code.UNAUTHENTICATED, Code.PERMISSION_DENIED);
+
+  @Option(
+      names = "--wait",
+      description =
+          "Warn and try again while the cluster does not answer or refuses the login, as before its init.")
+  private boolean waits;
 
   @Option(
       names = "--interval",
@@ -66,17 +81,37 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
       if (!isShared()) {
         signals.arm();
       }
-      // A wrong address of the cluster or of the store ends the command, and is not retried.
-      String cluster = await(client.admin().status()).getCluster();
-      series.storage().list();
-      BackupJob job = new BackupJob(client, new ShellSeams(shell()), timeout());
-      new ArchiveJob(job, series, cluster, interval, this).run();
+      archiveWhenAdmitted(client, series);
     } catch (IOException failure) {
       throwUnlessInterrupted(Failures.ofReader(failure));
     } catch (CommandFailure | CopyFailure | FlotillaException failure) {
       throwUnlessInterrupted(failure);
     }
     return Exit.DONE;
+  }
+
+  /** A new cluster is silent until its init, and gets the user of its backups a little later. */
+  private void archiveWhenAdmitted(FlotillaClient client, Place series) throws IOException {
+    while (true) {
+      try {
+        archive(client, series);
+        return;
+      } catch (FlotillaException failure) {
+        if (!waits || !NOT_YET.contains(failure.code())) {
+          throw failure;
+        }
+        shell().warn("waiting for the cluster: " + Reasons.of(failure));
+        Await.pause(WAIT_PAUSE.toMillis());
+      }
+    }
+  }
+
+  private void archive(FlotillaClient client, Place series) throws IOException {
+    // The job would try a wrong address of the cluster or of the store again and again.
+    String cluster = await(client.admin().status()).getCluster();
+    series.storage().list();
+    BackupJob job = new BackupJob(client, new ShellSeams(shell()), timeout());
+    new ArchiveJob(job, series, cluster, interval, this).run();
   }
 
   /** A drill stops the command by interrupting its thread. */

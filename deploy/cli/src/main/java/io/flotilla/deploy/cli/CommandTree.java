@@ -286,7 +286,7 @@ public final class CommandTree implements Commands {
                         .flatMap(word -> Suggestions.of(word, failure.getCommandLine()))
                         .map(each -> "try '" + each + "', or "))
             .orElse("");
-    shell.say("flotilla: %s; %ssee %s --help", oneLine(what), hint, command.qualifiedName());
+    shell.error(oneLine(what) + "; " + hint + "see " + command.qualifiedName() + " --help");
     return Exit.USAGE;
   }
 
@@ -335,23 +335,23 @@ public final class CommandTree implements Commands {
     }
     if (failure instanceof CommandFailure known) {
       if (!known.isSilent()) {
-        shell.say("flotilla: %s", oneLine(Reasons.of(known)));
+        shell.error(oneLine(Reasons.of(known)));
       }
       return known.exit();
     }
     if (failure instanceof CopyFailure known) {
-      shell.say("flotilla: %s", oneLine(Reasons.of(known)));
+      shell.error(oneLine(Reasons.of(known)));
       return Failures.exit(known);
     }
     if (failure instanceof FlotillaException refused) {
-      shell.say("flotilla: %s", oneLine(withAdvice(refused)));
+      shell.error(oneLine(withAdvice(refused)));
       return Exit.of(refused.code());
     }
     if (failure instanceof IOException refused) {
-      shell.say("flotilla: cannot read or write: %s", Reasons.of(refused));
+      shell.error("cannot read or write: " + Reasons.of(refused));
       return refused instanceof FileSystemException ? Exit.USAGE : Exit.NO;
     }
-    shell.say("flotilla: %s; run it with --debug for a stack trace", failure);
+    shell.error(failure + "; run it with --debug for a stack trace");
     return Exit.UNKNOWN;
   }
 

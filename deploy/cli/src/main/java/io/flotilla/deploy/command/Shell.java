@@ -1,6 +1,7 @@
 package io.flotilla.deploy.command;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.deploy.server.Journal;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -66,6 +67,15 @@ public record Shell(
 
   /** Reports something that does not end the command. */
   public void warn(String warning) {
-    say("flotilla: warning: %s", warning);
+    report(Journal.WARNING, "flotilla: warning: " + warning);
+  }
+
+  /** Reports why the command has failed. */
+  public void error(String reason) {
+    report(Journal.ERROR, "flotilla: " + reason);
+  }
+
+  private void report(int priority, String text) {
+    say("%s", Journal.readsStandardError(env) ? Journal.marked(priority, text).strip() : text);
   }
 }

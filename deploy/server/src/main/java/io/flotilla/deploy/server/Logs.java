@@ -5,9 +5,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.util.LevelToSyslogSeverity;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.Context;
 import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
@@ -45,11 +47,14 @@ public final class Logs {
       ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
       console.setContext(context);
       console.setTarget("System.err");
-      console.setEncoder(encoder(context, config));
+      Layout<ILoggingEvent> lines = layout(context, config);
+      boolean isJournal = Journal.readsStandardError(System.getenv());
+      console.setEncoder(encoder(context, isJournal ? withPriorities(lines) : lines));
       console.start();
       root.addAppender(console);
     }
-    root.addAppender(rolling(directory, "node", encoder(context, config), "16MB", FILES_MAX));
+    root.addAppender(
+        rolling(directory, "node", encoder(context, layout(context, config)), "16MB", FILES_MAX));
     JavaLogging.forward();
   }
 
@@ -85,12 +90,26 @@ public final class Logs {
     return file;
   }
 
-  private static Encoder<ILoggingEvent> encoder(LoggerContext context, LogConfig config) {
+  private static Layout<ILoggingEvent> layout(LoggerContext context, LogConfig config) {
     PatternLayout text = new PatternLayout();
     text.setPattern(PATTERN);
     Layout<ILoggingEvent> layout = config.isJson() ? new JsonLayout() : text;
     layout.setContext(context);
     layout.start();
+    return layout;
+  }
+
+  private static Layout<ILoggingEvent> withPriorities(Layout<ILoggingEvent> lines) {
+    return new LayoutBase<>() {
+      @Override
+      public String doLayout(ILoggingEvent event) {
+        return Journal.marked(LevelToSyslogSeverity.convert(event), lines.doLayout(event));
+      }
+    };
+  }
+
+  private static Encoder<ILoggingEvent> encoder(
+      LoggerContext context, Layout<ILoggingEvent> layout) {
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(context);
     encoder.setLayout(layout);

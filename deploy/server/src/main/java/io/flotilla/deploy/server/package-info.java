@@ -8,5 +8,8 @@
  * <p>{@code Monitoring} connects {@code deploy.monitor} to the log files and ports. A new metric
  * needs a line in the resource {@code metrics.txt}. {@code StopService} answers {@code ctl
  * may-stop} and {@code ctl drain}.
+ *
+ * <p>systemd learns of readiness from {@code ServiceNotifier}, of a line's priority from {@code
+ * Journal}, and from the exit code whether to start again, which {@code StartFaults} decides.
  */
 package io.flotilla.deploy.server;
