@@ -92,15 +92,6 @@
                   </mapper>
                 </data>
                 <data>
-                  <type>directory</type>
-                  <src>${project.basedir}/conf</src>
-                  <conffile>true</conffile>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/etc/flotilla</prefix>
-                  </mapper>
-                </data>
-                <data>
                   <type>file</type>
                   <src>${project.basedir}/needrestart/flotilla.conf</src>
                   <dst>/etc/needrestart/conf.d/flotilla.conf</dst>
