@@ -10,6 +10,8 @@ umask 022
 work=$1
 target=$PWD/deploy/target
 version=$(<"$target/../server/target/classes/version")
+deb=${CHECK_DEB:-$target/flotilla_${version}_all.deb}
+tarball=${CHECK_TARBALL:-$target/flotilla-$version.tar.gz}
 mount -t tmpfs -o mode=755 work "$work"
 ip link set lo up
 
@@ -20,6 +22,12 @@ fail() {
 }
 trap '((BASH_SUBSHELL)) || fail "line $LINENO: $BASH_COMMAND"' ERR
 trap 'exit 130' INT TERM
+
+# Ends a check that this machine cannot run. `check` knows the status.
+cannot_run() {
+  echo "check: ${0##*/} CANNOT RUN ON THIS MACHINE, because $*" | tee -a "$target/not-checked" >&2
+  exit 77
+}
 
 # Usage: expect TEXT COMMAND...
 expect() {
@@ -65,26 +73,6 @@ mount_system() {
   for device in null random urandom; do
     cp -a "/dev/$device" "$1/dev"
   done
-}
-
-# Makes a root directory from this machine's, whose writes all go to memory.
-overlay_root() {
-  mkdir "$1"{,.upper,.overlay}
-  mount -t overlay -o "lowerdir=/,upperdir=$1.upper,workdir=$1.overlay" root "$1"
-  mount_system "$1"
-  # Hide this machine's systemd from the package's scripts.
-  mount -t tmpfs run "$1/run"
-}
-
-# Usage: exec_unit ROOT UNIT [PREFIX...]
-# Replaces this shell by a unit's command, with the unit's user and environment files.
-# As in systemd, ${NAME} stays one word.
-exec_unit() {
-  local script user id=${2//[!0-9]/} file=$1/usr/lib/systemd/system/${2/@*./@.}
-  [[ -e $file ]] || file=$1/etc/systemd/system/${file##*/}
-  script=$(sed -n 's/%i/'"$id"'/g; s/\${[A-Z_]*}/"&"/g; s/\$\$/$/g; s|^EnvironmentFile=/|. /|p; s/^ExecStart=/exec /p' "$file")
-  user=$(sed -n 's/^User=//p' "$file")
-  exec "${@:3}" chroot --userspec="$user" "$1" env -i PATH=/usr/bin:/bin sh -aec "$script" >>"$1-$2.log" 2>&1
 }
 
 # Unpacks the image into $work/image/rootfs, which verifies its digests, and reads its settings.
