@@ -12,6 +12,8 @@ final class DiskCalls {
   private final RandomGenerator random;
   private final Map<IoKind, Integer> failAfter = new EnumMap<>(IoKind.class);
   private DiskTiming timing = DiskTiming.SSD;
+  private DiskOutage outage = DiskOutage.NONE;
+  private boolean hasFailedRead;
   private long slowFactor = 1;
   private long mutations;
   private long crashAtMutation = Long.MAX_VALUE;
@@ -36,6 +38,15 @@ final class DiskCalls {
     failAfter.put(kind, n);
   }
 
+  void outage(DiskOutage changed) {
+    outage = changed;
+  }
+
+  /** Whether a read has ever met an I/O error. */
+  boolean hasFailedRead() {
+    return hasFailedRead;
+  }
+
   long mutations() {
     return mutations;
   }
@@ -57,7 +68,42 @@ final class DiskCalls {
     }
   }
 
-  /** Every call starts here: dies, fails or takes its time. */
+  /** Every call starts here, and fails if an outage covers it. */
+  void admit(DiskCall call, String path) throws DiskException {
+    alive();
+    if (!outage.covers(call, path) || simulation.isIdle()) {
+      return;
+    }
+    if (random.nextDouble() < outage.share()) {
+      simulation.meter().count(DiskOutage.counter(call), 1);
+      simulation.meter().count(DiskOutage.counter(outage.cause()), 1);
+      simulation.note(node, "disk call fails", call.label().hashCode());
+      refuse(call, node.name() + ": " + call.label() + " " + path + ": " + outage.cause().text);
+    }
+  }
+
+  private void refuse(DiskCall call, String message) throws DiskException {
+    switch (outage.cause()) {
+      case DEFECT -> throw new SimDefect(message);
+      case NO_BUFFER -> {
+        OutOfMemoryError error = new OutOfMemoryError(message);
+        error.initCause(new SimDefect(message));
+        throw error;
+      }
+      case IO_ERROR -> {
+        // These go on to fail as single I/O errors do, with the effects that those have.
+        switch (call) {
+          case READ -> fail(IoKind.READ, 1);
+          case WRITE -> fail(IoKind.WRITE, 1);
+          case SYNC -> fail(IoKind.SYNC, 1);
+          default -> throw new DiskException.Broken(message);
+        }
+      }
+      default -> throw new DiskException.Broken(message);
+    }
+  }
+
+  /** A call that reaches the device: dies, fails or takes its time. */
   void begin(IoKind kind, long digest, long bytes) throws DiskException {
     if (isDoomed(kind)) {
       die();
@@ -65,6 +111,7 @@ final class DiskCalls {
     spend(kind, bytes);
     note(kind, digest);
     if (isFailing(kind)) {
+      hasFailedRead |= kind == IoKind.READ;
       throw injected(kind);
     }
   }

@@ -23,18 +23,21 @@ public final class SimDisk implements Disk {
   private final SimNode node;
   private final RandomGenerator random;
   private final DiskCalls calls;
+  private final SimMappings mappings;
   private final SimNames names = new SimNames();
   private final Map<String, ProcessRun> locks = new TreeMap<>();
   private long capacity = 1L << 40;
   private long used;
   private long written;
   private boolean isCopyOnWrite;
+  private boolean hasFlipped;
 
   SimDisk(Simulation simulation, SimNode node) {
     this.simulation = simulation;
     this.node = node;
     this.random = simulation.random(node.name() + "/disk");
     this.calls = new DiskCalls(simulation, node, random);
+    this.mappings = new SimMappings(simulation);
   }
 
   // --- the seam ---
@@ -42,6 +45,7 @@ public final class SimDisk implements Disk {
   @Override
   public DiskFile create(String path) throws DiskException {
     String name = plain(path);
+    calls.admit(DiskCall.CREATE, name);
     calls.begin(IoKind.NAME, name.hashCode(), 0);
     requireNew(name);
     if (writableBytes(0) == 0) {
@@ -55,14 +59,14 @@ public final class SimDisk implements Disk {
   @Override
   public DiskFile open(String path) throws DiskException {
     String name = plain(path);
-    calls.alive();
+    calls.admit(DiskCall.OPEN, name);
     return new SimFile(this, node.life(), file(name), name);
   }
 
   @Override
   public boolean exists(String path) throws DiskException {
-    calls.alive();
     String name = plain(path);
+    calls.admit(DiskCall.EXISTS, name);
     return name.equals(SimNames.ROOT) || names.find(name).isPresent();
   }
 
@@ -74,6 +78,7 @@ public final class SimDisk implements Disk {
       return;
     }
     createDirectories(SimNames.parent(name));
+    calls.admit(DiskCall.CREATE, name);
     calls.begin(IoKind.NAME, name.hashCode(), 0);
     requireNew(name);
     names.add(name, new SimInode(true));
@@ -81,13 +86,14 @@ public final class SimDisk implements Disk {
 
   @Override
   public List<String> list(String directory) throws DiskException {
-    calls.alive();
+    calls.admit(DiskCall.LIST, directory);
     return names.list(plain(directory));
   }
 
   @Override
   public void link(String existing, String path) throws DiskException {
     String name = plain(path);
+    calls.admit(DiskCall.CREATE, name);
     calls.begin(IoKind.NAME, name.hashCode(), 0);
     SimInode inode = file(plain(existing));
     requireNew(name);
@@ -97,7 +103,7 @@ public final class SimDisk implements Disk {
 
   @Override
   public boolean isLinked(String path) throws DiskException {
-    calls.alive();
+    calls.admit(DiskCall.EXISTS, path);
     return file(plain(path)).links > 1;
   }
 
@@ -105,6 +111,7 @@ public final class SimDisk implements Disk {
   public void rename(String from, String to) throws DiskException {
     String source = plain(from);
     String target = plain(to);
+    calls.admit(DiskCall.RENAME, target);
     calls.begin(IoKind.NAME, target.hashCode(), 0);
     SimInode inode = file(source);
     if (!names.isDirectory(SimNames.parent(target)) || names.isDirectory(target)) {
@@ -119,6 +126,7 @@ public final class SimDisk implements Disk {
   @Override
   public void delete(String path) throws DiskException {
     String name = plain(path);
+    calls.admit(DiskCall.DELETE, name);
     calls.begin(IoKind.NAME, name.hashCode(), 0);
     if (names.isDirectory(name) && !names.list(name).isEmpty()) {
       throw broken("directory not empty: " + path);
@@ -133,6 +141,7 @@ public final class SimDisk implements Disk {
   @Override
   public void dirSync(String directory) throws DiskException {
     String name = plain(directory);
+    calls.admit(DiskCall.DIR_SYNC, name);
     calls.begin(IoKind.DIR_SYNC, name.hashCode(), 0);
     if (!names.isDirectory(name)) {
       throw broken("no directory: " + directory);
@@ -142,14 +151,14 @@ public final class SimDisk implements Disk {
 
   @Override
   public long freeSpace() throws DiskException {
-    calls.alive();
+    calls.admit(DiskCall.FREE_SPACE, SimNames.ROOT);
     return Math.max(0, capacity - used);
   }
 
   @Override
   public Lock lock(String path) throws DiskException {
-    calls.alive();
     String name = plain(path);
+    calls.admit(DiskCall.LOCK, name);
     if (locks.containsKey(name)) {
       throw broken("locked by another process: " + path);
     }
@@ -212,6 +221,17 @@ public final class SimDisk implements Disk {
     calls.fail(kind, n);
   }
 
+  /** Lets calls fail until the next outage, such as {@link DiskOutage#NONE}, replaces this one. */
+  public void outage(DiskOutage outage) {
+    calls.outage(outage);
+    mappings.outage(outage);
+  }
+
+  /** Whether a bit has ever flipped, or a read has ever met an I/O error. */
+  public boolean hasShownDamage() {
+    return hasFlipped || calls.hasFailedRead();
+  }
+
   /** The number of mutating calls, across restarts. */
   public long mutations() {
     return calls.mutations();
@@ -237,6 +257,7 @@ public final class SimDisk implements Disk {
     Check.that(bit >= 0 && bit < inode.size() * 8, "no such bit");
     simulation.note(node, "bit flip", bit);
     simulation.meter().count("flotilla_sim_bit_flips_total", 1);
+    hasFlipped = true;
     inode.flip(bit);
   }
 
@@ -305,6 +326,10 @@ public final class SimDisk implements Disk {
     return calls;
   }
 
+  SimMappings mappings() {
+    return mappings;
+  }
+
   DiskException.Broken broken(String message) {
     return new DiskException.Broken(node.name() + ": " + message);
   }
@@ -339,6 +364,7 @@ public final class SimDisk implements Disk {
   /** Releases the locks of the dead process. A power loss also drops the page cache. */
   void died(boolean powerLoss) {
     locks.clear();
+    mappings.clear();
     if (powerLoss) {
       // Keeping all, none or some of the unsynced data exercises different code.
       double keep = random.nextInt(4) * 0.5 - 0.25;

@@ -22,13 +22,13 @@ final class SimFile implements DiskFile {
 
   @Override
   public long size() throws DiskException {
-    usable();
+    admit(DiskCall.SIZE);
     return inode.size();
   }
 
   @Override
   public void preallocate(long length) throws DiskException {
-    usable();
+    admit(DiskCall.RESIZE);
     disk.calls().begin(IoKind.LENGTH, length, 0);
     if (length <= inode.size()) {
       return;
@@ -42,7 +42,7 @@ final class SimFile implements DiskFile {
 
   @Override
   public void write(long position, ByteBuffer source) throws DiskException {
-    usable();
+    admit(DiskCall.WRITE);
     if (disk.calls().isDoomed(IoKind.WRITE)) {
       writePrefix(position, source);
       disk.calls().die();
@@ -71,14 +71,14 @@ final class SimFile implements DiskFile {
 
   @Override
   public int read(long position, ByteBuffer target) throws DiskException {
-    usable();
+    admit(DiskCall.READ);
     disk.calls().begin(IoKind.READ, position, target.remaining());
     return inode.read(position, target);
   }
 
   @Override
   public void truncate(long length) throws DiskException {
-    usable();
+    admit(DiskCall.RESIZE);
     disk.calls().begin(IoKind.LENGTH, length, 0);
     if (length < inode.size()) {
       disk.resize(inode, length);
@@ -88,7 +88,7 @@ final class SimFile implements DiskFile {
 
   @Override
   public void datasync() throws DiskException {
-    usable();
+    admit(DiskCall.SYNC);
     if (disk.calls().isDoomed(IoKind.SYNC)) {
       disk.calls().die();
     }
@@ -103,9 +103,9 @@ final class SimFile implements DiskFile {
 
   @Override
   public ByteBuffer map() throws DiskException {
-    usable();
+    admit(DiskCall.MAP);
     disk.calls().begin(IoKind.READ, inode.size(), 0);
-    return inode.snapshot();
+    return disk.mappings().add(name, inode.snapshot());
   }
 
   @Override
@@ -113,13 +113,14 @@ final class SimFile implements DiskFile {
     closed = true;
   }
 
-  private void usable() throws DiskException {
+  private void admit(DiskCall call) throws DiskException {
     if (!life.isAlive()) {
       throw new SimCrash(life.name);
     }
     if (closed) {
       throw disk.broken("closed: " + name);
     }
+    disk.calls().admit(call, name);
   }
 
   /** A call cut short: within the file's length any prefix is written, beyond it nothing. */

@@ -19,12 +19,15 @@
  * ├ Event                              an action at one instant
  * ├ FaultPlan                          rates of random faults
  * ├ Trace, SimulationFailure           hash and last events; a failure with its seed
+ * ├ SimDefect                          an injected exception that no caller expects
  * ├ SimNode                            a machine with one process
  * │ ├ SimCallerMemory                  what its services hold for callers
  * │ ├ ProcessRun, SimCrash             one run of the process; its death within a task
  * │ ├ SimClock, SimEventLoop           its clock and loops
  * │ └ SimDisk, DiskImage               its disk; a copy of all files
  * │   ├ SimNames, SimFile, SimInode    names, open files, synced and unsynced bytes
+ * │   ├ SimMappings                    mapped files, whose reads can fail
+ * │   ├ DiskOutage, DiskCall           calls that keep failing, and why
  * │   └ DiskCalls, DiskTiming, IoKind  duration and failures of disk calls
  * └ SimNetwork                         delays, drops, doubles and reorders
  *   ├ SimLinks, NetworkTiming          partitions and delays

@@ -28,6 +28,7 @@ import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.sim.DiskImage;
+import io.flotilla.sim.DiskOutage;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
@@ -43,10 +44,10 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One server of a simulated cluster: the components of a server process over simulated seams. */
 public final class ClusterNode {
-  private static final String IO_ERROR = "input/output error";
   private static final String NO_SPACE = "no space";
   private static final String OLDER_COPY = "older copy";
 
@@ -58,6 +59,7 @@ public final class ClusterNode {
   private final String site;
   private final SimCluster.Tap tap;
   private final FramedBatches frames;
+  private final FailingNetwork network = new FailingNetwork();
   private Optional<RunningNode> running = Optional.empty();
   private boolean isStarted;
   private boolean isLatched;
@@ -122,6 +124,10 @@ public final class ClusterNode {
 
   public SimNode process() {
     return process;
+  }
+
+  public FailingNetwork network() {
+    return network;
   }
 
   /** Whether it runs and has recovered. */
@@ -357,9 +363,10 @@ public final class ClusterNode {
     featureLevel = nodeConfig.featureLevel();
     RunningNode.Wrappers wrappers =
         new RunningNode.Wrappers(
-            (rpc, loop) -> rpcWrapper.apply(frames.client(rpc, loop, process), loop),
+            (rpc, loop) ->
+                rpcWrapper.apply(frames.client(network.around(rpc, loop), loop, process), loop),
             this::clientPort,
-            wire -> new TappedWire(wire, item -> tap.sent(this, item)));
+            wire -> new TappedWire(network.around(wire), item -> tap.sent(this, item)));
     Seams seams = RunningNode.seams(simulation, process, listening, wrappers, simulation.meter());
     logins = usersConfig.map(limits -> NodeLogins.start(simulation, seams, limits));
     ControllerRole controller =
@@ -393,11 +400,10 @@ public final class ClusterNode {
             new DataCommands.Options(
                 ordersPipelines, /* mayFlushAll= */ true, new ScriptLanes(this::openScriptLane)),
             "simulated");
-    SimNetwork network = simulation.network();
+    SimNetwork ports = simulation.network();
     RandomGenerator random = process.random("redis");
-    SimByteStream.listen(network.server(process, single), seams.loop(), random, role::acceptSingle);
-    SimByteStream.listen(
-        network.server(process, cluster), seams.loop(), random, role::acceptCluster);
+    SimByteStream.listen(ports.server(process, single), seams.loop(), random, role::acceptSingle);
+    SimByteStream.listen(ports.server(process, cluster), seams.loop(), random, role::acceptCluster);
     return role;
   }
 
@@ -427,9 +433,10 @@ public final class ClusterNode {
 
     @Override
     public void failed(String reason) {
-      // A start may fail on an I/O error, or on a full disk if the node is new or has no ballast.
+      // A start may fail on an injected error, or on a full disk if the node is new or has no
+      // ballast.
       boolean isDiskFault =
-          reason.contains(IO_ERROR)
+          Stream.of(DiskOutage.Cause.values()).anyMatch(cause -> reason.contains(cause.text))
               || ((!hasStartedOnDisk || isOutOfBallast()) && reason.contains(NO_SPACE));
       lines.add(reason);
       Check.that(

@@ -13,6 +13,7 @@
  * TappedWire, MoveTap, InterceptedRpc  observe what a node or a client sends
  * CutRounds                            intercepts the rounds of cuts, and checks their limits
  * RelaySwitch                          turns the detours through a node off
+ * FailingNetwork                       lets what a node sends fail within its process
  * FramedBatches                        runs the batch streams as frames
  * Liveness                             waits until the cluster has recovered
  * </pre>

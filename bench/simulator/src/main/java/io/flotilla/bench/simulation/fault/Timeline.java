@@ -167,7 +167,9 @@ public final class Timeline implements Judge, Truth.Listener {
   }
 
   private void happened(String node, String label, long digest) {
-    if (told.contains(label) || label.startsWith(SimProcess.SAYS)) {
+    if (told.contains(label)
+        || label.startsWith(SimProcess.SAYS)
+        || label.startsWith(FaultKind.CLUSTER_WIDE.label())) {
       line(node, label + (digest == 0 ? "" : " " + digest));
     }
   }

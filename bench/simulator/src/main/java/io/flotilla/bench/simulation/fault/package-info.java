@@ -5,6 +5,8 @@
  * Nemesis                             random faults
  * ├ Swarm, FaultKind, FaultChoice     the kinds that a seed draws, and those that it keeps
  * └ LinkFaults, DiskFaults, BitFlips  broken links, failing disks, flipped bits
+ * ClusterWideFaults                   the same fault on all nodes at once
+ * KeptCheckpoints                     judges that only a damaged disk costs a checkpoint
  * MoveStepTrigger, MoveStep           a fault at a chosen step of a move
  * StarvedMajority                     starves a majority, which must still serve
  * LastingFault                        a dead link or node that is never repaired

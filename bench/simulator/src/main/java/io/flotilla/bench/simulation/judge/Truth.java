@@ -145,7 +145,8 @@ public final class Truth implements Judge {
       return;
     }
     Group group = group(replica.group);
-    if (replica.applied() > group.applied) {
+    // A machine that has stopped at damage may hold half of a command.
+    if (replica.applied() > group.applied && !replica.view.isDamaged()) {
       group.applied = replica.applied();
       take(group, replica.view);
     }

@@ -9,7 +9,9 @@ import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.MoveTap;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.fault.ClusterWideFaults;
 import io.flotilla.bench.simulation.fault.FaultKind;
+import io.flotilla.bench.simulation.fault.KeptCheckpoints;
 import io.flotilla.bench.simulation.fault.LastingFault;
 import io.flotilla.bench.simulation.fault.Nemesis;
 import io.flotilla.bench.simulation.fault.StarvedMajority;
@@ -56,7 +58,7 @@ public final class SeedRun {
 
   /**
    * Of so many seeds, one ends with a {@link StarvedMajority}, one with a {@link LastingFault} and
-   * one with {@link DisksGoBack}.
+   * one with {@link DisksGoBack}. The fourth has {@link ClusterWideFaults} instead of an ending.
    */
   private static final int ENDINGS = 4;
 
@@ -97,6 +99,7 @@ public final class SeedRun {
   private final Workload workload;
   private final Run run;
   private final Nemesis nemesis;
+  private final ClusterWideFaults clusterWide;
   private final Mover mover;
   private final Exclusions exclusions;
 
@@ -115,6 +118,7 @@ public final class SeedRun {
     this.coverage = new Coverage(truth, simulation.meter());
     Judges.of(truth, coverage::answeredAcrossAMove).forEach(watch::add);
     watch.add(coverage);
+    watch.add(new KeptCheckpoints(cluster));
     Keys keys = new Keys(COLD_KEYS_PER_STYLE);
     this.workload = workload(keys);
     this.run = new Run(cluster, watch, truth, workload.recorder(), activities.keySet(), exclusions);
@@ -126,6 +130,7 @@ public final class SeedRun {
             shard -> workload.chase(keys.ofShard(shard, cluster.config().shards())),
             reads::freezing));
     this.nemesis = new Nemesis(cluster, exclusions);
+    this.clusterWide = new ClusterWideFaults(cluster);
     this.mover = new Mover(cluster, truth, workload.recorder());
     simulation.afterEveryEvent(workload.recorder()::check);
     lines.ifPresent(this::tell);
@@ -235,6 +240,9 @@ public final class SeedRun {
     run.load.start(window);
     activities.values().forEach(activity -> activity.start(run, window));
     nemesis.start(window);
+    if (simulation.seed() % ENDINGS == 3 && exclusions.has(FaultKind.CLUSTER_WIDE)) {
+      clusterWide.start(window);
+    }
     if (exclusions.has(FaultKind.MOVES)) {
       mover.start();
     }
@@ -279,6 +287,7 @@ public final class SeedRun {
   private Map<String, Long> reached() {
     Map<String, Long> reached = new TreeMap<>(run.reached());
     coverage.counts().forEach((place, count) -> reached.put(place.label(), count));
+    reached.putAll(clusterWide.reached());
     for (LastingFault.Kind kind : LastingFault.Kind.values()) {
       reached.putIfAbsent(kind.label(), 0L);
     }
@@ -325,6 +334,7 @@ public final class SeedRun {
           each.replace('_', ' '), simulation.meter().counted("flotilla_sim_" + each + "_total"));
     }
     nemesis.counts().forEach((kind, count) -> faults.put(kind.label(), count));
+    faults.put(FaultKind.CLUSTER_WIDE.label(), clusterWide.faults());
     faults.put(FaultKind.MOVES.label(), mover.changes());
     return faults;
   }

@@ -49,7 +49,7 @@ final class SeedsTest {
         .containsKeys(Stream.of(Feature.values()).map(Feature::seedsLabel).toArray(String[]::new))
         .allSatisfy((place, count) -> assertThat(count).as(place).isPositive());
     for (FaultKind kind : FaultKind.values()) {
-      if (kind.isStruck()) {
+      if (kind.isStruck() || kind == FaultKind.CLUSTER_WIDE) {
         assertThat(runner.faults())
             .hasEntrySatisfying(kind.label(), n -> assertThat(n).isPositive());
       }
