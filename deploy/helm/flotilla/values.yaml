@@ -53,6 +53,7 @@ backups:
   target: "" # s3://BUCKET/PATH. The default is TARGET in the Secret flotilla-bucket.
   schedule: "17 */6 * * *"
   keep: 28 # With four backups a day, these are those of a week.
+  keepFor: 7d # Younger backups stay too, however many there are.
   archive: true # Keeps every change, so that a restore can go to any time.
   serviceAccountAnnotations: {} # Binds the account flotilla-backup to a role of your cloud.
 

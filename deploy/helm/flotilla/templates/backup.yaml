@@ -13,6 +13,6 @@ spec:
       # A job that hangs would block all later ones. Other backups give it up after a day too.
       activeDeadlineSeconds: 82800
       template:
-        {{- $arguments := printf "ctl, backup, --into, $(TARGET), --keep, \"%d\"" (int .Values.backups.keep) }}
+        {{- $arguments := printf "ctl, backup, --into, $(TARGET), --keep, \"%d\", --keep-for, %s" (int .Values.backups.keep) (.Values.backups.keepFor | default "7d") }}
         {{- include "flotilla.copier" (list . "backup" $arguments) | nindent 8 }}
 {{- end }}

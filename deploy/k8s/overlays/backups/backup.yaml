@@ -31,7 +31,7 @@ spec:
           containers:
             - name: backup
               image: flotilla:0.6.0-SNAPSHOT
-              args: [ctl, backup, --into, $(TARGET), --keep, "28", --compress, --encryption-key, /secrets/encryption.key, --timeout, 120s]
+              args: [ctl, backup, --into, $(TARGET), --keep, "28", --keep-for, 7d, --compress, --encryption-key, /secrets/encryption.key, --timeout, 120s]
               envFrom:
                 - secretRef: {name: flotilla-bucket}
               env:
