@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.IncrementRequest;
@@ -13,9 +14,13 @@ import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.TouchRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Builds and checks the requests for lifetimes and leases. Servers use the same checks. Pure. */
 public final class ExpiryRequests {
+  /** How the tag of a tuple is stored. */
+  private static final Pattern TUPLE_TAG = Pattern.compile("\\{0[1-4][0-9a-f]{4,}}");
+
   private ExpiryRequests() {}
 
   static Operation.Builder put(ByteString key, ByteString value, PutOptions options) {
@@ -89,12 +94,29 @@ public final class ExpiryRequests {
       case LEASE ->
           isBeside(key, expiry.getLease().getKey())
               ? idProblem(expiry.getLease().getId())
-              : Optional.of("the key and the key of its lease need the same {tag}");
+              : Optional.of(otherTags(key, expiry.getLease().getKey()));
       case NEVER, KEEP, WHEN_NOT_SET ->
           expiry.getNever() || expiry.getKeep()
               ? Optional.empty()
               : Optional.of("'expiry' needs ttl_ms, at_ms, lease, 'never: true' or 'keep: true'");
     };
+  }
+
+  private static String otherTags(ByteString key, ByteString leaseKey) {
+    String own = tagOf(key);
+    String ofLease = tagOf(leaseKey);
+    boolean isOneOfTuple = TUPLE_TAG.matcher(own).matches() != TUPLE_TAG.matcher(ofLease).matches();
+    return "the key and the key of its lease need the same {tag}, but the key has "
+        + own
+        + " and the lease has "
+        + ofLease
+        + (isOneOfTuple ? "; Tuple.tag encodes its value, and Tuple.plainTag(\"a\") is {a}" : "");
+  }
+
+  private static String tagOf(ByteString key) {
+    return KeySlot.tag(key.substring(0, Math.min(key.size(), KeyLimits.KEY_BYTES_MAX)))
+        .map(tag -> Printable.of(tag.toStringUtf8()))
+        .orElse("none");
   }
 
   /** Compares slots, so that a program works with any number of shards. */

@@ -11,6 +11,10 @@ import java.util.OptionalInt;
  * Selects the keys of a scan or a count. Immutable. The prefix and both bounds apply together. The
  * keys of locks are left out, unless the prefix reaches into them.
  *
+ * <p>A bound is a whole key, so it starts with the prefix. A call with another bound fails with
+ * INVALID_ARGUMENT, except that a scan or count takes a {@link #to} above the prefix with a
+ * warning.
+ *
  * <pre>{@code store.scan(Range.prefix("score/").reverse().first(10))}</pre>
  *
  * @param request the same selection as a message
@@ -107,7 +111,10 @@ public record Range(ScanRequest request) {
     return rowsMax().isPresent() ? this : with(request.toBuilder().setLimitBytes(bytes));
   }
 
-  /** Continues after {@link ScanPage#next} of the previous page. */
+  /**
+   * Continues after {@link ScanPage#next} of the previous page. That is a whole key, so a store
+   * with a prefix needs {@code BlockingStore.page} instead.
+   */
   public Range after(ByteString token) {
     return with(request.toBuilder().setAfter(token));
   }

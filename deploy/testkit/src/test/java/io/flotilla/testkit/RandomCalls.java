@@ -174,11 +174,16 @@ final class RandomCalls {
                 failure == null ? result.succeeded() + " " + rows(result.rows()) : text(failure));
   }
 
+  private Range emptyFrom(ByteString key) {
+    Range tag = Range.prefix(prefix + "{a}");
+    return key.startsWith(tag.request().getPrefix()) ? tag.from(key) : tag;
+  }
+
   private Compare compare() {
     ByteString key = pick(keys);
     return switch (random.nextInt(5)) {
       case 0 -> Transaction.present(key);
-      case 3 -> Transaction.empty(Range.prefix(prefix + "{a}").from(key));
+      case 3 -> Transaction.empty(emptyFrom(key));
       case 1 -> Transaction.absent(key);
       case 2 -> Transaction.value(key, value());
       default -> Transaction.version(key, version(key));

@@ -10,6 +10,7 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
@@ -223,7 +224,30 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
    */
   @Override
   public Stream<Row<K, V>> scan(Range range) {
-    return Pages.stream(layout, range, page -> waits.read(() -> store.scan(page)));
+    return Pages.stream(layout, range, this::read);
+  }
+
+  /**
+   * The first page of {@code range}. It has up to {@code rows} rows, which is 1 to 10,000, and ends
+   * earlier at 1 MiB.
+   */
+  public Page<K, V> page(Range range, int rows) {
+    return Pages.page(layout, range, rows, Optional.empty(), this::read);
+  }
+
+  /**
+   * The page that follows the one whose {@link Page#next} was {@code cursor}, in any process.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT if the cursor is damaged, or is from a page with
+   *     another prefix, bound or direction
+   */
+  public Page<K, V> page(Range range, int rows, String cursor) {
+    return Pages.page(layout, range, rows, Optional.of(cursor), this::read);
+  }
+
+  /** Begins a range whose prefix and bounds are keys of this store. */
+  public Bounds<K> bounds() {
+    return new Bounds<>(layout, Range.all());
   }
 
   /** Counts the keys of {@code range}. */
@@ -361,6 +385,10 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
       throw new FlotillaException(
           Code.INVALID_ARGUMENT, "the " + what + " belongs to another client; nothing was changed");
     }
+  }
+
+  private ScanPage read(Range page) {
+    return waits.read(() -> store.scan(page));
   }
 
   private Coordination coordination() {

@@ -3,6 +3,7 @@ package io.flotilla.client.blocking;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
 import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
 import java.util.Optional;
@@ -50,7 +51,17 @@ public final class BlockingView<K, V> implements AutoCloseable {
 
   /** The rows of {@code range}, as {@link BlockingStore#scan} streams them. */
   public Stream<Row<K, V>> scan(Range range) {
-    return Pages.stream(layout, range, page -> waits.read(() -> view.scan(page)));
+    return Pages.stream(layout, range, this::read);
+  }
+
+  /** The first page of {@code range}, as in {@link BlockingStore#page(Range, int)}. */
+  public Page<K, V> page(Range range, int rows) {
+    return Pages.page(layout, range, rows, Optional.empty(), this::read);
+  }
+
+  /** The page after {@code cursor}. A cursor holds no moment, so the store can continue it too. */
+  public Page<K, V> page(Range range, int rows, String cursor) {
+    return Pages.page(layout, range, rows, Optional.of(cursor), this::read);
   }
 
   /** Counts the keys of {@code range}. */
@@ -65,5 +76,9 @@ public final class BlockingView<K, V> implements AutoCloseable {
     if (!waits.isOnLoop().getAsBoolean()) {
       released.join();
     }
+  }
+
+  private ScanPage read(Range page) {
+    return waits.read(() -> view.scan(page));
   }
 }

@@ -2,6 +2,8 @@ package io.flotilla.client.blocking;
 
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
+import io.flotilla.client.request.Requests;
+import io.flotilla.v1.ScanRequest;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
@@ -29,6 +31,25 @@ final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
   static <K, V> Stream<Row<K, V>> stream(
       Layout<K, V> layout, Range range, Function<Range, ScanPage> read) {
     return StreamSupport.stream(new Pages<>(layout, range, read), false);
+  }
+
+  /** Reads one page, from the start of the range or from a cursor. */
+  static <K, V> Page<K, V> page(
+      Layout<K, V> layout,
+      Range range,
+      int rows,
+      Optional<String> cursor,
+      Function<Range, ScanPage> read) {
+    if (range.rowsMax().isPresent()) {
+      throw Requests.invalid("a page has its own number of rows, so its range cannot have first()");
+    }
+    Range whole = layout.range(range).pageSize(rows);
+    ScanRequest scan = whole.request();
+    ScanPage page =
+        read.apply(cursor.map(text -> whole.after(PageCursor.read(scan, text))).orElse(whole));
+    return new Page<>(
+        page.rows().stream().map(row -> new Row<>(layout, row.key(), row.value())).toList(),
+        page.next().map(key -> PageCursor.write(scan, key)));
   }
 
   @Override

@@ -9,13 +9,13 @@ import java.util.UUID;
 /**
  * A key of several parts. Tuples sort part by part: numbers by their value, text by its UTF-8
  * bytes, bytes without a sign, and UUIDs as their text does. Parts of different types sort in the
- * order text, numbers, bytes, UUIDs, tags. Immutable.
+ * order text, numbers, bytes, UUIDs, plain tags, tags. Immutable.
  *
  * <pre>{@code scores.scan(Range.prefix(Tuple.of("chess").bytes()).reverse().first(10))}</pre>
  *
  * @param parts each a {@code String}, {@code Long}, {@code ByteString} or {@code UUID}, and the
- *     first may be a {@link #tag}. An {@code Integer} becomes a {@code Long}, and a {@code byte[]}
- *     a {@code ByteString}.
+ *     first may be a {@link #tag} or a {@link #plainTag}. An {@code Integer} becomes a {@code
+ *     Long}, and a {@code byte[]} a {@code ByteString}.
  */
 public record Tuple(List<Object> parts) {
   /**
@@ -30,11 +30,25 @@ public record Tuple(List<Object> parts) {
     }
   }
 
+  /**
+   * A part that is stored as <code>{text}</code>.
+   *
+   * @param text what is between the braces
+   */
+  public record PlainTag(String text) {
+    /** Throws INVALID_ARGUMENT if the text is empty or has a closing brace. */
+    public PlainTag {
+      if (text.isEmpty() || text.contains("}")) {
+        throw Requests.invalid("a plain tag is not empty, and has no '}'");
+      }
+    }
+  }
+
   /** Throws INVALID_ARGUMENT for a part of another type, or a tag that is not the first part. */
   public Tuple {
-    parts = parts.stream().map(part -> part instanceof Tag ? part : normal(part)).toList();
+    parts = parts.stream().map(part -> isTag(part) ? part : normal(part)).toList();
     // The bytes of an earlier part could contain a brace, which would then begin the tag.
-    if (parts.stream().skip(1).anyMatch(Tag.class::isInstance)) {
+    if (parts.stream().skip(1).anyMatch(Tuple::isTag)) {
       throw Requests.invalid("only the first part of a tuple can be a tag");
     }
   }
@@ -46,10 +60,19 @@ public record Tuple(List<Object> parts) {
 
   /**
    * A first part that puts all tuples that begin with it into one shard, so that a transaction can
-   * scan them and a lease can hold them. Tags sort as their values do.
+   * scan them and a lease can hold them. Tags sort as their values do. The value is encoded, so
+   * {@code tag("acme")} is not the tag <code>{acme}</code>; {@link #plainTag} is.
    */
   public static Tag tag(Object value) {
     return new Tag(value);
+  }
+
+  /**
+   * Like {@link #tag}, but it is the same tag as <code>{text}</code> in a key of text. Such keys
+   * and tuples are in one shard, and can share a lease.
+   */
+  public static PlainTag plainTag(String text) {
+    return new PlainTag(text);
   }
 
   /** The part at {@code index}, which must be text or a tag of text. */
@@ -77,8 +100,23 @@ public record Tuple(List<Object> parts) {
     return TupleEncoding.write(parts);
   }
 
+  /** Whether the last part is text or bytes. */
+  boolean endsWithText() {
+    return !parts.isEmpty()
+        && (parts.get(parts.size() - 1) instanceof String
+            || parts.get(parts.size() - 1) instanceof ByteString);
+  }
+
   private Object value(int index) {
-    return parts.get(index) instanceof Tag tag ? tag.value() : parts.get(index);
+    Object part = parts.get(index);
+    if (part instanceof PlainTag plain) {
+      return plain.text();
+    }
+    return part instanceof Tag tag ? tag.value() : part;
+  }
+
+  private static boolean isTag(Object part) {
+    return part instanceof Tag || part instanceof PlainTag;
   }
 
   private static Object normal(Object part) {

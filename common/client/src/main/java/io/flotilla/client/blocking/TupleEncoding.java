@@ -9,12 +9,20 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 
-/** The bytes of a {@link Tuple}. Applications have stored them, so they never change. Pure. */
+/**
+ * The bytes of a {@link Tuple}; see docs/formats/keys.md. Applications have stored them, so they
+ * never change. Pure.
+ */
 final class TupleEncoding {
   private static final byte TEXT = 1;
   private static final byte NUMBER = 2;
   private static final byte BINARY = 3;
   private static final byte ID = 4;
+
+  /** This byte comes before the brace, because the text could look like the digits of a tag. */
+  private static final byte PLAIN_TAG = 5;
+
+  private static final int TERMINATOR_BYTES = 2;
 
   /** A tag is the encoding of its value in hexadecimal, which keeps the order and has no brace. */
   private static final byte TAG = '{';
@@ -43,6 +51,9 @@ final class TupleEncoding {
             .chars()
             .forEach(out::write);
         out.write(TAG_END);
+      } else if (part instanceof Tuple.PlainTag tag) {
+        out.write(PLAIN_TAG);
+        out.writeBytes(Utf8.encode("{" + tag.text() + "}").toByteArray());
       } else if (part instanceof ByteString bytes) {
         out.write(BINARY);
         writeEscaped(bytes, out);
@@ -52,6 +63,11 @@ final class TupleEncoding {
       }
     }
     return ByteString.copyFrom(out.toByteArray());
+  }
+
+  /** For a tuple that ends with text or bytes, the prefix of those in which that part goes on. */
+  static ByteString unterminated(ByteString tuple) {
+    return tuple.substring(0, tuple.size() - TERMINATOR_BYTES);
   }
 
   private static void writeLong(long bits, ByteArrayOutputStream out) {
@@ -65,7 +81,7 @@ final class TupleEncoding {
         out.write(ESCAPED);
       }
     }
-    out.writeBytes(new byte[2]);
+    out.writeBytes(new byte[TERMINATOR_BYTES]);
   }
 
   /** Throws if the bytes are not a tuple. */
@@ -84,16 +100,29 @@ final class TupleEncoding {
       case NUMBER -> in.getLong() ^ Long.MIN_VALUE;
       case BINARY -> readEscaped(in);
       case ID -> new UUID(in.getLong(), in.getLong());
+      case PLAIN_TAG -> readPlainTag(in);
       case TAG -> readTag(in);
       default -> throw malformed();
     };
   }
 
-  private static Tuple.Tag readTag(ByteBuffer in) {
-    StringBuilder digits = new StringBuilder();
-    for (byte each = in.get(); each != TAG_END; each = in.get()) {
-      digits.append((char) each);
+  private static Tuple.PlainTag readPlainTag(ByteBuffer in) {
+    if (in.get() != TAG) {
+      throw malformed();
     }
+    return Tuple.plainTag(PairCodec.text(readToTagEnd(in)));
+  }
+
+  private static ByteString readToTagEnd(ByteBuffer in) {
+    ByteString.Output bytes = ByteString.newOutput();
+    for (byte each = in.get(); each != TAG_END; each = in.get()) {
+      bytes.write(each);
+    }
+    return bytes.toByteString();
+  }
+
+  private static Tuple.Tag readTag(ByteBuffer in) {
+    String digits = readToTagEnd(in).toStringUtf8();
     ByteBuffer value = ByteBuffer.wrap(HexFormat.of().parseHex(digits));
     Tuple.Tag tag = Tuple.tag(readPart(value));
     if (value.hasRemaining()) {

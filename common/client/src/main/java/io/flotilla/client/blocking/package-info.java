@@ -22,6 +22,9 @@
  * BlockingStore<String, Long> stock = store.typed("stock/", Codec.TEXT, Codec.LONG);
  * }</pre>
  *
+ * <p>{@link Bounds} makes a range of such keys. A {@link Page} has some of its rows, and a cursor
+ * with which any process can read on.
+ *
  * <h2>Change several keys at once</h2>
  *
  * <p>A transaction is a lambda that reads, decides and writes through a {@link Tx}. It runs on your

@@ -40,11 +40,12 @@ public final class RangeRequests {
   /** The delete of all keys that a scan finds on all its pages. */
   static DeleteRangeRequest delete(Range range) {
     ScanRequest scan = range.request();
-    range.check();
+    Requests.checkScanLimits(scan);
     if (scan.getLimit() != Range.all().request().getLimit() || scan.getLimitBytes() != 0) {
       throw Requests.invalid("a range delete removes the whole range, and takes no limit");
     }
-    if (isOutside(scan.getFrom(), scan.getPrefix()) || isOutside(scan.getTo(), scan.getPrefix())) {
+    if (StrayBounds.isOutside(scan.getFrom(), scan.getPrefix())
+        || StrayBounds.isOutside(scan.getTo(), scan.getPrefix())) {
       throw Requests.invalid(
           "a bound of a range delete is a whole key, and must start with the prefix");
     }
@@ -54,11 +55,6 @@ public final class RangeRequests {
         .setFrom(bounds.getFrom())
         .setTo(bounds.getTo())
         .build();
-  }
-
-  /** Whether a bound lacks the prefix, and so selects all of the prefix's keys or none. */
-  public static boolean isOutside(ByteString bound, ByteString prefix) {
-    return !bound.isEmpty() && !bound.startsWith(prefix);
   }
 
   /** Why a range delete is invalid; empty if it is valid. */
@@ -100,6 +96,7 @@ public final class RangeRequests {
   /** The compare that holds while {@code page} has exactly the rows of its part of the range. */
   public static Compare unchanged(Range range, ScanPage page) {
     ScanRequest scan = range.request();
+    StrayBounds.refuse(scan);
     RangeState.Builder state = bounds(scan).setCount(page.rows().size());
     ByteString prefix = prefixOf(scan);
     page.rows().forEach(row -> state.setNewest(Math.max(state.getNewest(), row.value().version())));

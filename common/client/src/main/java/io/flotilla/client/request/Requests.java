@@ -7,6 +7,7 @@ import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.CompareAndSetRequest;
@@ -18,10 +19,15 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.ScanRequest;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 
-/** Checks arguments against the limits and builds requests, which each attempt completes. Pure. */
+/** Checks arguments against the limits and builds requests, which each attempt completes. */
 public final class Requests {
+
+  private static final StrayBounds STRAY_BOUNDS =
+      new StrayBounds(
+          message -> System.getLogger(Range.class.getName()).log(Level.WARNING, message));
 
   private Requests() {}
 
@@ -118,6 +124,11 @@ public final class Requests {
   }
 
   public static void checkScan(ScanRequest scan) {
+    checkScanLimits(scan);
+    STRAY_BOUNDS.check(scan);
+  }
+
+  static void checkScanLimits(ScanRequest scan) {
     if (scan.getShardsCount() > 0) {
       throw invalid("only a scan in a Batch may list shards");
     }

@@ -3,7 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Range;
-import io.flotilla.client.request.RangeRequests;
+import io.flotilla.client.request.StrayBounds;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
@@ -22,16 +22,18 @@ final class RangeOptions {
   @Option(names = "--to", paramLabel = "B", description = "Only keys below B.")
   private String to = "";
 
-  /** A read destroys nothing, so a bound outside the prefix gets only a warning. */
+  /** A read takes an end above the prefix for the prefix's own end, and warns. */
   Range range(Shell shell) {
     Range range =
         Range.prefix(Arguments.key(prefix)).from(Arguments.key(from)).to(Arguments.key(to));
-    Optional<String> disorder = disorder(range);
-    if (disorder.isPresent()) {
-      throw CommandFailure.usage("%s", disorder.get());
+    boolean endsBeyond = StrayBounds.isBeyond(range.request().getTo(), range.request().getPrefix());
+    Range read = endsBeyond ? range.to(ByteString.EMPTY) : range;
+    Optional<String> problem = disorder(range).or(() -> strayBound(read));
+    if (problem.isPresent()) {
+      throw CommandFailure.usage("%s", problem.get());
     }
     strayBound(range).ifPresent(shell::warn);
-    return range;
+    return read;
   }
 
   /** Gives a hint at why the range has no keys, if there is one. */
@@ -55,7 +57,7 @@ final class RangeOptions {
   }
 
   private static Optional<String> stray(String option, ByteString bound, ByteString prefix) {
-    return !RangeRequests.isOutside(bound, prefix)
+    return !StrayBounds.isOutside(bound, prefix)
         ? Optional.empty()
         : Optional.of(
             option

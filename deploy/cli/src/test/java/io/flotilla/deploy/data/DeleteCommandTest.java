@@ -33,8 +33,13 @@ final class DeleteCommandTest {
       }
 
       node.run("delete", "--prefix", "a/", "--from", "2").refused("--from is outside", "'a/2'");
-      assertThat(node.run("count", "--prefix", "a/", "--from", "2").succeeded().err())
-          .contains("warning: --from is outside");
+      for (String read : List.of("count", "scan")) {
+        node.run(read, "--prefix", "a/", "--from", "2").refused("--from is outside", "'a/2'");
+        node.run(read, "--prefix", "a/", "--to", "2").refused("--to is outside", "'a/2'");
+      }
+      var beyond = node.run("count", "--prefix", "a/", "--to", "z").succeeded();
+      assertThat(beyond.out()).isEqualTo("2\n");
+      assertThat(beyond.err()).contains("warning: --to is outside");
       assertPatternsGetAHint(node);
       assertDryRunsRemoveNothing(node);
       assertThat(node.run("delete", "--prefix", "a/").succeeded().out()).isEqualTo("2\n");
