@@ -105,7 +105,7 @@ final class ClientCore {
     this.scans = new ScanCalls(seams, admission, router, watch, calls, runs);
     this.transactions =
         new TransactionCalls(
-            new TransactionRun.Context(seams, router, watch, sessions, calls),
+            new TransactionRun.Context(seams, router, watch, sessions, calls, watchers),
             admission,
             flushes,
             conflicts,

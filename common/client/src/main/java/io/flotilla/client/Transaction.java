@@ -65,6 +65,22 @@ public record Transaction(TransactRequest request) {
     return new Transaction(request.toBuilder().addAllReads(keys).build());
   }
 
+  /**
+   * Asks for the sum and version that the writes of {@code then} so far give {@code key}. {@link
+   * TransactionResult#written} has them.
+   *
+   * @throws IllegalArgumentException if there is no such write
+   */
+  public Transaction report(ByteString key) {
+    for (int i = request.getThenCount() - 1; i >= 0; i--) {
+      if (request.getThen(i).getKey().equals(key)) {
+        Write.Builder last = request.getThen(i).toBuilder().setReport(true);
+        return new Transaction(request.toBuilder().setThen(i, last).build());
+      }
+    }
+    throw new IllegalArgumentException("only a key that 'then' writes can be reported");
+  }
+
   /** Holds if {@code key} has this version; 0 means that it is absent. */
   public static Compare version(ByteString key, long version) {
     return Compare.newBuilder().setKey(key).setVersion(version).build();
@@ -128,6 +144,17 @@ public record Transaction(TransactRequest request) {
    */
   public static Write increment(ByteString key, long delta) {
     return Write.newBuilder().setKey(key).setIncrement(delta).build();
+  }
+
+  /**
+   * An increment for {@code then} whose bounds are a condition: if the sum is outside them, the
+   * transaction takes {@code otherwise}. Only increments of the key may come before it.
+   */
+  public static Write increment(ByteString key, long delta, SumBounds bounds) {
+    return increment(key, delta).toBuilder()
+        .setMinSum(bounds.min())
+        .setMaxSum(bounds.max())
+        .build();
   }
 
   /** Removes {@code key} if it exists. */

@@ -3,6 +3,7 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.request.RangeRequests;
+import io.flotilla.client.request.WriteOptions;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.RangeState;
@@ -32,6 +33,9 @@ public final class TransactionLimits {
 
   /** The keys in all ranges that a transaction compares. */
   public static final int RANGE_KEYS_MAX = KeyLimits.SCAN_ROWS_MAX;
+
+  /** The keys whose sum and version a transaction may ask for. */
+  public static final int REPORTS_MAX = 128;
 
   /** The longest time for which an undecided transaction may ask to keep a lock. */
   public static final int HOLD_MILLIS_MAX = 8_000;
@@ -83,7 +87,7 @@ public final class TransactionLimits {
         problem = problem.or(() -> writeProblem(write));
       }
     }
-    return problem.or(Size.of(request)::problem);
+    return problem.or(() -> WriteOptions.problemOf(request)).or(Size.of(request)::problem);
   }
 
   /** Whether {@code request} has so many keys that it needs feature level 5. */
@@ -147,6 +151,9 @@ public final class TransactionLimits {
         for (Write write : branch) {
           keys += write.getKey().size() + write.getExpiry().getLease().getKey().size();
           written += write.getPut().size() + write.getAppend().size();
+          // A lock stores the key once more for its bounds, and for its report.
+          int copies = (WriteOptions.isBounded(write) ? 1 : 0) + (write.getReport() ? 1 : 0);
+          keys += (long) copies * (write.getKey().size() + ITEM_BYTES);
         }
       }
       return new Size(keys, written, compared, rangeKeys);

@@ -2,19 +2,24 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.request.WriteOptions;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.RangeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
+import io.flotilla.v1.WriteReport;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Executes the fake's transactions. All limits are checked before the first write. */
 final class FakeTransactions {
@@ -48,12 +53,53 @@ final class FakeTransactions {
             .toList();
     long readBytes = read.stream().mapToLong(row -> row.getValue().size()).sum();
     Refusals.require(readBytes <= TransactionLimits.BYTES_MAX, TransactionLimits.READS_TOO_LARGE);
-    boolean succeeded = request.getComparesList().stream().allMatch(this::holds);
+    Optional<FailedCondition> failed = failedCondition(request);
+    boolean succeeded = failed.isEmpty();
     List<Write> writes = succeeded ? request.getThenList() : request.getOtherwiseList();
     requirePossible(writes);
     requirePossible(request.getOtherwiseList());
     netEffects(writes).forEach(this::apply);
-    return new TransactionResult(succeeded, read);
+    return new TransactionResult(
+        succeeded,
+        read,
+        failed,
+        writes.stream().filter(Write::getReport).map(this::report).toList());
+  }
+
+  private Optional<FailedCondition> failedCondition(TransactRequest request) {
+    return request.getComparesList().stream()
+        .filter(compare -> !holds(compare))
+        .findFirst()
+        .map(compare -> FailedCondition.newBuilder().setKey(compare.getKey()).build())
+        .or(() -> failedBounds(request.getThenList()));
+  }
+
+  /** A value that is no number is within all bounds, because its increment is refused later. */
+  private Optional<FailedCondition> failedBounds(List<Write> then) {
+    Map<ByteString, Long> added = new HashMap<>();
+    for (Write write : then) {
+      ByteString key = write.getKey();
+      long delta = added.merge(key, write.getIncrement(), Long::sum);
+      SumBounds bounds = WriteOptions.boundsOf(write);
+      OptionalLong old =
+          rows.has(key) ? DecimalValue.parse(rows.get(key).getValue()) : OptionalLong.of(0);
+      if (old.stream()
+          .map(number -> number + delta)
+          .anyMatch(sum -> sum < bounds.min() || sum > bounds.max())) {
+        return Optional.of(FailedCondition.newBuilder().setKey(key).setIsBounds(true).build());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private WriteReport report(Write write) {
+    KeyValue row = rows.get(write.getKey());
+    WriteReport.Builder report =
+        WriteReport.newBuilder().setKey(write.getKey()).setVersion(row.getVersion());
+    if (write.hasIncrement()) {
+      report.setSum(DecimalValue.parse(row.getValue()).orElseThrow());
+    }
+    return report.build();
   }
 
   private boolean holds(Compare compare) {

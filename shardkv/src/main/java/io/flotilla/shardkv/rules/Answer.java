@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.rules;
 
+import io.flotilla.shardkv.rules.txn.Report;
+import java.util.List;
+
 /**
  * What the state machine answers to a client's operation. It is recorded with the session, so it is
  * small by construction and carries no value.
@@ -7,8 +10,9 @@ package io.flotilla.shardkv.rules;
  * @param kind what happened
  * @param version the key's version afterwards, 0 if it is absent; always 0 for deletes and limits.
  *     After an increment it is the sum instead, which a retry must get again
+ * @param reports what a transaction has made of the keys that its caller asked about
  */
-public record Answer(Kind kind, long version) {
+public record Answer(Kind kind, long version, List<Report> reports) {
   /** What happened. The codes are part of the format of session rows and never change. */
   public enum Kind {
     /** Put or append took effect. */
@@ -55,6 +59,8 @@ public record Answer(Kind kind, long version) {
     RANGE_GOES_ON(21),
     /** A step found a key above its ceiling, and removed nothing. The number is a new ceiling. */
     RANGE_CHANGED(22),
+    /** A transaction's compares held, and the answer has reports. */
+    REPORTED(23),
     /** The shard belongs to a standby. */
     STANDBY(30),
     /** The shard is being restored. */
@@ -90,6 +96,11 @@ public record Answer(Kind kind, long version) {
       }
       return kinds;
     }
+  }
+
+  /** An answer without reports. */
+  public Answer(Kind kind, long version) {
+    this(kind, version, List.of());
   }
 
   /** Whether the number is a version, and not a sum or a count. */

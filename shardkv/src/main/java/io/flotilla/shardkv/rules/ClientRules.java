@@ -115,7 +115,10 @@ final class ClientRules {
     if (known.isPresent()) {
       return new KvResult.Answered(known.get());
     }
+    boolean isFull =
+        id.seq() > firstIncomplete && row.encode().size() > Limits.SESSION_ROW_BYTES_MAX;
     if (id.seq() - firstIncomplete >= Limits.OUTSTANDING_MAX
+        || (isBounded && isFull)
         || (isBounded && found.isEmpty() && states.sessionRows() >= Limits.SESSION_ROWS_MAX)) {
       return new KvResult.Refused(Reason.BUSY);
     }

@@ -6,6 +6,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.RequestId;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.txn.Unmet;
 import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
@@ -20,13 +21,14 @@ import java.util.Optional;
 final class DecisionRules {
   private static final KvResult ABORTED = answered(Answer.Kind.ABORTED);
   private static final KvResult THEN = answered(Answer.Kind.TOOK_THEN);
-  private static final KvResult OTHERWISE = answered(Answer.Kind.TOOK_OTHERWISE);
 
-  /** What a transaction can end with. */
-  private static final List<Answer.Kind> OUTCOMES =
+  /** The answers of a transaction that has taken a branch. */
+  private static final List<Answer.Kind> TAKEN =
+      List.of(Answer.Kind.TOOK_THEN, Answer.Kind.REPORTED, Answer.Kind.TOOK_OTHERWISE);
+
+  /** What else a transaction can end with. */
+  private static final List<Answer.Kind> REFUSALS =
       List.of(
-          Answer.Kind.TOOK_THEN,
-          Answer.Kind.TOOK_OTHERWISE,
           Answer.Kind.VALUE_LIMIT,
           Answer.Kind.NOT_A_NUMBER,
           Answer.Kind.OVERFLOW,
@@ -59,7 +61,7 @@ final class DecisionRules {
   KvResult decide(KvCommand.Decide decide) throws StoreDamage {
     KvResult result = client.apply(decide.shard(), decide.id(), decide, this::executeOnce, true);
     boolean hasFailed =
-        result instanceof KvResult.Answered && !result.equals(THEN) && !result.equals(OTHERWISE);
+        result instanceof KvResult.Answered answered && !TAKEN.contains(answered.answer().kind());
     // Without this, each lock of a failed transaction would stay until its time is up.
     if (hasFailed) {
       release(decide);
@@ -100,7 +102,8 @@ final class DecisionRules {
     }
     release(decide);
     if (recorded instanceof KvResult.Answered earlier) {
-      return OUTCOMES.contains(earlier.answer().kind())
+      Answer.Kind kind = earlier.answer().kind();
+      return TAKEN.contains(kind) || REFUSALS.contains(kind)
           ? recorded
           : new KvResult.Refused(KvResult.Reason.REQUEST_USED);
     }
@@ -126,12 +129,13 @@ final class DecisionRules {
       return new KvResult.NeedsTime();
     }
     // SAFETY reads-are-still-current: the client returns the values that it has looked at
-    if (!parts.holds(decide.unchangedReads())) {
+    if (parts.unmet(decide.unchangedReads()).isPresent()) {
       return ABORTED;
     }
+    Optional<Unmet> unmet = decide.votes() == Branch.THEN ? parts.unmet(part) : Optional.empty();
     Branch branch = Branch.OTHERWISE;
     // SAFETY then-needs-all-compares: those of the participants, and those here
-    if (decide.votes() == Branch.THEN && parts.holds(part)) {
+    if (decide.votes() == Branch.THEN && unmet.isEmpty()) {
       branch = Branch.THEN;
     }
     Optional<Answer.Kind> obstacle =
@@ -146,7 +150,15 @@ final class DecisionRules {
     parts.apply(parts.started(part), branch);
     // SAFETY decision-outlives-the-answer: the session may forget the answer before a lock asks
     announce(decide, branch);
-    return branch == Branch.THEN ? THEN : OTHERWISE;
+    return branch == Branch.THEN
+        ? tookThen(part)
+        : new KvResult.Answered(Answer.of(Answer.Kind.TOOK_OTHERWISE), unmet);
+  }
+
+  private KvResult tookThen(Part part) throws StoreDamage {
+    return part.reported().isEmpty()
+        ? THEN
+        : new KvResult.Answered(new Answer(Answer.Kind.REPORTED, 0, parts.reports(part)));
   }
 
   /** Resolves the locks in this group, and stores the decision for the others. */

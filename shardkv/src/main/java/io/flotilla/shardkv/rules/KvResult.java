@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.txn.Report;
+import io.flotilla.shardkv.rules.txn.Unmet;
 import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.rules.txn.Vote;
 import java.util.List;
@@ -11,8 +13,17 @@ import java.util.Optional;
  * Stepped} or {@link Prepared} had no effect on any row.
  */
 public sealed interface KvResult {
-  /** The operation took effect, now or when it was first applied; this is its recorded answer. */
-  record Answered(Answer answer) implements KvResult {}
+  /**
+   * The operation took effect, now or when it was first applied; this is its recorded answer.
+   *
+   * @param unmet why a transaction took {@code otherwise}. That is not recorded
+   */
+  record Answered(Answer answer, Optional<Unmet> unmet) implements KvResult {
+    /** An answer that names no condition. */
+    public Answered(Answer answer) {
+      this(answer, Optional.empty());
+    }
+  }
 
   /**
    * The answer to a step of a range delete, and where the next step starts. That is not recorded.
@@ -32,7 +43,7 @@ public sealed interface KvResult {
   record NeedsTime() implements KvResult {}
 
   /** The part of a transaction is locked under {@code ticket}. */
-  record Prepared(Vote vote, long ticket) implements KvResult {}
+  record Prepared(Vote vote, long ticket, List<Report> reports) implements KvResult {}
 
   /**
    * A reply for each step; empty if its shard is not served here. Only an end's verdict has a

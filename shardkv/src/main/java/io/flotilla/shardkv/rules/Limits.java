@@ -12,6 +12,12 @@ public final class Limits {
   /** Operations of one session and shard whose answers may be outstanding. */
   public static final int OUTSTANDING_MAX = 4096;
 
+  /**
+   * Above this size, the row of a session takes only the answer that the others wait behind. Only
+   * the reports of transactions can make a row so large.
+   */
+  public static final int SESSION_ROW_BYTES_MAX = 256 << 10;
+
   /** Session rows per group. Beyond this, new sessions get BUSY. */
   public static final long SESSION_ROWS_MAX = 1_000_000;
 

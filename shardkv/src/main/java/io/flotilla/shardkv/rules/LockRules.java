@@ -40,7 +40,7 @@ final class LockRules {
     Optional<Lock> held = table.index().get(prepare.lock());
     if (held.isPresent()) {
       return held.get().prepare().part().claims().equals(kept.part().claims())
-          ? new KvResult.Prepared(vote, held.get().ticket())
+          ? prepared(held.get(), vote)
           : new KvResult.Refused(KvResult.Reason.MALFORMED);
     }
     // SAFETY locks-exclude-locks: both transactions would act on the same old value
@@ -64,7 +64,11 @@ final class LockRules {
       return new KvResult.Refused(KvResult.Reason.READ_LIMIT);
     }
     table.add(lock);
-    return new KvResult.Prepared(vote, lock.ticket());
+    return prepared(lock, vote);
+  }
+
+  private KvResult prepared(Lock lock, Vote vote) throws StoreDamage {
+    return new KvResult.Prepared(vote, lock.ticket(), parts.foreseen(lock.prepare().part()));
   }
 
   /** The caller has checked that the shard is served here. */

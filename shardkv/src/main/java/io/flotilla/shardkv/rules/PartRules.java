@@ -2,12 +2,16 @@ package io.flotilla.shardkv.rules;
 
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Report;
+import io.flotilla.shardkv.rules.txn.Unmet;
 import io.flotilla.shardkv.rules.txn.Vote;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -95,7 +99,8 @@ public final class PartRules {
         branches.started(part.then()),
         branches.started(part.otherwise()),
         part.reads(),
-        part.spans());
+        part.spans(),
+        part.reported());
   }
 
   Vote vote(Part part) throws StoreDamage {
@@ -103,32 +108,32 @@ public final class PartRules {
     for (Part.Key key : part.reads()) {
       rows.add(get(key));
     }
-    return new Vote(holds(part), rows);
+    return new Vote(unmet(part), rows);
   }
 
-  /** Whether all conditions hold, on keys and on ranges. */
-  boolean holds(Part part) throws StoreDamage {
+  /** The first condition that does not hold, on a range or on a key. */
+  Optional<Unmet> unmet(Part part) throws StoreDamage {
     for (Part.Span span : part.spans()) {
       List<KeyHead> found = keys.first(span.prefix().shard(), span.range(), span.count() + 1);
       // SAFETY ranges-keep-their-count: a key may have been removed since the scan
       if (found.size() != span.count()) {
-        return false;
+        return Optional.of(new Unmet(span.prefix().bytes(), false));
       }
       // SAFETY ranges-have-no-newer-key: one may have been changed, or have replaced another
       if (found.stream().anyMatch(each -> each.head().counter() > span.newest())) {
-        return false;
+        return Optional.of(new Unmet(span.prefix().bytes(), false));
       }
     }
-    return holds(part.compares());
+    return unmet(part.compares());
   }
 
-  boolean holds(List<Part.Compare> compares) throws StoreDamage {
+  Optional<Unmet> unmet(List<Part.Compare> compares) throws StoreDamage {
     for (Part.Compare compare : compares) {
       if (!compare.holds(get(compare.key()))) {
-        return false;
+        return Optional.of(new Unmet(compare.key().bytes(), compare instanceof Part.SumWithin));
       }
     }
-    return true;
+    return Optional.empty();
   }
 
   /** Why a write of either branch would fail. A decided transaction can no longer fail. */
@@ -152,6 +157,30 @@ public final class PartRules {
 
   void apply(Part part, Branch branch) throws StoreDamage {
     branches.apply(part.writes(branch));
+  }
+
+  /** The reports of a part whose {@code then} has just been applied. */
+  List<Report> reports(Part part) throws StoreDamage {
+    List<Report> reports = new ArrayList<>();
+    for (Part.Key key : part.reported()) {
+      reports.add(
+          get(key).map(row -> Report.of(row.counter(), row.value())).orElse(Report.REMOVED));
+    }
+    return reports;
+  }
+
+  /** The reports of a locked part. Its keys cannot change, so the sums are certain. */
+  List<Report> foreseen(Part part) throws StoreDamage {
+    if (part.reported().isEmpty()) {
+      return List.of();
+    }
+    Map<Part.Key, Report> written = new LinkedHashMap<>();
+    for (Part.Write write : NetWrites.of(part.then(), this::get).writes()) {
+      if (!(write.change() instanceof Change.Delete) && !NetWrites.isPast(write)) {
+        written.put(write.key(), Report.of(Report.PENDING, write.value()));
+      }
+    }
+    return part.reported().stream().map(key -> written.getOrDefault(key, Report.REMOVED)).toList();
   }
 
   private Optional<Row> get(Part.Key key) throws StoreDamage {

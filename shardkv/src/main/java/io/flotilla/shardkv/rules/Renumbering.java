@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.txn.Report;
 
 /**
  * Gives new versions to the changes that a forced recovery takes from log entries that were not
@@ -37,6 +38,9 @@ public record Renumbering(long committed, long changes, long base) {
   }
 
   Answer of(Answer answer) {
-    return answer.hasVersion() ? new Answer(answer.kind(), of(answer.version())) : answer;
+    return new Answer(
+        answer.kind(),
+        answer.hasVersion() ? of(answer.version()) : answer.version(),
+        answer.reports().stream().map(each -> new Report(of(each.version()), each.sum())).toList());
   }
 }

@@ -3,6 +3,10 @@ package io.flotilla.shardkv.rules;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.check.Check;
+import io.flotilla.shardkv.rules.txn.Report;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,7 +15,8 @@ import java.util.Optional;
  *
  * <p>Format: firstIncomplete, number of answers, then for each, by ascending seq, the distance from
  * the previous seq (the first: from firstIncomplete), the answer's code and its version; all
- * varints.
+ * varints. An answer with reports has their number in place of the version, and then the version
+ * and sum of each.
  *
  * <p>Every operation reads and writes a row, so the answers stay encoded. The usual operation is
  * newer than all of them, and only copies the bytes of those that remain.
@@ -111,6 +116,7 @@ final class SessionRow {
     long seq;
     long code;
     long version;
+    List<Report> reports = List.of();
 
     Reader(ByteString bytes) {
       this.bytes = bytes;
@@ -127,6 +133,7 @@ final class SessionRow {
       seq += step;
       code = number();
       version = number();
+      reports = code == Answer.Kind.REPORTED.code() ? reports(version) : List.of();
       boolean ascends = step > 0 || (step == 0 && read == 0);
       isSound &= ascends && seq >= 0 && code == (int) code && Answer.Kind.isCode((int) code);
       read++;
@@ -144,7 +151,15 @@ final class SessionRow {
     }
 
     Answer answer() {
-      return new Answer(Answer.Kind.ofCode((int) code), version);
+      return new Answer(Answer.Kind.ofCode((int) code), reports.isEmpty() ? version : 0, reports);
+    }
+
+    private List<Report> reports(long wanted) {
+      List<Report> found = new ArrayList<>();
+      while (isSound && found.size() < wanted) {
+        found.add(new Report(number(), number()));
+      }
+      return found;
     }
 
     private long number() {
@@ -165,7 +180,7 @@ final class SessionRow {
   private static final class Writer {
     private final long firstIncomplete;
     private final int count;
-    private final byte[] bytes;
+    private byte[] bytes;
     private int at;
     private long previous;
 
@@ -182,9 +197,23 @@ final class SessionRow {
     Writer add(long seq, Answer answer) {
       number(seq - previous);
       number(answer.kind().code());
-      number(answer.version());
+      if (answer.reports().isEmpty()) {
+        number(answer.version());
+      } else {
+        add(answer.reports());
+      }
       previous = seq;
       return this;
+    }
+
+    private void add(List<Report> reports) {
+      // Whatever room was left for the other answers stays.
+      bytes = Arrays.copyOf(bytes, bytes.length + 2 * VARINT_BYTES_MAX * reports.size());
+      number(reports.size());
+      for (Report report : reports) {
+        number(report.version());
+        number(report.sum());
+      }
     }
 
     /** Adds the answer at {@code in} and all later ones, whose distances stay as they are. */

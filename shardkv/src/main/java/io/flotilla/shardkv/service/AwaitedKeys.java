@@ -53,13 +53,26 @@ final class AwaitedKeys {
     return claims;
   }
 
-  /** The key or prefix on which a get asks for priority. */
-  static Part.Claim ofPriority(Operation get) {
-    ByteString key = get.getGet().getKey();
-    return get.getPriorityOnPrefix() && KeySlot.hasTag(key)
-        ? new Part.Claim(
-            new Part.Key(get.getShard(), key), true, Optional.of(KeyRange.ofPrefix(key)))
-        : write(get.getShard(), key);
+  /**
+   * The keys and prefixes on which a get asks this group for priority.
+   *
+   * @param isList whether its list of keys counts
+   */
+  static List<Part.Claim> ofPriority(OpenGroup group, Operation get, boolean isList) {
+    if (!isList) {
+      return List.of(ofPriority(get, get.getGet().getKey(), get.getPriorityOnPrefix()));
+    }
+    return get.getPriorityKeysList().stream()
+        .map(each -> ofPriority(get, each.getKey(), each.getIsPrefix()))
+        .filter(claim -> group.machine().shard(claim.key().shard()).phase().serves())
+        .toList();
+  }
+
+  private static Part.Claim ofPriority(Operation get, ByteString key, boolean isPrefix) {
+    int shard = KeySlot.shard(key, get.getShardCount());
+    return isPrefix && KeySlot.hasTag(key)
+        ? new Part.Claim(new Part.Key(shard, key), true, Optional.of(KeyRange.ofPrefix(key)))
+        : write(shard, key);
   }
 
   private static Part.Claim write(int shard, ByteString key) {

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.service;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.TransactionLimits;
@@ -15,6 +14,7 @@ import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.service.WaitingLines.Waiter;
+import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
@@ -137,33 +137,48 @@ public final class LockQueues {
   }
 
   /**
-   * Takes or ends the priority of a get. Returns true if the get may be read. Otherwise it is
-   * admitted again later.
+   * Takes or ends the priorities of a get. Returns true if the get may be read. Otherwise it was
+   * answered, or is admitted again later.
+   *
+   * @param isList whether its list of keys counts. Such a get reads nothing
    */
-  boolean passGet(OpenGroup group, PendingOperation operation) {
+  boolean passGet(OpenGroup group, PendingOperation operation, boolean isList) {
     Operation request = operation.request();
-    ByteString key = request.getGet().getKey();
+    List<Part.Claim> claims = AwaitedKeys.ofPriority(group, request, isList);
     if (request.getPriorityMillis() == 0) {
-      priorities.end(key, request.getPriority());
-      return true;
-    }
-    if (operation.hasHadPriority() || priorities.has(key, request.getPriority())) {
-      return true;
-    }
-    List<Part.Claim> claims = List.of(AwaitedKeys.ofPriority(request));
-    if (awaited(group, operation, claims).isPresent()) {
-      enqueue(group, operation, claims.get(0), claims, Optional.empty());
+      claims.forEach(claim -> priorities.end(claim.key().bytes(), request.getPriority()));
+    } else if (!operation.hasHadPriority()) {
+      takePriorities(group, operation, claims, isList && request.getPriorityAtOnce());
       return false;
     }
-    long millis = Integer.toUnsignedLong(request.getPriorityMillis());
-    if (!priorities.begin(
-        claims.get(0), request.getPriority(), millis, () -> changed(group, request.getShard()))) {
-      return true;
+    if (isList) {
+      operation.complete(Answers.priority(true));
+    }
+    return !isList;
+  }
+
+  /** Keeps what it has taken while it waits for the next key, as a transaction keeps its locks. */
+  private void takePriorities(
+      OpenGroup group, PendingOperation operation, List<Part.Claim> claims, boolean isAtOnce) {
+    long holder = operation.request().getPriority();
+    long millis = Integer.toUnsignedLong(operation.request().getPriorityMillis());
+    for (Part.Claim claim : claims) {
+      if (priorities.has(claim.key().bytes(), holder)) {
+        continue;
+      }
+      if (awaited(group, operation, List.of(claim)).isEmpty()) {
+        priorities.begin(claim, holder, millis, () -> changed(group, claim.key().shard()));
+      } else if (isAtOnce) {
+        operation.complete(Answers.priority(false));
+        return;
+      } else {
+        enqueue(group, operation, claim, List.of(claim), Optional.empty());
+        return;
+      }
     }
     operation.gotPriority();
     // An empty entry is applied after the writes that are under way, which would win otherwise.
     settle(group, new KvCommand.Settle(List.of()), result -> admission.admit(operation, false));
-    return false;
   }
 
   /** A prepare or decide was applied, so the priorities that it came with are over. */

@@ -242,7 +242,7 @@ public final class Operations {
       operation.complete(Refusals.unsupported(LevelGate.levelOf(operation.request()), level()));
     } else if (Intake.isRead(operation.request())) {
       if (shards.pass(group, operation)
-          && (!isForPriority(operation.request()) || locks.passGet(group, operation))) {
+          && (!isForPriority(operation.request()) || passPriority(group, operation))) {
         operation.admitted(now);
         reads.readOnLeader(group, operation);
       }
@@ -263,6 +263,13 @@ public final class Operations {
   /** A priority proposes a command of transactions, so it needs their level. */
   private boolean isForPriority(Operation request) {
     return request.getPriority() != 0 && request.hasGet() && level() >= FeatureLevel.THIRD;
+  }
+
+  /** The list needs its level, because an older node forwards it without checking its rights. */
+  private boolean passPriority(OpenGroup group, PendingOperation operation) {
+    boolean isList =
+        operation.request().getPriorityKeysCount() > 0 && level() >= FeatureLevel.SIXTH;
+    return locks.passGet(group, operation, isList);
   }
 
   private boolean isLedHere(OpenGroup group) {

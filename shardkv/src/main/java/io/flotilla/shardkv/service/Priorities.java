@@ -104,11 +104,11 @@ final class Priorities {
         .anyMatch(prefix -> prefix.holder() != own && prefix.claim().conflictsWith(claim));
   }
 
-  /** Gives priority on a key or prefix that has none. False if there are too many. */
-  boolean begin(Part.Claim claim, long holder, long millis, Runnable onEnd) {
+  /** Gives priority on a key or prefix that has none, unless there are too many. */
+  void begin(Part.Claim claim, long holder, long millis, Runnable onEnd) {
     boolean isPrefix = claim.range().isPresent();
     if (byKey.size() >= PRIORITIES_MAX || (isPrefix && prefixes.size() >= RANGES_MAX)) {
-      return false;
+      return;
     }
     ByteString key = claim.key().bytes();
     long nanos = Math.min(millis, TransactionLimits.PRIORITY_MILLIS_MAX) * MILLI_NANOS;
@@ -118,7 +118,6 @@ final class Priorities {
     if (isPrefix) {
       prefixes.add(priority);
     }
-    return true;
   }
 
   /** Ends the priority if {@code holder} still has it. */

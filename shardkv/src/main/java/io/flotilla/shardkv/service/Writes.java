@@ -138,7 +138,10 @@ final class Writes {
       locks.endPriorities(operation.request());
     }
     if (result instanceof KvResult.Answered answered) {
-      Outcome outcome = Answers.of(operation.request(), answered.answer());
+      Outcome outcome =
+          answered.unmet().isPresent()
+              ? TransactionAnswers.failed(answered.unmet().get())
+              : Answers.of(operation.request(), answered.answer());
       if (outcome.hasDecide()) {
         meter.count("flotilla_txn_outcomes_total", outcome.getDecide().getOutcome().name(), 1);
       }

@@ -38,7 +38,7 @@ final class CallUses {
     return request.hasScan() || request.hasDeleteRange();
   }
 
-  /** One use for each key. A conflict does not say which key has caused it, so all have it. */
+  /** One use for each key. All have a conflict whose answer names none of them. */
   static List<Heat> of(Operation request, Outcome outcome, boolean isConflict) {
     int conflicts = isConflict ? 1 : 0;
     return switch (OperationTable.familyOf(request)) {
@@ -47,7 +47,12 @@ final class CallUses {
       case DELETE_RANGE ->
           List.of(whole(request.getDeleteRange().getPrefix(), request, outcome, conflicts));
       case LOOK -> ofPart(request, outcome.getLook().getVote(), conflicts);
-      case PREPARE, DECIDE -> ofPart(request, outcome.getPrepare().getVote(), conflicts);
+      case PREPARE -> ofPart(request, outcome.getPrepare().getVote(), conflicts);
+      case DECIDE ->
+          ofPart(
+              request,
+              TransactResponse.newBuilder().setFailed(outcome.getDecide().getFailed()).build(),
+              conflicts);
       case RESERVED_STEP, RESERVATION, UNKNOWN -> List.of();
     };
   }
@@ -73,7 +78,13 @@ final class CallUses {
         .forEach(use -> use.setReads(1));
     part.getReadsList().forEach(key -> use(uses, key, key.size()).setReads(1));
     vote.getRowsList().forEach(row -> use(uses, row.getKey(), row.getSerializedSize()));
-    return uses.values().stream().map(use -> use.setConflicts(conflicts).build()).toList();
+    ByteString blamed = vote.getFailed().getKey();
+    return uses.values().stream()
+        .map(
+            use ->
+                use.setConflicts(blamed.isEmpty() || blamed.equals(use.getName()) ? conflicts : 0)
+                    .build())
+        .toList();
   }
 
   private static Heat.Builder use(Map<ByteString, Heat.Builder> uses, ByteString key, int bytes) {

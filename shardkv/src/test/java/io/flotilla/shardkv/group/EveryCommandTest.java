@@ -64,7 +64,11 @@ final class EveryCommandTest {
   private static final List<Change> CHANGES = changes(Change.class).toList();
 
   private static final List<Part.Compare> COMPARES =
-      List.of(new Part.HasVersion(KEY, 1), new Part.Exists(KEY), new Part.HasValue(KEY, BYTES));
+      List.of(
+          new Part.HasVersion(KEY, 1),
+          new Part.Exists(KEY),
+          new Part.HasValue(KEY, BYTES),
+          new Part.SumWithin(KEY, -1, Long.MIN_VALUE, 7));
 
   private static final List<Step> STEPS =
       List.of(

@@ -43,7 +43,7 @@ final class DatedRulesTest {
   void comparesFindADueKeyAbsent() {
     change(put(100, Term.ofTtl(10)));
     assertThat(at(109, decide(EXISTS))).isEqualTo(TestGroup.answered(Answer.Kind.TOOK_THEN));
-    assertThat(at(110, decide(EXISTS))).isEqualTo(TestGroup.answered(Answer.Kind.TOOK_OTHERWISE));
+    assertThat(at(110, decide(EXISTS))).isEqualTo(TestGroup.failedAt(KEY.bytes()));
 
     change(put(110, Term.ofTtl(10)));
     assertThat(((KvResult.Prepared) at(120, prepare(EXISTS))).vote().holds()).isFalse();

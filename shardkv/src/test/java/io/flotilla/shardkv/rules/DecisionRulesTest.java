@@ -14,6 +14,7 @@ import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Report;
 import io.flotilla.shardkv.rules.txn.RequestId;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
@@ -21,6 +22,9 @@ import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Transactions at the limits, which the model does not reach. */
@@ -60,6 +64,60 @@ class DecisionRulesTest {
             List.of(new Decision.Participant(SHARD, vote.ticket())),
             true));
     assertThat(group.value("key")).contains("v");
+  }
+
+  @Test
+  void aRetryGetsTheReportsOfItsFirstExecution() {
+    Part part = counting(1);
+    KvCommand first = decide(1, part).under(new RequestId(new OpId(EARLY + 1, 1, 1), false));
+    assertThat(KvCommandCodec.decode(KvCommandCodec.encode(first))).contains(first);
+    KvResult reported =
+        new KvResult.Answered(
+            new Answer(Answer.Kind.REPORTED, 0, List.of(new Report(1, Long.MIN_VALUE))));
+
+    assertThat(group.apply(first)).isEqualTo(reported);
+    group.put(0, 0, 0, "0", "other");
+
+    assertThat(group.apply(first)).isEqualTo(reported);
+    assertThat(group.apply(decide(2, part).under(new RequestId(new OpId(EARLY + 1, 1, 1), false))))
+        .isEqualTo(reported);
+  }
+
+  @Test
+  void aSessionFullOfReportsTakesOnlyTheCallThatTheOthersWaitBehind() {
+    LongFunction<KvResult> call =
+        seq -> {
+          IntStream.range(0, 128).forEach(key -> group.put(0, 0, 0, "" + key, "0"));
+          return group.apply(
+              new KvCommand.Decide(
+                  SHARD,
+                  new OpId(EARLY, seq, 1),
+                  counting(128),
+                  List.of(),
+                  Branch.THEN,
+                  List.of(),
+                  true));
+        };
+
+    long refused =
+        LongStream.range(2, 400)
+            .filter(seq -> call.apply(seq) instanceof KvResult.Refused)
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(refused).isBetween(100L, 200L);
+    assertThat(call.apply(1)).isInstanceOf(KvResult.Answered.class);
+    assertThat(group.put(EARLY, refused, refused, "key", "")).isInstanceOf(KvResult.Answered.class);
+  }
+
+  private static Part counting(int count) {
+    List<Part.Key> keys =
+        IntStream.range(0, count).mapToObj(key -> new Part.Key(SHARD, bytes("" + key))).toList();
+    List<Part.Write> then =
+        keys.stream()
+            .map(key -> new Part.Write(key, new Change.Increment(Long.MIN_VALUE)))
+            .toList();
+    return new Part(List.of(), then, List.of(), List.of(), List.of(), keys);
   }
 
   @Test

@@ -64,7 +64,7 @@ final class RangeRulesTest {
     put("{t}a", lock, "{t}c");
     KeyRange fifth = RANGE.omittingLockKeys(true);
     assertThat(group.apply(decide(span(fifth, 2, 3)))).isEqualTo(answered(Kind.TOOK_THEN));
-    assertThat(group.apply(decide(span(fifth, 3, 3)))).isEqualTo(answered(Kind.TOOK_OTHERWISE));
+    assertThat(group.apply(decide(span(fifth, 3, 3)))).isEqualTo(TestGroup.failedAt(fifth.from()));
     assertThat(group.apply(decide(span(3, 3)))).isEqualTo(answered(Kind.TOOK_THEN));
     assertThat(group.apply(new KvCommand.DeleteRange(SHARD, nextId(), fifth, 2, ANY, true)))
         .isEqualTo(stepped(Kind.RANGE_ENDED, 2, ""));
@@ -78,9 +78,9 @@ final class RangeRulesTest {
     assertThat(group.apply(decide(span(2, 2)))).isEqualTo(answered(Kind.TOOK_THEN));
 
     group.delete(0, 0, 0, "{t}a");
-    assertThat(group.apply(decide(span(2, 2)))).isEqualTo(answered(Kind.TOOK_OTHERWISE));
+    assertThat(group.apply(decide(span(2, 2)))).isEqualTo(TestGroup.failedAt(RANGE.from()));
     put("{t}c");
-    assertThat(group.apply(decide(span(2, 2)))).isEqualTo(answered(Kind.TOOK_OTHERWISE));
+    assertThat(group.apply(decide(span(2, 2)))).isEqualTo(TestGroup.failedAt(RANGE.from()));
   }
 
   @Test

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import io.flotilla.shardkv.rules.txn.Report;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SessionRowTest {
@@ -46,9 +50,17 @@ class SessionRowTest {
       long seq = from + random.nextInt(random.nextBoolean() ? 8 : 400);
       assertThat(row.answer(seq)).isEqualTo(Optional.ofNullable(answers.get(seq)));
       if (!answers.containsKey(seq)) {
+        Answer.Kind kind = kinds[random.nextInt(kinds.length)];
+        LongSupplier number = () -> random.nextLong() >> random.nextInt(64);
         Answer answer =
-            new Answer(
-                kinds[random.nextInt(kinds.length)], random.nextLong() >> random.nextInt(64));
+            kind == Answer.Kind.REPORTED
+                ? new Answer(
+                    kind,
+                    0,
+                    Stream.generate(() -> new Report(number.getAsLong(), number.getAsLong()))
+                        .limit(random.nextInt(1, 9))
+                        .toList())
+                : new Answer(kind, number.getAsLong());
         first = from;
         answers.headMap(first).clear();
         answers.put(seq, answer);
@@ -60,6 +72,17 @@ class SessionRowTest {
     }
   }
 
+  @Test
+  void aForcedRecoveryRenumbersReportedVersionsButNoSums() {
+    Answer answer =
+        new Answer(Answer.Kind.REPORTED, 0, List.of(new Report(11, 11), new Report(10, 12)));
+
+    SessionRow row = SessionRow.NEW.record(1, 1, answer).renumbered(new Renumbering(10, 5, 1_000));
+
+    assertThat(row.answer(1).orElseThrow().reports())
+        .containsExactly(new Report(1_001, 11), new Report(10, 12));
+  }
+
   private static ByteString bytesOf(long first, TreeMap<Long, Answer> answers) throws IOException {
     ByteString.Output bytes = ByteString.newOutput();
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
@@ -69,7 +92,11 @@ class SessionRowTest {
     for (Map.Entry<Long, Answer> each : answers.entrySet()) {
       out.writeUInt64NoTag(each.getKey() - previous);
       out.writeUInt32NoTag(each.getValue().kind().code());
-      out.writeUInt64NoTag(each.getValue().version());
+      out.writeUInt64NoTag(each.getValue().version() + each.getValue().reports().size());
+      for (Report report : each.getValue().reports()) {
+        out.writeUInt64NoTag(report.version());
+        out.writeUInt64NoTag(report.sum());
+      }
       previous = each.getKey();
     }
     out.flush();

@@ -5,6 +5,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.group.QueueLoop;
 import io.flotilla.shardkv.group.TestRows;
 import io.flotilla.shardkv.rules.KvResult.Reason;
+import io.flotilla.shardkv.rules.txn.Unmet;
 import io.flotilla.shardkv.store.MemoryCheckpoints;
 import io.flotilla.shardkv.store.MemoryStore;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -223,6 +224,11 @@ public final class TestGroup {
 
   static KvResult answered(Answer.Kind kind) {
     return new KvResult.Answered(Answer.of(kind));
+  }
+
+  static KvResult failedAt(ByteString key) {
+    return new KvResult.Answered(
+        Answer.of(Answer.Kind.TOOK_OTHERWISE), Optional.of(new Unmet(key, false)));
   }
 
   static KvResult refused(Reason reason) {

@@ -227,7 +227,10 @@ final class TransactionModel {
                   step(
                       world,
                       next -> {
-                        next.hear(client, script.home(), new KvResult.Prepared(look.vote(), 0));
+                        next.hear(
+                            client,
+                            script.home(),
+                            new KvResult.Prepared(look.vote(), 0, List.of()));
                         decideIfReady(next, client);
                       }));
     }

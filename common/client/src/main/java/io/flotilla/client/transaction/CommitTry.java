@@ -15,6 +15,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.PrepareResponse;
 import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.TransactionOutcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,10 @@ final class CommitTry {
   private final int earlierTries;
   private final List<Integer> toPrepare = new ArrayList<>();
   private final List<Integer> atHome = new ArrayList<>();
-  private final List<KeyValue> rows = new ArrayList<>();
+
+  /** What the shards have answered so far. */
+  private final TransactResponse.Builder found = TransactResponse.newBuilder();
+
   private final DecideRequest.Builder decide =
       DecideRequest.newBuilder().setVotes(TransactionOutcome.TOOK_THEN);
 
@@ -93,14 +97,14 @@ final class CommitTry {
             run.start();
             return;
           }
-          rows.addAll(look.getVote().getRowsList());
+          found.addAllRows(look.getVote().getRowsList());
           reads.forEach(key -> decide.addReadVersions(versionOf(key)));
           decide();
         });
   }
 
   private long versionOf(ByteString key) {
-    return rows.stream()
+    return found.getRowsList().stream()
         .filter(row -> row.getKey().equals(key))
         .mapToLong(KeyValue::getVersion)
         .findFirst()
@@ -170,14 +174,14 @@ final class CommitTry {
       if (!response.getVote().getSucceeded()) {
         decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
       }
-      rows.addAll(response.getVote().getRowsList());
+      TransactionRun.add(response.getVote(), found);
       // SAFETY decide-names-every-lock: an unnamed lock is released without its writes
       decide.addParticipants(
           DecideRequest.Participant.newBuilder()
               .setShard(shards.get(i))
               .setTicket(response.getTicket()));
     }
-    if (run.admits(rows)) {
+    if (run.admits(found.getRowsList())) {
       prepareNext();
     }
   }
@@ -211,7 +215,7 @@ final class CommitTry {
         parts,
         new Request(parts.home(), Operation.newBuilder().setDecide(decide)),
         taken,
-        outcome -> run.decided(outcome.getDecide(), rows, run::start));
+        outcome -> run.decided(outcome.getDecide(), found, run::start));
   }
 
   /**

@@ -11,9 +11,12 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
+import io.flotilla.client.watch.LateVersion;
+import io.flotilla.client.watch.Watchers;
 import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.DecideResponse;
 import io.flotilla.v1.KeyValue;
@@ -44,7 +47,12 @@ public final class TransactionRun implements PendingWork.Work {
 
   /** The parts of the client that a transaction uses. */
   public record Context(
-      ClientSeams seams, ShardRouter router, MapWatch watch, Sessions sessions, Calls calls) {}
+      ClientSeams seams,
+      ShardRouter router,
+      MapWatch watch,
+      Sessions sessions,
+      Calls calls,
+      Watchers watchers) {}
 
   /** A call that needs no operation id. */
   record Request(int shard, Operation.Builder operation) {}
@@ -115,7 +123,7 @@ public final class TransactionRun implements PendingWork.Work {
   @Override
   public void start() {
     if (request.getSerializedSize() == 0) {
-      succeed(true, List.of());
+      succeed(true, TransactResponse.newBuilder());
     } else if (isTriedOnce && tries > 0) {
       fail(new FlotillaException(Code.BUSY, "other transactions hold the keys"));
     } else if (context.router().map().isEmpty()) {
@@ -195,14 +203,23 @@ public final class TransactionRun implements PendingWork.Work {
 
   private void confirm(List<LookResponse> first, List<LookResponse> second) {
     List<TransactResponse> votes = second.stream().map(LookResponse::getVote).toList();
-    List<KeyValue> rows = votes.stream().flatMap(vote -> vote.getRowsList().stream()).toList();
+    TransactResponse.Builder found = TransactResponse.newBuilder();
+    votes.forEach(vote -> add(vote, found));
     // SAFETY both-looks-agree: only unchanged keys were all current at one moment
     if (!marks(first).equals(marks(second))) {
       start();
       return;
     }
-    if (admits(rows)) {
-      succeed(votes.stream().allMatch(TransactResponse::getSucceeded), rows);
+    if (admits(found.getRowsList())) {
+      succeed(votes.stream().allMatch(TransactResponse::getSucceeded), found);
+    }
+  }
+
+  /** Adds the vote of some shards to those of others. */
+  static void add(TransactResponse vote, TransactResponse.Builder found) {
+    found.addAllRows(vote.getRowsList()).addAllReports(vote.getReportsList());
+    if (vote.hasFailed()) {
+      found.setFailed(vote.getFailed());
     }
   }
 
@@ -287,7 +304,8 @@ public final class TransactionRun implements PendingWork.Work {
                     .setIsLast(isFinal));
     Reaction reaction =
         new Reaction(
-            outcome -> decided(outcome.getDecide(), List.of(), () -> fail(failure)),
+            outcome ->
+                decided(outcome.getDecide(), TransactResponse.newBuilder(), () -> fail(failure)),
             other -> fail(other.code() == Code.INVALID_ARGUMENT ? failure : other));
     PendingCall call =
         call(parts, new Request(parts.home(), ask), Optional.empty(), deadlineNanos, reaction);
@@ -296,14 +314,15 @@ public final class TransactionRun implements PendingWork.Work {
   }
 
   /** Ends the transaction with home's outcome, unless the try was aborted. */
-  void decided(DecideResponse response, List<KeyValue> rows, Runnable onAborted) {
+  void decided(DecideResponse response, TransactResponse.Builder found, Runnable onAborted) {
     if (response.getIsOpExpired()) {
       fail(new FlotillaException(Code.SESSION_EXPIRED, TransactionLimits.ID_EXPIRED));
       return;
     }
     switch (response.getOutcome()) {
-      case TOOK_THEN -> succeed(true, rows);
-      case TOOK_OTHERWISE -> succeed(false, rows);
+      case TOOK_THEN -> succeed(true, found.addAllReports(response.getReportsList()));
+      case TOOK_OTHERWISE ->
+          succeed(false, response.hasFailed() ? found.setFailed(response.getFailed()) : found);
       case ABORTED -> onAborted.run();
       case UNRECOGNIZED ->
           fail(
@@ -360,12 +379,36 @@ public final class TransactionRun implements PendingWork.Work {
     }
   }
 
-  void succeed(boolean succeeded, List<KeyValue> rows) {
+  private void succeed(boolean succeeded, TransactResponse.Builder found) {
     if (end()) {
-      List<KeyValue> ordered = new ArrayList<>(rows);
-      ordered.sort(Comparator.comparingInt(row -> request.getReadsList().indexOf(row.getKey())));
-      result.complete(new TransactionResult(succeeded, ordered));
+      List<KeyValue> rows = new ArrayList<>(found.getRowsList());
+      rows.sort(Comparator.comparingInt(row -> request.getReadsList().indexOf(row.getKey())));
+      if (!succeeded) {
+        // Shards whose own compares held have foreseen writes that did not happen.
+        found.clearReports();
+      }
+      found.setSucceeded(succeeded).clearRows().addAllRows(rows);
+      if (found.getReportsCount() == 0) {
+        result.complete(TransactionResult.of(found.build()));
+      } else {
+        completeWithVersions(found);
+      }
     }
+  }
+
+  /** The search takes only half of the time left, because the caller must hear of the commit. */
+  private void completeWithVersions(TransactResponse.Builder found) {
+    EventLoop loop = context.seams().loop();
+    long nanos = (deadlineNanos - loop.nanoTime()) / 2;
+    var unused =
+        Futures.all(
+                found.getReportsList().stream()
+                    .map(report -> LateVersion.add(context.watchers(), report, nanos))
+                    .toList())
+            .thenAccept(
+                all ->
+                    result.complete(
+                        TransactionResult.of(found.clearReports().addAllReports(all).build())));
   }
 
   void fail(FlotillaException failure) {

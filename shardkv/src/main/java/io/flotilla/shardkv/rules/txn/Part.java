@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules.txn;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -8,16 +9,32 @@ import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
-/** What a transaction does in one shard, or in several shards of one group. Immutable. */
+/**
+ * What a transaction does in one shard, or in several shards of one group. Immutable.
+ *
+ * @param reported the keys of {@code then} that get a {@link Report}, from feature level 6
+ */
 public record Part(
     List<Compare> compares,
     List<Write> then,
     List<Write> otherwise,
     List<Key> reads,
-    List<Span> spans) {
+    List<Span> spans,
+    List<Key> reported) {
   /** A part without keys. */
   public static final Part EMPTY = new Part(List.of(), List.of(), List.of(), List.of());
+
+  /** A part that asks for no report. */
+  public Part(
+      List<Compare> compares,
+      List<Write> then,
+      List<Write> otherwise,
+      List<Key> reads,
+      List<Span> spans) {
+    this(compares, then, otherwise, reads, spans, List.of());
+  }
 
   /** A part that compares no range. */
   public Part(List<Compare> compares, List<Write> then, List<Write> otherwise, List<Key> reads) {
@@ -133,6 +150,19 @@ public record Part(
     }
   }
 
+  /**
+   * The key's number plus {@code delta} is within two bounds, from feature level 6. An absent key
+   * counts as 0. It also holds for a value that is no number, which the increment then refuses.
+   */
+  public record SumWithin(Key key, long delta, long min, long max) implements Compare {
+    @Override
+    public boolean holds(Optional<Row> row) {
+      OptionalLong old =
+          row.isPresent() ? DecimalValue.parse(row.get().value()) : OptionalLong.of(0);
+      return old.stream().map(number -> number + delta).allMatch(sum -> min <= sum && sum <= max);
+    }
+  }
+
   public List<Write> writes(Branch branch) {
     return switch (branch) {
       case THEN -> then;
@@ -149,7 +179,7 @@ public record Part(
   /** Locks the same keys. A lock never evaluates its compares again. */
   public Part withoutComparedValues() {
     List<Compare> keys = compares.stream().<Compare>map(each -> new Exists(each.key())).toList();
-    return new Part(keys, then, otherwise, reads, spans);
+    return new Part(keys, then, otherwise, reads, spans, reported);
   }
 
   /** Every use of a key, in either branch. A key may occur more than once. */

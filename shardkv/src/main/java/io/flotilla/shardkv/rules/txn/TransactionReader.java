@@ -104,6 +104,7 @@ public final class TransactionReader {
   private Part part() throws IOException {
     List<Part.Compare> compares = new ArrayList<>();
     List<Part.Span> spans = new ArrayList<>(0);
+    List<Part.Key> reported = new ArrayList<>(0);
     for (long left = number(); left > 0; left--) {
       Part.Key key = key();
       switch (in.readUInt32()) {
@@ -112,15 +113,23 @@ public final class TransactionReader {
         case TransactionWriter.HAS_VALUE -> compares.add(new Part.HasValue(key, in.readBytes()));
         case TransactionWriter.SPAN -> spans.add(span(key, false));
         case TransactionWriter.SPAN_WITHOUT_LOCK_KEYS -> spans.add(span(key, true));
+        case TransactionWriter.SUM_WITHIN ->
+            compares.add(new Part.SumWithin(key, number(), number(), number()));
+        case TransactionWriter.REPORTED -> reported.add(key);
         default -> throw new IOException("unknown compare");
       }
     }
+    List<Part.Write> then = list(TransactionReader::write);
+    for (Part.Key key : reported) {
+      require(then.stream().anyMatch(write -> write.key().equals(key)));
+    }
     return new Part(
         Collections.unmodifiableList(compares),
-        list(TransactionReader::write),
+        then,
         list(TransactionReader::write),
         list(TransactionReader::key),
-        Collections.unmodifiableList(spans));
+        Collections.unmodifiableList(spans),
+        Collections.unmodifiableList(reported));
   }
 
   private Part.Span span(Part.Key prefix, boolean omitsLockKeys) throws IOException {

@@ -20,6 +20,8 @@ public final class TransactionWriter {
   static final int HAS_VALUE = 3;
   static final int SPAN = 4;
   static final int SPAN_WITHOUT_LOCK_KEYS = 5;
+  static final int SUM_WITHIN = 6;
+  static final int REPORTED = 7;
 
   static final int PUT = 1;
   static final int APPEND = 2;
@@ -112,9 +114,13 @@ public final class TransactionWriter {
   }
 
   private void part(Part part) {
-    number(part.compares().size() + (long) part.spans().size());
+    number(part.compares().size() + (long) part.spans().size() + part.reported().size());
     part.compares().forEach(this::compare);
     part.spans().forEach(this::span);
+    for (Part.Key key : part.reported()) {
+      key(key);
+      number(REPORTED);
+    }
     number(part.then().size());
     part.then().forEach(this::write);
     number(part.otherwise().size());
@@ -131,6 +137,11 @@ public final class TransactionWriter {
     } else if (compare instanceof Part.HasValue has) {
       number(HAS_VALUE);
       bytes(has.value());
+    } else if (compare instanceof Part.SumWithin sum) {
+      number(SUM_WITHIN);
+      number(sum.delta());
+      number(sum.min());
+      number(sum.max());
     } else {
       Check.that(compare instanceof Part.Exists, "no code for %s", compare.getClass());
       number(EXISTS);

@@ -8,10 +8,15 @@ import java.util.Optional;
 /**
  * What a part finds in its keys at one moment.
  *
- * @param holds whether all its compares hold
+ * @param unmet one of its conditions that does not hold; empty if all hold
  * @param rows one for each key that it reads; empty where the key is absent
  */
-public record Vote(boolean holds, List<Optional<Row>> rows) {
+public record Vote(Optional<Unmet> unmet, List<Optional<Row>> rows) {
+  /** Whether all conditions hold. */
+  public boolean holds() {
+    return unmet.isEmpty();
+  }
+
   /** Whether the values fit into one answer. */
   public boolean fits() {
     long bytes = 0;

@@ -66,11 +66,7 @@ final class PlainTransact {
               if (result == null) {
                 reply.fail(ClientFailures.ofWrite(failure));
               } else {
-                reply.answer(
-                    TransactResponse.newBuilder()
-                        .setSucceeded(result.succeeded())
-                        .addAllRows(result.rows())
-                        .build());
+                reply.answer(result.response());
               }
             });
   }

@@ -54,6 +54,8 @@ public final class Answers {
       case RANGE_ENDED, RANGE_GOES_ON, RANGE_CHANGED ->
           RangeSteps.outcome(operation, answer, ByteString.EMPTY, false);
       case TOOK_THEN -> TransactionAnswers.decided(TransactionOutcome.TOOK_THEN);
+      case REPORTED ->
+          TransactionAnswers.reported(operation.getDecide().getPart(), answer.reports());
       case TOOK_OTHERWISE -> TransactionAnswers.decided(TransactionOutcome.TOOK_OTHERWISE);
       case ABORTED -> TransactionAnswers.decided(TransactionOutcome.ABORTED);
       case KEY_LIMIT -> Refusals.invalid("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
@@ -73,6 +75,11 @@ public final class Answers {
                 .setExpiresAtMs(found.lifetime().expiresAt())
                 .setLease(found.lifetime().lease()));
     return Outcome.newBuilder().setGet(response).build();
+  }
+
+  /** The answer to a get with a list of keys for priority. */
+  public static Outcome priority(boolean isTaken) {
+    return Outcome.newBuilder().setGet(GetResponse.newBuilder().setHasPriority(isTaken)).build();
   }
 
   public static Outcome withoutValue(Outcome got) {

@@ -5,6 +5,7 @@ import static io.flotilla.base.shard.KeyLimits.SCAN_ROWS_MAX;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
@@ -12,6 +13,7 @@ import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.PriorityKey;
 import java.util.Optional;
 
 /** Validates client operations and converts them to commands. Pure. */
@@ -60,6 +62,9 @@ public final class Intake {
     }
     if (KeySlot.shard(key, shardCount) != shard) {
       return Optional.of("the key does not belong to shard " + shard);
+    }
+    if (operation.getPriorityKeysCount() > 0 && !hasValidPriorityKeys(operation)) {
+      return Optional.of("priority_keys has too many keys, or one that is empty or too long");
     }
     if (operation.getGet().getLevel() == GetRequest.Level.UNRECOGNIZED) {
       return Optional.of("there is no read level " + operation.getGet().getLevelValue());
@@ -110,6 +115,13 @@ public final class Intake {
       case SCAN, PREPARE, DELETE_RANGE, DECIDE, LOOK, RESERVED_STEP, RESERVATION, UNKNOWN ->
           ByteString.EMPTY;
     };
+  }
+
+  private static boolean hasValidPriorityKeys(Operation operation) {
+    return operation.getPriorityKeysCount() <= TransactionLimits.KEYS_MAX
+        && operation.getPriorityKeysList().stream()
+            .map(PriorityKey::getKey)
+            .allMatch(key -> !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX);
   }
 
   private static Optional<String> scanProblem(Operation operation, int shardCount) {

@@ -48,7 +48,7 @@ public final class OperationRights {
 
   static Optional<RpcFailure> checkKeys(Operation operation, Access access) {
     return switch (OperationTable.familyOf(operation)) {
-      case GET -> access.check(Role.READ, Intake.keyOf(operation));
+      case GET -> checkGet(operation, access);
       case WRITE -> checkWrite(operation, access);
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
@@ -80,6 +80,14 @@ public final class OperationRights {
       refusal = refusal.or(() -> access.check(Role.READ, key));
     }
     return refusal.or(() -> checkSession(request.getOp().getSession(), access));
+  }
+
+  private static Optional<RpcFailure> checkGet(Operation operation, Access access) {
+    Optional<RpcFailure> refusal = access.check(Role.READ, Intake.keyOf(operation));
+    for (int i = 0; i < operation.getPriorityKeysCount() && refusal.isEmpty(); i++) {
+      refusal = access.check(Role.READ, operation.getPriorityKeys(i).getKey());
+    }
+    return refusal;
   }
 
   /** A key takes up room in its lease, so it needs the right to that lease too. */

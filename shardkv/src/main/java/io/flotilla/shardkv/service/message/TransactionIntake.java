@@ -3,8 +3,11 @@ package io.flotilla.shardkv.service.message;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.WriteOptions;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
@@ -25,8 +28,10 @@ import io.flotilla.v1.TransactionOutcome;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Validates the calls of transactions and converts them to commands. Pure. */
@@ -51,6 +56,9 @@ public final class TransactionIntake {
 
   /** The lowest {@link FeatureLevel} at which every node can execute {@code request}. */
   public static int levelOf(TransactRequest request) {
+    if (Iterables.any(request.getThenList(), WriteOptions::hasAny)) {
+      return FeatureLevel.SIXTH;
+    }
     if (TransactionLimits.isWide(request)
         || Iterables.any(request.getThenList(), TransactionIntake::keepsLifetime)
         || Iterables.any(request.getOtherwiseList(), TransactionIntake::keepsLifetime)) {
@@ -67,9 +75,10 @@ public final class TransactionIntake {
 
   /** The same for a call that this class {@link #covers}. */
   public static int levelOf(Operation operation) {
+    int level = levelOf(request(operation));
     return operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX
-        ? FeatureLevel.FIFTH
-        : levelOf(request(operation));
+        ? Math.max(level, FeatureLevel.FIFTH)
+        : level;
   }
 
   public static boolean covers(Operation operation) {
@@ -194,12 +203,36 @@ public final class TransactionIntake {
         compares.add(compare(compare, shards));
       }
     }
+    List<Part.Key> reported = new ArrayList<>(0);
+    for (Write write : part.getThenList()) {
+      if (write.getReport()) {
+        reported.add(key(write.getKey(), shards));
+      }
+    }
+    addBounds(part.getThenList(), shards, compares);
     return new Part(
         compares,
         map(part.getThenList(), each -> write(each, shards, now)),
         map(part.getOtherwiseList(), each -> write(each, shards, now)),
         map(part.getReadsList(), each -> key(each, shards)),
-        spans);
+        spans,
+        reported);
+  }
+
+  /** Bounds become compares, so that their keys stay locked whichever branch is taken. */
+  private static void addBounds(List<Write> then, int shards, List<Part.Compare> compares) {
+    Map<ByteString, Long> added = new TreeMap<>(KeyOrder.UNSIGNED);
+    for (Write write : then) {
+      if (write.hasIncrement()) {
+        long delta = added.merge(write.getKey(), write.getIncrement(), Long::sum);
+        // SAFETY bounds-become-compares: the increment itself does not look at them
+        if (WriteOptions.isBounded(write)) {
+          SumBounds bounds = WriteOptions.boundsOf(write);
+          compares.add(
+              new Part.SumWithin(key(write.getKey(), shards), delta, bounds.min(), bounds.max()));
+        }
+      }
+    }
   }
 
   private static Part.Span span(ByteString prefix, RangeState state, int shards, int level) {

@@ -13,6 +13,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.sim.SimNode;
 import io.flotilla.v1.DeleteRangeRequest;
@@ -23,7 +24,6 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
-import io.flotilla.v1.TransactResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -93,14 +93,7 @@ final class MixedClient {
   private CompletableFuture<? extends Message> send(Message request, ByteString key) {
     FlotillaClient client = library.client();
     if (request instanceof TransactRequest transaction) {
-      return client
-          .transact(new Transaction(transaction))
-          .thenApply(
-              result ->
-                  TransactResponse.newBuilder()
-                      .setSucceeded(result.succeeded())
-                      .addAllRows(result.rows())
-                      .build());
+      return client.transact(new Transaction(transaction)).thenApply(TransactionResult::response);
     }
     if (request instanceof Operation operation && operation.hasDeleteRange()) {
       DeleteRangeRequest range = operation.getDeleteRange();

@@ -115,6 +115,9 @@ final class OldLevel implements Activity {
 
   /** The lowest level at which the call may be answered. */
   private static int levelOf(Exchange call) {
+    if (Increments.needsSixthLevel(call)) {
+      return FeatureLevel.SIXTH;
+    }
     if (TimedRequests.keepsLifetime(call)) {
       return FeatureLevel.FIFTH;
     }

@@ -13,6 +13,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactResponse;
+import io.flotilla.v1.WriteReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +26,11 @@ final class Answers {
   private Answers() {}
 
   /** Whether the client got this answer, or none. */
-  static boolean agrees(Exchange call, Message expected) {
+  static boolean agrees(Exchange call, Execution execution) {
+    Message expected = execution.answer;
+    if (call.response().hasFailed() && !execution.unmet.contains(call.response().getFailed())) {
+      return false;
+    }
     if (call.isRefused(Code.INVALID_ARGUMENT)) {
       return expected.equals(Execution.INVALID);
     }
@@ -37,7 +42,14 @@ final class Answers {
       List<KeyValue> rows = new ArrayList<>(response.getRowsList());
       rows.sort(Comparator.comparing(KeyValue::getKey, KeyOrder.UNSIGNED));
       rows.replaceAll(row -> row.toBuilder().clearExpiresAtMs().clearLease().build());
-      return response.toBuilder().clearRows().addAllRows(rows).build();
+      List<WriteReport> reports = new ArrayList<>(response.getReportsList());
+      reports.sort(Comparator.comparing(WriteReport::getKey, KeyOrder.UNSIGNED));
+      reports.replaceAll(report -> report.toBuilder().clearVersion().clearAfter().build());
+      return TransactResponse.newBuilder()
+          .setSucceeded(response.getSucceeded())
+          .addAllRows(rows)
+          .addAllReports(reports)
+          .build();
     }
     Outcome.Builder outcome = ((Outcome) answer).toBuilder().clearCall();
     if (outcome.hasGet()) {

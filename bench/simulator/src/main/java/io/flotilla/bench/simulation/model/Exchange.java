@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.TransactResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +94,13 @@ public final class Exchange {
     return answer.orElse(request) instanceof Outcome outcome
         ? outcome
         : Outcome.getDefaultInstance();
+  }
+
+  /** The answer to a transaction, and an empty response otherwise. */
+  public TransactResponse response() {
+    return answer.orElse(request) instanceof TransactResponse response
+        ? response
+        : TransactResponse.getDefaultInstance();
   }
 
   boolean mayHaveEffect() {

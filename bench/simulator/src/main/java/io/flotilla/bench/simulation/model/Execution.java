@@ -15,6 +15,7 @@ import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.DeleteResponse;
 import io.flotilla.v1.Expiry;
+import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.IncrementRequest;
 import io.flotilla.v1.IncrementResponse;
@@ -31,6 +32,8 @@ import io.flotilla.v1.TouchRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.Write;
+import io.flotilla.v1.WriteReport;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +72,9 @@ final class Execution {
   /** The rows that the call has looked at. */
   final Map<ByteString, Optional<Row>> reads = new LinkedHashMap<>();
 
+  /** The conditions of a transaction that do not hold. */
+  final List<FailedCondition> unmet = new ArrayList<>();
+
   final Message answer;
 
   private final Function<ByteString, Optional<Row>> rows;
@@ -91,7 +97,12 @@ final class Execution {
   }
 
   private Message transact(TransactRequest request) {
-    boolean holds = request.getComparesList().stream().allMatch(this::holds);
+    request.getComparesList().stream()
+        .filter(compare -> !holds(compare))
+        .forEach(
+            compare -> unmet.add(FailedCondition.newBuilder().setKey(compare.getKey()).build()));
+    checkBounds(request.getThenList());
+    boolean holds = unmet.isEmpty();
     TransactResponse.Builder response = TransactResponse.newBuilder().setSucceeded(holds);
     for (ByteString key : request.getReadsList()) {
       read(key)
@@ -116,8 +127,35 @@ final class Execution {
       } else {
         writes.put(write.getKey(), Optional.empty());
       }
+      if (write.getReport()) {
+        WriteReport.Builder report = response.addReportsBuilder().setKey(write.getKey());
+        if (write.hasIncrement()) {
+          report.setSum(
+              Long.parseLong(current(write.getKey()).orElseThrow().bytes().toStringUtf8()));
+        }
+      }
     }
     return response.build();
+  }
+
+  /** Tries the increments of the keys that have bounds, and takes them back. */
+  private void checkBounds(List<Write> then) {
+    List<ByteString> bounded = then.stream().filter(Write::hasMaxSum).map(Write::getKey).toList();
+    for (Write write : then) {
+      if (write.hasIncrement() && bounded.contains(write.getKey())) {
+        add(write.getKey(), write.getIncrement(), NEVER)
+            .filter(
+                sum -> write.hasMaxSum() && (sum < write.getMinSum() || sum > write.getMaxSum()))
+            .ifPresent(
+                sum ->
+                    unmet.add(
+                        FailedCondition.newBuilder()
+                            .setKey(write.getKey())
+                            .setIsBounds(true)
+                            .build()));
+      }
+    }
+    writes.clear();
   }
 
   private boolean holds(Compare compare) {

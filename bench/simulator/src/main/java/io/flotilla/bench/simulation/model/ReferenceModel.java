@@ -13,6 +13,7 @@ import io.flotilla.v1.Compare;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.WriteReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -196,7 +197,7 @@ public final class ReferenceModel {
 
   private boolean makes(Exchange call, Change change) {
     Execution execution = execute(call, change);
-    return Answers.agrees(call, execution.answer)
+    return Answers.agrees(call, execution)
         && execution.writes.containsKey(change.key())
         && fits(execution.writes.get(change.key()), change, call);
   }
@@ -236,7 +237,7 @@ public final class ReferenceModel {
         receipt,
         call);
     Execution execution = execute(call, receipt);
-    if (!Answers.agrees(call, execution.answer)) {
+    if (!Answers.agrees(call, execution)) {
       throw new AssertionError(disagreement(call, execution) + " at its commit");
     }
     Optional<String> reason = whyBlind(call, execution, receipt.millis(), receipt.millis());
@@ -266,6 +267,14 @@ public final class ReferenceModel {
                     throw new AssertionError(over + ", but it takes a key of " + call);
                   });
         });
+    for (WriteReport report : call.response().getReportsList()) {
+      long version = copy.latest(report.getKey()).map(Row::counter).orElse(0L);
+      Check.that(
+          report.hasVersion() ? report.getVersion() == version : report.getAfter() < version,
+          "reports: %s has given a key the version %d",
+          call,
+          version);
+    }
   }
 
   private boolean fits(Optional<Execution.Value> asked, Change change, Exchange call) {
@@ -342,7 +351,7 @@ public final class ReferenceModel {
               .allMatch(
                   write ->
                       write.getValue().isEmpty() && copy.after(state, write.getKey()).isEmpty());
-      if (isUnchanged && Answers.agrees(call, execution.answer)) {
+      if (isUnchanged && Answers.agrees(call, execution)) {
         reason =
             whyBlind(call, execution, call.begin.millis(), call.end.millis())
                 .map(blind -> blind + ", but it is there for " + call);

@@ -1,0 +1,11 @@
+package io.flotilla.shardkv.rules.txn;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * A condition that does not hold.
+ *
+ * @param key its key, or the prefix of its range
+ * @param isBounds whether it stands for the bounds of an increment
+ */
+public record Unmet(ByteString key, boolean isBounds) {}
