@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import io.flotilla.base.runtime.BriefLock;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.PendingLimit;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +26,17 @@ final class Admission {
   void enter(CallOptions options, int bytes) {
     if (options.window() == CallOptions.ADMITTED) {
       pending.force(bytes);
-    } else if (options.window() != CallOptions.NO_WINDOW && !loop.inLoop()) {
+    } else if (options.window() != CallOptions.NO_WINDOW && mayWait()) {
       await(bytes, options.window());
     } else if (!pending.tryAcquire(bytes)) {
       throw new FlotillaException(
           FlotillaException.Code.BUSY, "the client's limit on pending calls or bytes is reached");
     }
+  }
+
+  /** A transaction inside another could wait for ever for the place that the outer one has. */
+  private boolean mayWait() {
+    return !loop.inLoop() && !CurrentRun.isApart();
   }
 
   private void await(int bytes, int window) {

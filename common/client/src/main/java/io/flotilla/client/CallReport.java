@@ -1,6 +1,8 @@
 package io.flotilla.client;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * How one call went.
@@ -13,6 +15,8 @@ import java.time.Duration;
  * @param retries those attempts that repeated an earlier one
  * @param redirects the answers that another node leads, or that another group owns the shard
  * @param node the address of the last attempt; empty if there was none
+ * @param runs how often the function of an {@code atomically} has run; 0 for other calls
+ * @param conflict the key, or the prefix of the range, that has last made that function run again
  */
 public record CallReport(
     String call,
@@ -21,7 +25,21 @@ public record CallReport(
     int attempts,
     int retries,
     int redirects,
-    String node) {
+    String node,
+    int runs,
+    Optional<ByteString> conflict) {
   /** The result of a call that succeeded. */
   public static final String OK = "OK";
+
+  /** The report of a call that runs no function. */
+  public CallReport(
+      String call,
+      String result,
+      Duration latency,
+      int attempts,
+      int retries,
+      int redirects,
+      String node) {
+    this(call, result, latency, attempts, retries, redirects, node, 0, Optional.empty());
+  }
 }

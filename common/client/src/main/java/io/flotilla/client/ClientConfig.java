@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  * @param tls how connections are secured; see {@link #withTls(Path, Path, Path)}
  * @param cluster the id of the expected cluster, or empty; see {@link #withCluster}
  * @param onSuccessor what the client does when another cluster takes over from its own
+ * @param nesting what happens to calls on a store inside the function of a transaction
  */
 public record ClientConfig(
     List<String> endpoints,
@@ -28,7 +29,8 @@ public record ClientConfig(
     int maxPending,
     Tls tls,
     String cluster,
-    OnSuccessor onSuccessor) {
+    OnSuccessor onSuccessor,
+    Nesting nesting) {
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
   private static final int PENDING_DEFAULT = 65_536;
@@ -64,6 +66,17 @@ public record ClientConfig(
     }
   }
 
+  /** Settings with the default {@link Nesting}. */
+  public ClientConfig(
+      List<String> endpoints,
+      Duration deadline,
+      int maxPending,
+      Tls tls,
+      String cluster,
+      OnSuccessor onSuccessor) {
+    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, Nesting.JOIN);
+  }
+
   /** Settings for a client that names no cluster, and follows to a successor. */
   public ClientConfig(List<String> endpoints, Duration deadline, int maxPending, Tls tls) {
     this(endpoints, deadline, maxPending, tls, "", OnSuccessor.FOLLOW);
@@ -81,7 +94,7 @@ public record ClientConfig(
 
   /** A copy with a different deadline. */
   public ClientConfig withDeadline(Duration changed) {
-    return new ClientConfig(endpoints, changed, maxPending, tls, cluster, onSuccessor);
+    return new ClientConfig(endpoints, changed, maxPending, tls, cluster, onSuccessor, nesting);
   }
 
   /**
@@ -90,7 +103,7 @@ public record ClientConfig(
    * @param id the whole id, as {@code flotilla ctl status} prints it
    */
   public ClientConfig withCluster(String id) {
-    return new ClientConfig(endpoints, deadline, maxPending, tls, id, onSuccessor);
+    return new ClientConfig(endpoints, deadline, maxPending, tls, id, onSuccessor, nesting);
   }
 
   /** A copy for a client that stays at its cluster, and reads it even after a switch-over. */
@@ -100,7 +113,12 @@ public record ClientConfig(
 
   /** A copy that treats a successor differently. */
   public ClientConfig with(OnSuccessor changed) {
-    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, changed);
+    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, changed, nesting);
+  }
+
+  /** A copy that treats calls inside the function of a transaction differently. */
+  public ClientConfig withNesting(Nesting changed) {
+    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, onSuccessor, changed);
   }
 
   /**
@@ -130,7 +148,7 @@ public record ClientConfig(
 
   /** A copy that shares the {@link #tls} of another configuration. */
   public ClientConfig withTls(Tls shared) {
-    return new ClientConfig(endpoints, deadline, maxPending, shared, cluster, onSuccessor);
+    return new ClientConfig(endpoints, deadline, maxPending, shared, cluster, onSuccessor, nesting);
   }
 
   static void checkDeadline(Duration deadline) {

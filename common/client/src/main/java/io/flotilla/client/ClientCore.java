@@ -109,7 +109,8 @@ final class ClientCore {
             admission,
             flushes,
             conflicts,
-            runs);
+            runs,
+            config.nesting());
     this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox, clustersLeft::get);
     watch.onClusterChanged(this::forgetCluster);
     watch.onUndone(router::forget);
@@ -145,6 +146,7 @@ final class ClientCore {
     calls.take(map);
     watchers.mapChanged(map);
     cuts.mapChanged(map);
+    transactions.mapChanged(map);
   }
 
   /** Leaves out the endpoints of other clusters. On the loop. */

@@ -236,6 +236,12 @@ public final class FlotillaClient implements KeyValueStore {
     return core.transactions.transact(options, transaction.request(), run -> run.checkWith(check));
   }
 
+  /** The group that owns {@code key} as far as this client knows; 0 if none. */
+  @Internal
+  public int groupOf(ByteString key) {
+    return core.transactions.groupOf(key);
+  }
+
   /** A transaction that fails with BUSY after a conflict, instead of locking shard by shard. */
   @Internal
   public CompletableFuture<TransactionResult> transactOnce(Transaction transaction) {
@@ -255,10 +261,7 @@ public final class FlotillaClient implements KeyValueStore {
         own ->
             core.transactions.atomically(own, function, new FlotillaClient(core, own.forParts()));
     // One that joins another is no call of its own. It could wait for ever for a place in a window.
-    return core.transactions
-        .runner(options)
-        .join(function)
-        .orElseGet(() -> observed("atomically", start));
+    return core.transactions.runner(options).nest(function, () -> observed("atomically", start));
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.flotilla.client;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.text.Printable;
+import java.util.Optional;
 
 /** The failure of a call. Immutable and thread-safe. */
 public final class FlotillaException extends RuntimeException {
@@ -51,12 +54,15 @@ public final class FlotillaException extends RuntimeException {
     /** The thread was interrupted in a blocking call, which did not take effect. */
     INTERRUPTED,
     /** A codec cannot read a stored key or value. Nothing was changed. */
-    UNREADABLE
+    UNREADABLE,
+    /** The sum of an increment in a transaction is outside its bounds. Nothing was changed. */
+    OUT_OF_BOUNDS
   }
 
   private final Code code;
   private boolean isOfClosed;
   private boolean isOfOtherHistory;
+  private ByteString key = ByteString.EMPTY;
 
   /** Public for other client implementations and for test fakes. */
   public FlotillaException(Code code, String message) {
@@ -90,6 +96,30 @@ public final class FlotillaException extends RuntimeException {
     FlotillaException gap = new FlotillaException(Code.TOO_OLD, message);
     gap.isOfOtherHistory = true;
     return gap;
+  }
+
+  /** A failure that one key has caused, if that is known. */
+  @Internal
+  public static FlotillaException atKey(Code code, String message, Optional<ByteString> key) {
+    FlotillaException failure = new FlotillaException(code, message);
+    failure.key = key.orElse(ByteString.EMPTY);
+    return failure;
+  }
+
+  /** A key as a message shows it. */
+  @Internal
+  public static String quoted(ByteString key) {
+    return "'" + Printable.of(key.toStringUtf8()) + "'";
+  }
+
+  /**
+   * The whole key whose bounds or conflicts have ended a call of {@code atomically}, or the prefix
+   * of such a range. It is empty for other failures.
+   */
+  public Optional<ByteString> key() {
+    return getCause() instanceof FlotillaException cause
+        ? cause.key()
+        : Optional.of(key).filter(bytes -> !bytes.isEmpty());
   }
 
   /** Whether a watch or feed has ended with that gap, and not just because changes are gone. */

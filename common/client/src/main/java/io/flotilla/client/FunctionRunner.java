@@ -7,6 +7,7 @@ import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.JoinedTransaction;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.atomically.RunKeys;
+import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Operation;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Runs the functions of {@link KeyValueStore#atomically} with the deadline, back-off and executor
@@ -46,10 +48,26 @@ public abstract class FunctionRunner {
   abstract <T> CompletableFuture<T> start(
       KeyValueStore store, Function<TransactionScope, ? extends CompletionStage<T>> function);
 
-  /** Runs {@code function} as a part of the transaction that has called it, if there is one. */
-  final <T> Optional<CompletableFuture<T>> join(
-      Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    return JoinedTransaction.join(TransactionScope.around(function), setting);
+  /**
+   * Treats a call in the function of another transaction as that one's {@link Nesting} says.
+   *
+   * @param alone starts {@code function} as a transaction of its own
+   */
+  final <T> CompletableFuture<T> nest(
+      Function<TransactionScope, ? extends CompletionStage<T>> function,
+      Supplier<CompletableFuture<T>> alone) {
+    Optional<RunKeys> outer = CurrentRun.get().filter(run -> run.isOf(setting.client()));
+    if (outer.isEmpty()) {
+      return alone.get();
+    } else if (setting.client().nesting() == Nesting.INDEPENDENT) {
+      return CurrentRun.apart(alone);
+    }
+    try {
+      StrayCall.TRANSACTION.note();
+    } catch (FlotillaException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+    return JoinedTransaction.join(outer.get(), TransactionScope.around(function), setting);
   }
 
   /** False if two stores belong to different clients. Two of an unknown kind count as the same. */
@@ -77,6 +95,7 @@ public abstract class FunctionRunner {
    */
   public static FunctionRunner immediate(
       Object client,
+      Nesting nesting,
       EventLoop loop,
       Optional<Executor> executor,
       BooleanSupplier isLate,
@@ -96,7 +115,12 @@ public abstract class FunctionRunner {
         };
     OptimisticTransaction.Setting setting =
         new OptimisticTransaction.Setting(
-            client, schedule, loop, executor.orElse(Runnable::run), executor.orElse(loop::execute));
+            new OptimisticTransaction.Client(client, nesting, key -> 0),
+            schedule,
+            loop,
+            executor.orElse(Runnable::run),
+            executor.orElse(loop::execute),
+            Optional.empty());
     return new FunctionRunner(setting) {
       @Override
       <T> CompletableFuture<T> start(
@@ -114,7 +138,7 @@ public abstract class FunctionRunner {
     Function<FunctionRunner, CompletableFuture<T>> run =
         found ->
             CurrentRun.within(
-                caller, () -> found.join(function).orElseGet(() -> found.start(store, function)));
+                caller, () -> found.nest(function, () -> found.start(store, function)));
     CompletableFuture<FunctionRunner> runner =
         ask(store).thenApply(found -> found.orElseGet(() -> ofUnknownStore(store)));
     if (runner.isDone()) {
@@ -133,7 +157,7 @@ public abstract class FunctionRunner {
   }
 
   private static Optional<Object> clientOf(KeyValueStore store) {
-    return ask(store).join().map(runner -> runner.setting.client());
+    return ask(store).join().map(runner -> runner.setting.client().id());
   }
 
   private static CompletableFuture<Optional<FunctionRunner>> ask(KeyValueStore store) {
@@ -145,6 +169,7 @@ public abstract class FunctionRunner {
   }
 
   private static FunctionRunner ofUnknownStore(KeyValueStore store) {
-    return immediate(store, new CallerLoop(), Optional.of(Runnable::run), () -> false, () -> 0);
+    return immediate(
+        store, Nesting.JOIN, new CallerLoop(), Optional.of(Runnable::run), () -> false, () -> 0);
   }
 }

@@ -1,6 +1,6 @@
 package io.flotilla.client;
 
-import io.flotilla.client.atomically.CurrentRun;
+import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
@@ -54,8 +54,8 @@ final class KeyCalls {
         return transactions.runner(options).asAnswer();
       }
       isWrite = !Requests.isRead(operation);
-      if (isWrite) {
-        CurrentRun.noteWrite();
+      if (isWrite || operation.hasGet()) {
+        StrayCall.note(operation);
       }
       int bytes = Requests.bytes(operation);
       admission.enter(options, bytes);

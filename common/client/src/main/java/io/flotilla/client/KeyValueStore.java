@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.feed.Feed;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -74,8 +76,9 @@ public interface KeyValueStore extends AutoCloseable {
    * fails unhandled.
    *
    * <p>A call in the function of another transaction of the same client, or in a stage of one of
-   * its reads, joins that transaction. Its writes then commit with the outer ones, and are dropped
-   * if either function fails.
+   * its reads, is treated as the client's {@link Nesting} says. By default it joins that
+   * transaction, with a warning. {@link TransactionScope#atomically} and {@link #independently} say
+   * which is meant.
    *
    * <p>A wrapper that forwards only the abstract methods keeps the deadline, back-off and executor
    * of the store behind it. It sees one more {@link #call}, which that store answers by itself.
@@ -86,6 +89,12 @@ public interface KeyValueStore extends AutoCloseable {
   default <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     return FunctionRunner.runThrough(this, function);
+  }
+
+  /** Like {@link #atomically}, but it commits by itself also in the function of another one. */
+  default <T> CompletableFuture<T> independently(
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    return CurrentRun.apart(() -> atomically(function));
   }
 
   /** The same calls without futures, for keys and values that are text or of your own types. */
@@ -236,6 +245,13 @@ public interface KeyValueStore extends AutoCloseable {
         key,
         () -> ExpiryRequests.increment(key, delta, ttlIfNew),
         outcome -> outcome.getIncrement().getValue());
+  }
+
+  /** The same if the sum is within {@code bounds}. Otherwise it changes nothing, and is empty. */
+  default CompletableFuture<OptionalLong> increment(ByteString key, long delta, SumBounds bounds) {
+    return Futures.map(
+        transact(Transaction.always().then(Transaction.increment(key, delta, bounds)).report(key)),
+        result -> result.written(key).stream().mapToLong(Written::sum).findFirst());
   }
 
   /** Increments a key that is text. */

@@ -52,7 +52,9 @@ record Listeners(List<CallListener> all, AtomicBoolean hasWarned) {
                   trace.attempts.get(),
                   trace.retries.get(),
                   trace.redirects.get(),
-                  trace.node());
+                  trace.node(),
+                  trace.runs.get(),
+                  trace.contended);
           each(started, listener -> listener.ended(report));
           complete.run();
         });

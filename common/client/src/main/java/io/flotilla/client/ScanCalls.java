@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.PendingWork;
@@ -81,6 +82,7 @@ final class ScanCalls {
       LongFunction<RangeCall> withDeadline) {
     try {
       Requests.checkScan(request);
+      StrayCall.READ.note();
       admission.enter(options, 0);
       RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
       call.traceIn(options.trace());

@@ -1,8 +1,10 @@
 package io.flotilla.client;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.atomically.ConflictBackoff;
-import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.OptimisticTransaction;
+import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.transaction.TransactionRun;
@@ -22,19 +24,34 @@ final class TransactionCalls {
   private final Flushes flushes;
   private final ConflictBackoff conflicts;
   private final PendingWork pending;
+  private final Nesting nesting;
+
+  /** The router belongs to the loop, and a run may ask for priority on any thread. */
+  private volatile Optional<ShardMap> map = Optional.empty();
 
   TransactionCalls(
       TransactionRun.Context context,
       Admission admission,
       Flushes flushes,
       ConflictBackoff conflicts,
-      PendingWork pending) {
+      PendingWork pending,
+      Nesting nesting) {
     this.seams = context.seams();
     this.context = context;
     this.admission = admission;
     this.flushes = flushes;
     this.conflicts = conflicts;
     this.pending = pending;
+    this.nesting = nesting;
+  }
+
+  void mapChanged(ShardMap newer) {
+    map = Optional.of(newer);
+  }
+
+  /** The group that owns {@code key} as far as known; 0 if none. */
+  int groupOf(ByteString key) {
+    return map.map(known -> known.shard(known.shardOf(key)).owner()).orElse(0);
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
@@ -46,10 +63,8 @@ final class TransactionCalls {
       CallOptions options, TransactRequest request, Consumer<TransactionRun> adjust) {
     CompletableFuture<TransactionResult> result = seams.loop().newFuture();
     int bytes = request.getSerializedSize();
-    if (request.getThenCount() + request.getOtherwiseCount() > 0) {
-      CurrentRun.noteWrite();
-    }
     try {
+      StrayCall.note(request);
       Optional<String> problem = TransactionLimits.problemOf(request);
       if (problem.isPresent()) {
         throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
@@ -110,7 +125,12 @@ final class TransactionCalls {
   private OptimisticTransaction.Setting setting(CallOptions options) {
     Executor executor = options.executor().orElse(Runnable::run);
     return new OptimisticTransaction.Setting(
-        this, conflicts.within(options.deadlineNanos()), seams.loop(), executor, executor);
+        new OptimisticTransaction.Client(this, nesting, this::groupOf),
+        conflicts.within(options.deadlineNanos()),
+        seams.loop(),
+        executor,
+        executor,
+        options.trace());
   }
 
   private <T> CompletableFuture<T> run(

@@ -4,10 +4,13 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Utf8;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -37,25 +40,74 @@ public final class TransactionScope {
   }
 
   /**
+   * Has the actions of {@link #afterCommit} run on {@code executor}, if this run is the outermost.
+   */
+  @Internal
+  public void runAfterCommitOn(Executor executor) {
+    keys.afterCommit.runOn(executor);
+  }
+
+  /**
+   * Runs {@code function} as a part of this transaction, on any thread. Its writes and actions are
+   * dropped if it fails. Nothing is committed yet when its future completes.
+   */
+  public <T> CompletableFuture<T> atomically(
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    return keys.active().join(around(function));
+  }
+
+  /**
+   * Runs {@code action} once, when the outermost transaction has committed with this run, and
+   * before its call returns. It runs where that transaction's function has run, and its exception
+   * is only logged. It does not run after UNKNOWN_OUTCOME, although the commit may have happened.
+   */
+  public void afterCommit(Runnable action) {
+    keys.active().afterCommit(action);
+  }
+
+  /**
+   * The sum and version that the commit gives {@code key}. They can be read after the commit.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT unless the transaction has written the key
+   */
+  public Written written(ByteString key) {
+    return keys.active().written(key);
+  }
+
+  /**
    * Reads {@code key} as this run's earlier writes left it. The store is asked once for each key.
    */
   public CompletableFuture<Optional<ByteString>> get(ByteString key) {
-    return keys.read(key, value -> value);
+    return keys.active().read(key, value -> value);
   }
 
   /** Reads text. */
   public CompletableFuture<Optional<String>> get(String key) {
-    return keys.read(Utf8.encode(key), ByteString::toStringUtf8);
+    return keys.active().read(Utf8.encode(key), ByteString::toStringUtf8);
+  }
+
+  /** Reads like {@link #get}, but the transaction commits even if the key has changed by then. */
+  public CompletableFuture<Optional<ByteString>> peek(ByteString key) {
+    return keys.active().peek(key, value -> value);
+  }
+
+  /**
+   * When {@code key} ends, or when its lease would end now; empty if it is absent or does not
+   * expire. This counts as a read of the key. It fails with INVALID_ARGUMENT if this run has given
+   * the key a TTL or lease.
+   */
+  public CompletableFuture<Optional<Instant>> expiresAt(ByteString key) {
+    return keys.active().expiresAt(key);
   }
 
   /** Reads many keys in one round trip. The result has those that exist, in the same order. */
   public CompletableFuture<Map<ByteString, ByteString>> getAll(Collection<ByteString> all) {
-    return keys.readAll(all);
+    return keys.active().readAll(all);
   }
 
   /** The stored version of {@code key}, or 0 if it is absent. This counts as a read of the key. */
   public CompletableFuture<Long> version(ByteString key) {
-    return keys.version(key);
+    return keys.active().version(key);
   }
 
   /**
@@ -64,12 +116,13 @@ public final class TransactionScope {
    * of the range that the page covers.
    */
   public CompletableFuture<ScanPage> scan(Range range) {
-    return FirstRows.page(range, request -> keys.scan(new Range(request))).toCompletableFuture();
+    RunKeys run = keys.active();
+    return FirstRows.page(range, request -> run.scan(new Range(request))).toCompletableFuture();
   }
 
   /** Sets {@code key} without a TTL or lease. See {@link PutOptions#keepLifetime}. */
   public void put(ByteString key, ByteString value) {
-    keys.write(Transaction.put(key, value));
+    keys.active().write(Transaction.put(key, value));
   }
 
   /** Sets {@code key} to text. */
@@ -83,7 +136,7 @@ public final class TransactionScope {
    * @throws IllegalArgumentException if {@code options} has a condition; read the key instead
    */
   public void put(ByteString key, ByteString value, PutOptions options) {
-    keys.write(Transaction.put(key, value, options));
+    keys.active().write(Transaction.put(key, value, options));
   }
 
   /** Sets {@code key} to text with a TTL or lease. */
@@ -93,7 +146,7 @@ public final class TransactionScope {
 
   /** Appends {@code value} without reading the key, so it causes no conflict. */
   public void append(ByteString key, ByteString value) {
-    keys.write(Transaction.append(key, value));
+    keys.active().write(Transaction.append(key, value));
   }
 
   /**
@@ -101,7 +154,15 @@ public final class TransactionScope {
    * Transaction#increment}.
    */
   public void increment(ByteString key, long delta) {
-    keys.write(Transaction.increment(key, delta));
+    keys.active().write(Transaction.increment(key, delta));
+  }
+
+  /**
+   * The same, but the whole transaction fails with OUT_OF_BOUNDS if the sum is outside {@code
+   * bounds} at the commit. If this run has put or deleted the key, this call throws that at once.
+   */
+  public void increment(ByteString key, long delta, SumBounds bounds) {
+    keys.active().write(Transaction.increment(key, delta, bounds));
   }
 
   /** Increments a key that is text. */
@@ -111,7 +172,7 @@ public final class TransactionScope {
 
   /** Removes {@code key} if it exists. */
   public void delete(ByteString key) {
-    keys.write(Transaction.delete(key));
+    keys.active().write(Transaction.delete(key));
   }
 
   /** Removes a key that is text. */

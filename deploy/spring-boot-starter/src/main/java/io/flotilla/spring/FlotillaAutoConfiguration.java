@@ -88,14 +88,14 @@ public final class FlotillaAutoConfiguration {
   static class TestKit {
     @Bean
     @ConditionalOnProperty(name = "flotilla.test-kit", havingValue = "fake")
-    FakeFlotilla flotillaFake() {
-      return new FakeFlotilla();
+    FakeFlotilla flotillaFake(FlotillaProperties properties) {
+      return new FakeFlotilla(properties.nesting());
     }
 
     @Bean
     @ConditionalOnProperty(name = "flotilla.test-kit", havingValue = "cluster")
-    FlotillaCluster flotillaCluster() {
-      return new FlotillaCluster().start();
+    FlotillaCluster flotillaCluster(FlotillaProperties properties) {
+      return new FlotillaCluster(properties.nesting()).start();
     }
 
     @Bean
@@ -106,7 +106,10 @@ public final class FlotillaAutoConfiguration {
         FlotillaProperties properties,
         ObjectProvider<CallListener> listeners) {
       return connect(
-          ClientConfig.of(cluster.endpoints()).withDeadline(properties.deadline()), listeners);
+          ClientConfig.of(cluster.endpoints())
+              .withDeadline(properties.deadline())
+              .withNesting(properties.nesting()),
+          listeners);
     }
   }
 

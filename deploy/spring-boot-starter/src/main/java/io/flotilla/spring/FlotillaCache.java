@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
 import java.time.Duration;
@@ -17,7 +18,13 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
 
-/** One of Spring's caches. A cached null is stored as no bytes. */
+/**
+ * One of Spring's caches. A cached null is stored as no bytes.
+ *
+ * <p>In the function of a transaction, a value may come from writes that are rolled back. So it is
+ * stored only after the commit, and no other thread shares its load. An eviction there is repeated
+ * after the commit, because another thread may have cached the old value again.
+ */
 final class FlotillaCache extends AbstractValueAdaptingCache {
   private static final int PUT_IF_ABSENT_TRIES_MAX = 16;
 
@@ -70,6 +77,9 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   @Override
   public <T> @Nullable T get(Object key, Callable<T> loader) {
     String text = text(key);
+    if (CurrentRun.get().isPresent()) {
+      return given(read(text).orElseGet(() -> putAfterCommit(key, call(key, loader))));
+    }
     return given(loads.get(text, () -> read(text), load -> keep(key, load, call(key, loader))));
   }
 
@@ -97,8 +107,17 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   @Override
   public void put(Object key, @Nullable Object value) {
     String text = text(key);
-    loads.outdate(text);
-    write(text, toStoreValue(value));
+    Object stored = toStoreValue(value);
+    rows.afterCommit(
+        () -> {
+          loads.outdate(text);
+          write(text, stored);
+        });
+  }
+
+  private Object putAfterCommit(Object key, @Nullable Object value) {
+    put(key, value);
+    return toStoreValue(value);
   }
 
   @Override
@@ -110,7 +129,8 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
     }
     long version = 0;
     for (int i = 0; i < PUT_IF_ABSENT_TRIES_MAX; i++) {
-      PutResult put = encoded.put(text, bytes.get(), lifetime.ifVersion(version));
+      PutOptions options = lifetime.ifVersion(version);
+      PutResult put = CurrentRun.apart(() -> encoded.put(text, bytes.get(), options));
       Optional<Object> present = put.stored() ? Optional.empty() : read(text);
       if (put.stored() || present.isPresent()) {
         return toValueWrapper(present.orElse(null));
@@ -129,8 +149,11 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   @Override
   public boolean evictIfPresent(Object key) {
     String text = text(key);
-    loads.outdate(text);
-    return rows.delete(text);
+    return nowAndAfterCommit(
+        () -> {
+          loads.outdate(text);
+          return rows.delete(text);
+        });
   }
 
   @Override
@@ -140,8 +163,16 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
 
   @Override
   public boolean invalidate() {
-    loads.outdateAll();
-    return rows.deleteEverything() > 0;
+    return nowAndAfterCommit(
+        () -> {
+          loads.outdateAll();
+          return rows.deleteEverything() > 0;
+        });
+  }
+
+  private static boolean nowAndAfterCommit(Supplier<Boolean> eviction) {
+    CurrentRun.get().ifPresent(run -> run.afterCommit(eviction::get));
+    return CurrentRun.apart(eviction);
   }
 
   private String text(Object key) {
@@ -184,7 +215,7 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   /** An entry that an older version of the application wrote may be unreadable. That is a miss. */
   private Optional<Object> read(String text) {
     try {
-      return rows.get(text);
+      return CurrentRun.apart(() -> rows.get(text));
     } catch (FlotillaException failure) {
       if (failure.code() == Code.UNREADABLE) {
         return Optional.empty();

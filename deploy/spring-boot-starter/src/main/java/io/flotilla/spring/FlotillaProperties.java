@@ -3,6 +3,7 @@ package io.flotilla.spring;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Nesting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param cache the settings of the cache manager
  * @param testKit the store of the test kit to use instead of the endpoints
  * @param clusterId the id of the expected cluster; the client uses only it and its successors
+ * @param nesting what happens to calls on a store inside the function of a transaction
  */
 @ConfigurationProperties("flotilla")
 public record FlotillaProperties(
@@ -38,11 +40,40 @@ public record FlotillaProperties(
     @DefaultValue("") String token,
     @DefaultValue Cache cache,
     @DefaultValue("none") TestKit testKit,
-    @DefaultValue("") String clusterId) {
+    @DefaultValue("") String clusterId,
+    @DefaultValue("join") Nesting nesting) {
   static final String CACHE_PREFIX = "cache/";
 
   @ConstructorBinding
   public FlotillaProperties {}
+
+  /** Properties with the default nesting. */
+  public FlotillaProperties(
+      List<String> endpoints,
+      Duration deadline,
+      String ca,
+      String cert,
+      String key,
+      String user,
+      String password,
+      String token,
+      Cache cache,
+      TestKit testKit,
+      String clusterId) {
+    this(
+        endpoints,
+        deadline,
+        ca,
+        cert,
+        key,
+        user,
+        password,
+        token,
+        cache,
+        testKit,
+        clusterId,
+        Nesting.JOIN);
+  }
 
   /** Properties that name no cluster. */
   public FlotillaProperties(
@@ -90,7 +121,11 @@ public record FlotillaProperties(
     require(
         user.isEmpty() == password.isEmpty(), "set flotilla.user and flotilla.password together");
     require(user.isEmpty() || token.isEmpty(), "set flotilla.user or flotilla.token, not both");
-    ClientConfig config = ClientConfig.of(endpoints).withDeadline(deadline).withCluster(clusterId);
+    ClientConfig config =
+        ClientConfig.of(endpoints)
+            .withDeadline(deadline)
+            .withCluster(clusterId)
+            .withNesting(nesting);
     if (ca.isEmpty()) {
       require((cert + user + token).isEmpty(), "a certificate or a login needs flotilla.ca");
       return config;

@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.Tx;
 import io.flotilla.testkit.FakeFlotilla;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
@@ -33,6 +36,32 @@ final class FlotillaCacheTest {
       assertThatThrownBy(() -> new FlotillaCacheManager(fake, "", TEXT, HOUR))
           .hasMessageContaining("must not be empty");
       assertThatThrownBy(() -> application.cache("a\ud83d")).hasMessageContaining("surrogate");
+    }
+  }
+
+  @Test
+  void aValueFromATransactionIsCachedOnlyAfterItsCommit() {
+    try (CachingApplication application =
+        new CachingApplication(false, "flotilla.nesting=refuse")) {
+      BlockingStore<String, String> store = application.fake().blocking();
+      Cache cache = application.cache("users");
+      Consumer<Tx<String, String>> function =
+          tx -> {
+            cache.put("put", "new");
+            assertThat(cache.get("loaded", () -> "new")).isEqualTo("new");
+            cache.evict("evicted");
+            CompletableFuture.runAsync(
+                    () -> cache.put("evicted", "old"), task -> new Thread(task).start())
+                .join();
+          };
+      List<String> keys = List.of("put", "loaded", "evicted");
+
+      assertThatThrownBy(() -> store.runAtomically(function.andThen(tx -> store.get("stray"))))
+          .hasMessageContaining("no part of that transaction");
+      assertThat(keys).map(key -> cache.get(key, String.class)).containsExactly(null, null, "old");
+
+      store.runAtomically(function);
+      assertThat(keys).map(key -> cache.get(key, String.class)).containsExactly("new", "new", null);
     }
   }
 

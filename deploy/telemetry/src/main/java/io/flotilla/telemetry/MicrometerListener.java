@@ -10,12 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Records the timer {@code flotilla.client.calls} by call and result, and the counters {@code
- * flotilla.client.attempts}, {@code .retries} and {@code .redirects} by call.
+ * flotilla.client.attempts}, {@code .retries}, {@code .redirects} and {@code .reruns} by call.
  */
 public final class MicrometerListener implements CallListener {
   private record Kind(String call, String result) {}
 
-  private record Meters(Timer calls, Counter attempts, Counter retries, Counter redirects) {}
+  private record Meters(
+      Timer calls, Counter attempts, Counter retries, Counter redirects, Counter reruns) {}
 
   private final MeterRegistry registry;
 
@@ -34,6 +35,7 @@ public final class MicrometerListener implements CallListener {
     own.attempts().increment(report.attempts());
     own.retries().increment(report.retries());
     own.redirects().increment(report.redirects());
+    own.reruns().increment(Math.max(0, report.runs() - 1));
   }
 
   private Meters register(Kind kind) {
@@ -41,6 +43,7 @@ public final class MicrometerListener implements CallListener {
         registry.timer("flotilla.client.calls", "call", kind.call(), "result", kind.result()),
         registry.counter("flotilla.client.attempts", "call", kind.call()),
         registry.counter("flotilla.client.retries", "call", kind.call()),
-        registry.counter("flotilla.client.redirects", "call", kind.call()));
+        registry.counter("flotilla.client.redirects", "call", kind.call()),
+        registry.counter("flotilla.client.reruns", "call", kind.call()));
   }
 }

@@ -59,6 +59,9 @@ public final class OpenTelemetryListener implements CallListener {
     span.setAttribute("flotilla.attempts", report.attempts());
     span.setAttribute("flotilla.retries", report.retries());
     span.setAttribute("flotilla.redirects", report.redirects());
+    if (report.runs() > 0) {
+      span.setAttribute("flotilla.runs", report.runs());
+    }
     if (!report.result().equals(CallReport.OK)) {
       span.setAttribute("db.response.status_code", report.result());
       span.setAttribute("error.type", report.result());

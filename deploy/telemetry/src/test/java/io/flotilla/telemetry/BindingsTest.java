@@ -20,6 +20,7 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,20 @@ final class BindingsTest {
     assertThat(Stream.of("attempts", "retries", "redirects"))
         .map(name -> registry.get("flotilla.client." + name).counter().count())
         .containsExactly(6.0, 4.0, 2.0);
+  }
+
+  @Test
+  void micrometerCountsTheRunsAfterTheFirst() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    CallListener listener = new MicrometerListener(registry);
+
+    listener.ended(BUSY);
+    listener.ended(
+        new CallReport("atomically", "BUSY", Duration.ZERO, 20, 0, 0, "", 10, Optional.empty()));
+
+    assertThat(Stream.of("put", "atomically"))
+        .map(call -> registry.get("flotilla.client.reruns").tag("call", call).counter().count())
+        .containsExactly(0.0, 9.0);
   }
 
   @Test

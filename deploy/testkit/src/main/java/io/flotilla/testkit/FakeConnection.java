@@ -3,7 +3,7 @@ package io.flotilla.testkit;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.atomically.CurrentRun;
+import io.flotilla.client.Nesting;
 import io.flotilla.client.coordination.Tasks;
 import java.util.List;
 import java.util.Queue;
@@ -27,6 +27,7 @@ final class FakeConnection {
   final List<FakeWatch> watches = new CopyOnWriteArrayList<>();
   final List<FakeFeed> feeds = new CopyOnWriteArrayList<>();
   final Tasks coordination;
+  final Nesting nesting;
 
   private final FakeRows rows;
   private final Queue<Loss> losses = new ConcurrentLinkedQueue<>();
@@ -35,7 +36,8 @@ final class FakeConnection {
   /** The monitor of {@code rows} guards it. */
   private boolean isClosed;
 
-  FakeConnection(FakeRows rows, EventLoop timers) {
+  FakeConnection(FakeRows rows, EventLoop timers, Nesting nesting) {
+    this.nesting = nesting;
     this.rows = rows;
     this.coordination = new Tasks(timers);
   }
@@ -67,7 +69,7 @@ final class FakeConnection {
 
   /** Runs a write within {@link #send}, and applies the next loss to it. */
   <S> S write(Supplier<S> write) {
-    CurrentRun.noteWrite();
+
     Loss loss = losses.poll();
     if (loss == null) {
       return write.get();

@@ -7,11 +7,13 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
+import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.View;
+import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.feed.Feed;
@@ -67,8 +69,21 @@ public final class FakeFlotilla implements KeyValueStore {
     this(Instant.now());
   }
 
+  /**
+   * An empty store whose clients have this setting. With {@link Nesting#REFUSE}, a call that passes
+   * its transaction by fails the test.
+   */
+  public FakeFlotilla(Nesting nesting) {
+    this(Instant.now(), nesting);
+  }
+
   /** An empty store whose clock starts at {@code start}, in 1970 or later. */
   public FakeFlotilla(Instant start) {
+    this(start, Nesting.JOIN);
+  }
+
+  /** An empty store with both choices. */
+  public FakeFlotilla(Instant start, Nesting nesting) {
     if (start.isBefore(Instant.EPOCH)) {
       throw new IllegalArgumentException("the clock cannot start before 1970: " + start);
     }
@@ -79,7 +94,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.transactions = new FakeTransactions(rows, expiry);
     this.loop = new CallerLoop();
     this.timers = new FakeLoop(loop, this::now);
-    this.connection = new FakeConnection(rows, timers);
+    this.connection = new FakeConnection(rows, timers, nesting);
     this.connections = new CopyOnWriteArrayList<>(List.of(connection));
     this.deadline = DEADLINE_DEFAULT;
     this.executor = Optional.empty();
@@ -115,7 +130,7 @@ public final class FakeFlotilla implements KeyValueStore {
    * own locks, watches and faults, and closing one client leaves the others open.
    */
   public FakeFlotilla newClient() {
-    FakeConnection own = new FakeConnection(rows, timers);
+    FakeConnection own = new FakeConnection(rows, timers, connection.nesting);
     connections.add(own);
     return new FakeFlotilla(this, own, DEADLINE_DEFAULT, Optional.empty());
   }
@@ -201,13 +216,20 @@ public final class FakeFlotilla implements KeyValueStore {
         };
     // A renewal runs in the background, so it would take a loss that is meant for the test's write.
     boolean isWrite = !operation.hasGet() && !operation.getLease().hasKeepAlive();
-    return run(() -> {}, isWrite ? () -> connection.write(execute) : execute, result);
+    return run(
+        () -> StrayCall.note(operation),
+        isWrite ? () -> connection.write(execute) : execute,
+        result);
   }
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return run(
-        new Range(request)::check, () -> new FakeScans(rows, expiry).page(request), page -> page);
+    Runnable check =
+        () -> {
+          new Range(request).check();
+          StrayCall.READ.note();
+        };
+    return run(check, () -> new FakeScans(rows, expiry).page(request), page -> page);
   }
 
   @Override
@@ -219,10 +241,12 @@ public final class FakeFlotilla implements KeyValueStore {
           return transactions.execute(request);
         };
     boolean isWrite = request.getThenCount() + request.getOtherwiseCount() > 0;
-    return run(
-        () -> Refusals.requireNo(TransactionLimits.problemOf(request)),
-        isWrite ? () -> connection.write(execute) : execute,
-        outcome -> outcome);
+    Runnable check =
+        () -> {
+          StrayCall.note(request);
+          Refusals.requireNo(TransactionLimits.problemOf(request));
+        };
+    return run(check, isWrite ? () -> connection.write(execute) : execute, outcome -> outcome);
   }
 
   @Override
@@ -281,7 +305,8 @@ public final class FakeFlotilla implements KeyValueStore {
     if (connection.isConnected()) {
       // The closed connection takes no more calls.
       FakeFlotilla last =
-          new FakeFlotilla(this, new FakeConnection(rows, timers), deadline, executor);
+          new FakeFlotilla(
+              this, new FakeConnection(rows, timers, connection.nesting), deadline, executor);
       for (Lease lease : connection.coordination.leases()) {
         var unused = last.revoke(lease);
       }
@@ -294,6 +319,7 @@ public final class FakeFlotilla implements KeyValueStore {
     long startNanos = loop.nanoTime();
     return FunctionRunner.immediate(
         connection,
+        connection.nesting,
         loop,
         executor,
         () -> !now().isBefore(end) || loop.nanoTime() - startNanos >= deadline.toNanos(),

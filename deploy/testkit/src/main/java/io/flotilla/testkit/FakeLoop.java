@@ -2,6 +2,7 @@ package io.flotilla.testkit;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
+import io.flotilla.client.atomically.CurrentRun;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -61,11 +62,21 @@ final class FakeLoop implements EventLoop {
     while (!tasks.isEmpty() && runner.compareAndSet(null, Thread.currentThread())) {
       try {
         for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {
-          next.run();
+          run(next);
         }
       } finally {
         runner.set(null);
       }
+    }
+  }
+
+  /** A client has a thread for these tasks, so they are no part of the caller's transaction. */
+  private static void run(Runnable task) {
+    Runnable resume = CurrentRun.suspend();
+    try {
+      task.run();
+    } finally {
+      resume.run();
     }
   }
 

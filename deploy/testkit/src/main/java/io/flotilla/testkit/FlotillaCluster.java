@@ -3,6 +3,7 @@ package io.flotilla.testkit;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
@@ -65,13 +66,22 @@ public final class FlotillaCluster
   /** The classes and tests that use the cluster now, perhaps in parallel. The last one stops it. */
   private final Set<String> users = new HashSet<>();
 
+  private final Nesting nesting;
+
   /** A cluster that JUnit or {@link #start} will start. */
-  public FlotillaCluster() {}
+  public FlotillaCluster() {
+    this(Nesting.JOIN);
+  }
+
+  /** The same, and its client has this setting. See {@link FakeFlotilla#FakeFlotilla(Nesting)}. */
+  public FlotillaCluster(Nesting nesting) {
+    this.nesting = nesting;
+  }
 
   /** Starts an empty cluster unless one is running, and returns when every shard is served. */
   public synchronized FlotillaCluster start() {
     if (!isRunning) {
-      latest = Optional.of(new RunningCluster());
+      latest = Optional.of(new RunningCluster(nesting));
       isRunning = true;
     }
     return this;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Nesting;
 import io.flotilla.v1.GroupStatusMessage;
 import java.time.Duration;
 import java.util.List;
@@ -22,9 +23,11 @@ final class RunningCluster {
   private final IsolatedServers servers = new IsolatedServers();
   private final List<String> endpoints = servers.endpoints();
   private final SortedSet<Integer> killed = new TreeSet<>();
+  private final Nesting nesting;
   private volatile FlotillaClient client;
 
-  RunningCluster() {
+  RunningCluster(Nesting nesting) {
+    this.nesting = nesting;
     try {
       servers.bootstrap();
       // Only now, because loading the client's classes would slow the servers' start.
@@ -98,7 +101,8 @@ final class RunningCluster {
   }
 
   private FlotillaClient connect() {
-    return FlotillaClient.connect(ClientConfig.of(endpoints).withDeadline(DEADLINE));
+    return FlotillaClient.connect(
+        ClientConfig.of(endpoints).withDeadline(DEADLINE).withNesting(nesting));
   }
 
   private ShardMap map() {

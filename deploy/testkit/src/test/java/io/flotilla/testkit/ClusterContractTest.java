@@ -2,9 +2,13 @@ package io.flotilla.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Nesting;
+import io.flotilla.client.blocking.BlockingStore;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,22 @@ class ClusterContractTest extends StoreContract {
   @Override
   public KeyValueStore storeOn(Executor executor) {
     return cluster.client().withExecutor(executor);
+  }
+
+  @Override
+  public KeyValueStore clientWith(Nesting nesting) {
+    return FlotillaClient.connect(
+        ClientConfig.of(cluster.endpoints())
+            .withDeadline(Duration.ofMinutes(1))
+            .withNesting(nesting));
+  }
+
+  @Test
+  void anIndependentTransactionDoesNotWaitForTheWindowThatItsCallerFills() {
+    BlockingStore<String, String> one = cluster.client().withWindow(1).blocking();
+    one.put("window", "read");
+    Optional<String> read = one.atomically(tx -> one.independently(own -> own.get("window")));
+    assertThat(read).contains("read");
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
+import io.flotilla.client.Nesting;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.watch.KeyChange;
@@ -34,6 +35,11 @@ class FakeFlotillaTest extends StoreContract {
   @Override
   public KeyValueStore storeOn(Executor executor) {
     return FAKE.withExecutor(executor);
+  }
+
+  @Override
+  public KeyValueStore clientWith(Nesting nesting) {
+    return new FakeFlotilla(nesting);
   }
 
   @Override

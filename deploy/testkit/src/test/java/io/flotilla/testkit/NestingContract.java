@@ -136,8 +136,8 @@ interface NestingContract {
       rows.put("ada", 1L);
       rows.runAtomically(
           tx -> {
-            charge(rows);
-            tx.put("copy", rows.get("ada").orElseThrow());
+            charge(tx);
+            tx.put("copy", tx.get("ada").orElseThrow());
             foreign.atomically(other -> other.get("k"));
           });
       assertThat(warnings).isEmpty();
@@ -239,7 +239,7 @@ interface NestingContract {
         tx -> tx.get("turns").thenAccept(old -> tx.put("turns", old.orElseThrow() + "x")));
   }
 
-  private static void elsewhere(Runnable other) {
+  static void elsewhere(Runnable other) {
     CompletableFuture.runAsync(other, task -> new Thread(task).start()).join();
   }
 

@@ -41,6 +41,8 @@ abstract class StoreContract
         AtomicallyContract,
         KeptLifetimeContract,
         NestingContract,
+        JoiningContract,
+        CommitContract,
         LimitsContract {
   static final ByteString A = copyFromUtf8("a");
   static final ByteString B = copyFromUtf8("b");

@@ -1,10 +1,6 @@
 package io.flotilla.client.atomically;
 
-import io.flotilla.client.TransactionScope;
-import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 
 /**
@@ -12,30 +8,45 @@ import java.util.function.Supplier;
  * only for the length of a call, so a simulation in one thread stays deterministic. Any thread.
  */
 public final class CurrentRun {
-  private static final int WARNED_STACKS_MAX = 1_000;
 
   /**
    * @param isOnLoop a fake runs the continuations of others on the thread that calls it, and this
    *     tells them from a function that blocks
+   * @param isApart the function is starting a transaction that is no part of its run
    */
-  private record Entry(RunKeys run, boolean isOnLoop) {}
+  private record Entry(RunKeys run, boolean isOnLoop, boolean isApart) {}
 
   private static final ThreadLocal<Optional<Entry>> ENTRY =
       ThreadLocal.withInitial(Optional::empty);
-
-  /** The hashes of the stacks that were warned of. */
-  private static final Set<Integer> WARNED = new ConcurrentSkipListSet<>();
 
   private CurrentRun() {}
 
   /** The run that the calling code is a part of. */
   public static Optional<RunKeys> get() {
-    return ENTRY.get().filter(entry -> entry.isOnLoop == entry.run.isOnLoop()).map(Entry::run);
+    return entry().filter(entry -> !entry.isApart).map(Entry::run);
+  }
+
+  /** Whether the calling code is inside {@link #apart}, while a run waits for it. */
+  public static boolean isApart() {
+    return entry().filter(Entry::isApart).isPresent();
+  }
+
+  private static Optional<Entry> entry() {
+    return ENTRY.get().filter(entry -> entry.isOnLoop == entry.run.isOnLoop());
   }
 
   /** Executes {@code code} as a part of {@code run}, or of none. */
   public static <T> T within(Optional<RunKeys> run, Supplier<T> code) {
-    Runnable restore = set(run);
+    return with(run.map(keys -> new Entry(keys, keys.isOnLoop(), false)), code);
+  }
+
+  /** Executes {@code code}, whose calls are meant to be no part of the current run. */
+  public static <T> T apart(Supplier<T> code) {
+    return with(entry().map(entry -> new Entry(entry.run, entry.isOnLoop, true)), code);
+  }
+
+  private static <T> T with(Optional<Entry> entry, Supplier<T> code) {
+    Runnable restore = set(entry);
     try {
       return code.get();
     } finally {
@@ -51,9 +62,9 @@ public final class CurrentRun {
     return set(Optional.empty());
   }
 
-  private static Runnable set(Optional<RunKeys> run) {
+  private static Runnable set(Optional<Entry> entry) {
     Optional<Entry> before = ENTRY.get();
-    ENTRY.set(run.map(keys -> new Entry(keys, keys.isOnLoop())));
+    ENTRY.set(entry);
     return () -> ENTRY.set(before);
   }
 
@@ -64,27 +75,5 @@ public final class CurrentRun {
           code.run();
           return true;
         });
-  }
-
-  /** A store calls this for each write that it starts. It warns once for each place in the code. */
-  public static void noteWrite() {
-    if (get().isPresent()) {
-      warnOfWrite(new Throwable("the write was started here"));
-    }
-  }
-
-  static void warnOfWrite(Throwable place) {
-    if (WARNED.size() >= WARNED_STACKS_MAX) {
-      WARNED.clear();
-    }
-    if (WARNED.add(Arrays.hashCode(place.getStackTrace()))) {
-      System.getLogger(TransactionScope.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "a write in the function of a transaction is no part of that transaction, so it is"
-                  + " repeated with each run and never rolled back; write through tx, or after the"
-                  + " transaction",
-              place);
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.flotilla.client.atomically;
 
 import io.flotilla.client.handoff.Futures;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,16 +23,12 @@ public final class JoinedTransaction<T> {
     this.result = result;
   }
 
-  /** Joins the current run of this thread; empty if there is none of the same client. */
-  public static <T> Optional<CompletableFuture<T>> join(
+  /** Runs {@code function} as a part of {@code outer}. */
+  public static <T> CompletableFuture<T> join(
+      RunKeys outer,
       Function<RunKeys, ? extends CompletionStage<T>> function,
       OptimisticTransaction.Setting setting) {
-    return CurrentRun.get()
-        .filter(outer -> outer.isOf(setting.client()))
-        .map(
-            outer ->
-                new JoinedTransaction<T>(outer, setting.loop().newFuture())
-                    .start(function, setting));
+    return new JoinedTransaction<T>(outer, setting.loop().newFuture()).start(function, setting);
   }
 
   private CompletableFuture<T> start(
@@ -50,7 +45,7 @@ public final class JoinedTransaction<T> {
     if (!isOver.get()) {
       inner.run(
           function,
-          value -> end(() -> inner.writes().forEach(outer::write), () -> result.complete(value)),
+          value -> end(() -> outer.adopt(inner), () -> result.complete(value)),
           failure -> end(() -> {}, () -> result.completeExceptionally(failure)));
     }
   }

@@ -6,49 +6,71 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.PriorityKey;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The priorities of one run of {@code atomically} after several conflicts. Leaders give out
  * priority on a key or prefix in the order of the requests, and delay its other writers meanwhile.
- * Any thread. Not for applications.
+ *
+ * <p>The keys of one group share a request. A request may wait for a key only while all that the
+ * run has come before it in the order of locks, so priorities and locks never wait for each other
+ * in a cycle. If the groups alternate in that order, all are first asked at once, without waiting.
+ *
+ * <p>Any thread. Not for applications.
  */
 public final class KeyPriorities {
   private static final long MILLIS_MIN = 100;
 
-  /** The order of locks, so that priorities and locks never wait for each other in a cycle. */
+  /** The order of locks. */
   private static final Comparator<ByteString> ORDER =
       Comparator.<ByteString>comparingInt(KeySlot::slot).thenComparing(KeyOrder.UNSIGNED);
 
-  /** The keys that a run has read or written, and the prefixes that it has scanned. */
+  /** The keys that a run has used, and the prefixes that it has scanned. */
   record Used(List<ByteString> keys, List<ByteString> prefixes) {
     /** Leaves out what a shorter prefix covers. */
-    private List<ByteString> inOrder() {
+    private List<PriorityKey> inOrder() {
       return Stream.concat(keys.stream(), prefixes.stream())
           .filter(key -> prefixes.stream().noneMatch(by -> key.startsWith(by) && !key.equals(by)))
           .distinct()
           .sorted(ORDER)
+          .map(
+              key ->
+                  PriorityKey.newBuilder().setKey(key).setIsPrefix(prefixes.contains(key)).build())
           .toList();
     }
   }
 
   private final KeyValueStore store;
+  private final ToIntFunction<ByteString> groups;
   private final long id;
-  private final Collection<ByteString> held = new ConcurrentLinkedQueue<>();
+  private final Set<ByteString> held = new ConcurrentSkipListSet<>(ORDER);
 
   /**
+   * @param groups gives the group of a key
    * @param id 0 for a run without priorities
    */
-  public KeyPriorities(KeyValueStore store, long id) {
+  public KeyPriorities(KeyValueStore store, ToIntFunction<ByteString> groups, long id) {
     this.store = store;
+    this.groups = groups;
     this.id = id;
   }
 
@@ -63,26 +85,84 @@ public final class KeyPriorities {
 
   /** The same for keys and prefixes. */
   CompletableFuture<?> take(Used used, long runNanos, BooleanSupplier isOver) {
-    CompletableFuture<?> taken = CompletableFuture.completedFuture(null);
     if (id == 0) {
-      return taken;
+      return CompletableFuture.completedFuture(null);
     }
-    List<ByteString> keys = used.inOrder();
-    long needed = 2L * (keys.size() + 1) * TimeUnit.NANOSECONDS.toMillis(runNanos);
+    List<PriorityKey> keys = used.inOrder();
+    List<List<PriorityKey>> stretches = stretches(keys);
+    long needed = 2L * (stretches.size() + 1) * TimeUnit.NANOSECONDS.toMillis(runNanos);
     int millis =
         (int) Math.min(TransactionLimits.PRIORITY_MILLIS_MAX, Math.max(MILLIS_MIN, needed));
-    for (ByteString key : keys) {
+    Collection<List<PriorityKey>> byGroup = byGroup(keys);
+    CompletableFuture<Boolean> hasAll =
+        stretches.size() > byGroup.size()
+            ? takeAtOnce(byGroup, millis)
+            : CompletableFuture.completedFuture(false);
+    return hasAll
+        .thenCompose(isDone -> isDone ? hasAll : inTurn(stretches, millis, isOver))
+        .exceptionally(any -> false);
+  }
+
+  /** Takes all keys or none. */
+  private CompletableFuture<Boolean> takeAtOnce(Collection<List<PriorityKey>> byGroup, int millis) {
+    return Futures.all(byGroup.stream().map(keys -> ask(keys, millis, true)).toList())
+        .thenCompose(
+            answers ->
+                answers.stream().allMatch(GetResponse::getHasPriority)
+                    ? CompletableFuture.completedFuture(true)
+                    : release().thenApply(any -> false));
+  }
+
+  private CompletableFuture<Boolean> inTurn(
+      List<List<PriorityKey>> requests, int millis, BooleanSupplier isOver) {
+    CompletableFuture<Boolean> taken = CompletableFuture.completedFuture(false);
+    for (List<PriorityKey> keys : requests) {
       taken =
           taken.thenCompose(
-              any -> {
-                if (isOver.getAsBoolean()) {
-                  return CompletableFuture.completedFuture(false);
-                }
-                held.add(key);
-                return ask(key, used.prefixes().contains(key), millis);
-              });
+              any ->
+                  isOver.getAsBoolean()
+                      ? CompletableFuture.completedFuture(false)
+                      : askForAll(keys, millis, isOver));
     }
-    return taken.exceptionally(any -> null);
+    return taken;
+  }
+
+  /** Below feature level 6, a node acts only on the first key of a request. */
+  private CompletableFuture<Boolean> askForAll(
+      List<PriorityKey> keys, int millis, BooleanSupplier isOver) {
+    return ask(keys, millis, false)
+        .thenCompose(
+            answer ->
+                inTurn(
+                    keys.stream()
+                        .skip(answer.hasHasPriority() ? keys.size() : 1)
+                        .map(List::of)
+                        .toList(),
+                    millis,
+                    isOver));
+  }
+
+  /** Divides the keys wherever the group changes. */
+  private List<List<PriorityKey>> stretches(List<PriorityKey> keys) {
+    List<List<PriorityKey>> stretches = new ArrayList<>();
+    int previous = -1;
+    for (PriorityKey key : keys) {
+      int group = groups.applyAsInt(key.getKey());
+      if (group != previous) {
+        stretches.add(new ArrayList<>());
+      }
+      stretches.get(stretches.size() - 1).add(key);
+      previous = group;
+    }
+    return stretches;
+  }
+
+  private Collection<List<PriorityKey>> byGroup(List<PriorityKey> keys) {
+    return keys.stream()
+        .collect(
+            Collectors.groupingBy(
+                key -> groups.applyAsInt(key.getKey()), TreeMap::new, Collectors.toList()))
+        .values();
   }
 
   /** The commit passes the run's priorities. If it writes, it also ends those on its keys. */
@@ -90,28 +170,40 @@ public final class KeyPriorities {
     if (held.isEmpty() || commit.request().getThenCount() == 0) {
       return commit;
     }
-    held.removeAll(TransactionLimits.keys(commit.request()));
+    TransactionLimits.keys(commit.request()).forEach(held::remove);
     return new Transaction(commit.request().toBuilder().setPriority(id).build());
   }
 
   /** Ends the remaining priorities. One that this misses ends by its time. */
   public void end() {
-    List<ByteString> keys = List.copyOf(held);
-    held.clear();
-    for (ByteString key : keys) {
-      // In a stage, so that a wrapper's exception does not reach the caller.
-      var unused = CompletableFuture.completedFuture(key).thenCompose(each -> ask(each, false, 0));
-    }
+    var unused = release();
   }
 
-  private CompletableFuture<Boolean> ask(ByteString key, boolean isPrefix, int millis) {
-    return store.call(
-        key,
+  private CompletableFuture<?> release() {
+    List<PriorityKey> keys = new Used(List.copyOf(held), List.of()).inOrder();
+    held.clear();
+    return Futures.all(
+        byGroup(keys).stream().map(each -> askForAll(each, 0, () -> false)).toList());
+  }
+
+  /**
+   * @param millis 0 ends the priorities
+   */
+  private CompletableFuture<GetResponse> ask(List<PriorityKey> keys, int millis, boolean isAtOnce) {
+    if (millis > 0) {
+      keys.forEach(key -> held.add(key.getKey()));
+    }
+    PriorityKey first = keys.get(0);
+    Supplier<Operation.Builder> request =
         () ->
-            Requests.exists(key)
+            Requests.exists(first.getKey())
                 .setPriority(id)
                 .setPriorityMillis(millis)
-                .setPriorityOnPrefix(isPrefix),
-        outcome -> true);
+                .setPriorityOnPrefix(first.getIsPrefix())
+                .addAllPriorityKeys(keys)
+                .setPriorityAtOnce(isAtOnce);
+    // In a stage, so that a wrapper's exception does not reach the caller.
+    return CompletableFuture.completedFuture(first.getKey())
+        .thenCompose(key -> store.call(key, request, Outcome::getGet));
   }
 }

@@ -2,19 +2,60 @@ package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.SumBounds;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.request.Requests;
+import io.flotilla.client.request.WriteOptions;
+import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The buffered writes of one key in a run, merged as far as that needs no stored value. Immutable.
+ *
+ * @param replaced earlier increments that no longer affect the value, but whose bounds must hold
  */
-record KeyWrites(List<Write> writes) {
-  static final KeyWrites NONE = new KeyWrites(List.of());
+record KeyWrites(List<Write> replaced, List<Write> writes) {
+  static final KeyWrites NONE = new KeyWrites(List.of(), List.of());
+
+  static FlotillaException outOfBounds(ByteString key) {
+    return FlotillaException.atKey(
+        FlotillaException.Code.OUT_OF_BOUNDS,
+        "the sum of "
+            + FlotillaException.quoted(key)
+            + " would be outside its bounds; nothing was changed",
+        Optional.of(key));
+  }
+
+  /** The writes as the commit sends them. */
+  List<Write> all() {
+    return Stream.concat(replaced.stream(), writes.stream()).toList();
+  }
+
+  /** Checks the bounds of {@code next} at once if these writes have set the value. */
+  Write checked(Write next) {
+    SumBounds bounds = WriteOptions.boundsOf(next);
+    if (needsStored() || bounds.min() > bounds.max()) {
+      return next;
+    }
+    long sum = sum(after(Optional.empty()), next.getIncrement());
+    if (sum < bounds.min() || sum > bounds.max()) {
+      throw outOfBounds(next.getKey());
+    }
+    return Transaction.increment(next.getKey(), next.getIncrement());
+  }
+
+  /** The lifetime that these writes set; empty if the key keeps the stored one. */
+  Optional<Expiry> expiry() {
+    return needsStored()
+        ? Optional.empty()
+        : Optional.of(writes.get(0).getExpiry()).filter(expiry -> !expiry.getKeep());
+  }
 
   /** Whether the result depends on the stored value. */
   boolean needsStored() {
@@ -29,20 +70,22 @@ record KeyWrites(List<Write> writes) {
   KeyWrites then(Write next) {
     if (next.getExpiry().getKeep() && !needsStored()) {
       // The lifetime to keep is not the stored one, but what the run's own put or delete has left.
-      return new KeyWrites(List.of(writes.get(0).toBuilder().setPut(next.getPut()).build()));
+      return new KeyWrites(
+          replaced, List.of(writes.get(0).toBuilder().setPut(next.getPut()).build()));
     }
     if (writes.isEmpty() || !isRelative(next)) {
-      return new KeyWrites(List.of(next));
+      return new KeyWrites(
+          writes.stream().anyMatch(WriteOptions::isBounded) ? all() : replaced, List.of(next));
     }
     List<Write> all = new ArrayList<>(writes);
     Optional<Write> merged = merged(all.get(all.size() - 1), next);
     merged.ifPresentOrElse(write -> all.set(all.size() - 1, write), () -> all.add(next));
-    return new KeyWrites(all);
+    return new KeyWrites(replaced, all);
   }
 
   KeyWrites then(KeyWrites later) {
     KeyWrites all = this;
-    for (Write next : later.writes) {
+    for (Write next : later.all()) {
       all = all.then(next);
     }
     return all;
@@ -56,14 +99,14 @@ record KeyWrites(List<Write> writes) {
           switch (write.getChangeCase()) {
             case PUT -> Optional.of(write.getPut());
             case APPEND -> Optional.of(value.orElse(ByteString.EMPTY).concat(write.getAppend()));
-            case INCREMENT -> Optional.of(sum(value, write.getIncrement()));
+            case INCREMENT -> Optional.of(DecimalValue.of(sum(value, write.getIncrement())));
             case DELETE, CHANGE_NOT_SET -> Optional.empty();
           };
     }
     return value;
   }
 
-  private static ByteString sum(Optional<ByteString> value, long delta) {
+  private static long sum(Optional<ByteString> value, long delta) {
     long old =
         value
             .map(DecimalValue::parse)
@@ -72,13 +115,15 @@ record KeyWrites(List<Write> writes) {
     if (!fits(old, delta)) {
       throw Requests.invalid("the sum does not fit a signed 64-bit integer");
     }
-    return DecimalValue.of(old + delta);
+    return old + delta;
   }
 
   private static Optional<Write> merged(Write first, Write second) {
     if (first.hasIncrement() || second.hasIncrement()) {
       return first.hasIncrement()
               && second.hasIncrement()
+              && !WriteOptions.isBounded(first)
+              && !WriteOptions.isBounded(second)
               && fits(first.getIncrement(), second.getIncrement())
           ? Optional.of(
               Transaction.increment(first.getKey(), first.getIncrement() + second.getIncrement()))

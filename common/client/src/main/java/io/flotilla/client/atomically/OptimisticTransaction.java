@@ -1,14 +1,19 @@
 package io.flotilla.client.atomically;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Nesting;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Write;
+import io.flotilla.v1.WriteReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.ToIntFunction;
 
 /**
  * One call of {@link KeyValueStore#atomically}. Its steps run one after the other, on any thread.
@@ -32,15 +38,28 @@ public final class OptimisticTransaction<T> {
   }
 
   /**
+   * What all variants of one client have in common.
+   *
+   * @param id is equal for them, and for no other store
+   * @param groups gives the group of a key
+   */
+  public record Client(Object id, Nesting nesting, ToIntFunction<ByteString> groups) {}
+
+  /**
    * Where and when the function runs.
    *
-   * @param client is equal for all variants of one client, and for no other store
    * @param loop the loop on which the function must not wait for a read
    * @param runs executes the function
    * @param deliveries completes its reads
+   * @param trace hears of the runs and conflicts
    */
   public record Setting(
-      Object client, Schedule schedule, EventLoop loop, Executor runs, Executor deliveries) {}
+      Client client,
+      Schedule schedule,
+      EventLoop loop,
+      Executor runs,
+      Executor deliveries,
+      Optional<CallTrace> trace) {}
 
   private final KeyValueStore store;
   private final Function<RunKeys, ? extends CompletionStage<T>> function;
@@ -53,6 +72,9 @@ public final class OptimisticTransaction<T> {
           .map(run -> new Throwable("a transaction of another client was started here"));
 
   private volatile long shortestRunNanos = Long.MAX_VALUE;
+
+  /** The key or prefix of the last conflict whose answer has named one. */
+  private volatile Optional<ByteString> contended = Optional.empty();
 
   public OptimisticTransaction(
       KeyValueStore store,
@@ -77,17 +99,20 @@ public final class OptimisticTransaction<T> {
     if (!setting
         .schedule()
         .next(conflicts, priority -> takePriorities(conflicts, keys, priority))) {
+      String last = contended.map(key -> ", at last " + FlotillaException.quoted(key)).orElse("");
       fail(
-          new FlotillaException(
+          FlotillaException.atKey(
               Code.BUSY,
               "other writers changed the keys that the transaction read, in all "
                   + conflicts
-                  + " runs"));
+                  + " runs"
+                  + last,
+              contended));
     }
   }
 
   private void takePriorities(int conflicts, KeyPriorities.Used keys, long id) {
-    KeyPriorities priorities = new KeyPriorities(store, id);
+    KeyPriorities priorities = new KeyPriorities(store, setting.client().groups(), id);
     var unused =
         priorities
             .take(keys, shortestRunNanos, result::isDone)
@@ -114,16 +139,19 @@ public final class OptimisticTransaction<T> {
         priorities.end();
         return;
       }
+      setting.trace().ifPresent(trace -> trace.runs.incrementAndGet());
       keys.run(function, this::succeeded, this::failed);
     }
 
     private void succeeded(T value) {
       List<Write> writes = keys.writes();
+      Consumer<List<WriteReport>> done =
+          reports -> keys.afterCommit.run(reports, () -> result.complete(value));
       if (writes.isEmpty()) {
-        validate(() -> result.complete(value));
+        validate(() -> done.accept(List.of()));
       } else {
-        foreignStart.ifPresent(CurrentRun::warnOfWrite);
-        commit(writes, () -> result.complete(value), this::refused);
+        foreignStart.ifPresent(StrayCall.WRITE::warn);
+        commit(keys.afterCommit.ask(writes), done, this::refused);
       }
     }
 
@@ -141,9 +169,11 @@ public final class OptimisticTransaction<T> {
     /** Writes may be invalid only because the reads that they come from are out of date. */
     private void refused(Throwable failure) {
       if (Futures.causeOf(failure) instanceof FlotillaException known
-          && (known.code() == Code.INVALID_ARGUMENT || known.code() == Code.LEASE_EXPIRED)
+          && (known.code() == Code.INVALID_ARGUMENT
+              || known.code() == Code.LEASE_EXPIRED
+              || known.code() == Code.OUT_OF_BOUNDS)
           && !reads.compares().isEmpty()) {
-        commit(List.of(), () -> fail(failure), other -> fail(failure));
+        commit(List.of(), none -> fail(failure), other -> fail(failure));
       } else {
         fail(failure);
       }
@@ -157,11 +187,12 @@ public final class OptimisticTransaction<T> {
         priorities.end();
         done.run();
       } else {
-        commit(List.of(), done, OptimisticTransaction.this::fail);
+        commit(List.of(), none -> done.run(), OptimisticTransaction.this::fail);
       }
     }
 
-    private void commit(List<Write> writes, Runnable done, Consumer<Throwable> failed) {
+    private void commit(
+        List<Write> writes, Consumer<List<WriteReport>> done, Consumer<Throwable> failed) {
       if (result.isDone()) {
         priorities.end();
         return;
@@ -176,13 +207,22 @@ public final class OptimisticTransaction<T> {
                 if (failure != null) {
                   failed.accept(failure);
                 } else if (outcome.succeeded()) {
-                  done.run();
+                  done.accept(outcome.reports());
+                } else if (outcome.failed().filter(FailedCondition::getIsBounds).isPresent()) {
+                  failed.accept(KeyWrites.outOfBounds(outcome.failed().orElseThrow().getKey()));
                 } else {
-                  shortestRunNanos =
-                      Math.min(shortestRunNanos, setting.loop().nanoTime() - startNanos);
-                  next(conflicts + 1, reads.usedWith(keys.writes()));
+                  conflicted(outcome.failed().map(FailedCondition::getKey));
                 }
               });
+    }
+
+    private void conflicted(Optional<ByteString> key) {
+      if (key.isPresent()) {
+        contended = key;
+        setting.trace().ifPresent(trace -> trace.contended = key);
+      }
+      shortestRunNanos = Math.min(shortestRunNanos, setting.loop().nanoTime() - startNanos);
+      next(conflicts + 1, reads.usedWith(keys.writes()));
     }
   }
 

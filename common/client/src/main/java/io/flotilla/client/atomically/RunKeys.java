@@ -2,12 +2,20 @@ package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.Written;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
+import io.flotilla.client.request.WriteOptions;
+import io.flotilla.v1.Expiry;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +34,8 @@ import java.util.function.Supplier;
  * The reads and the buffered writes of one run, behind its {@link TransactionScope}. Any thread.
  */
 public final class RunKeys {
+  public final AfterCommit afterCommit;
+
   private final StoredReads stored;
   private final OptimisticTransaction.Setting setting;
 
@@ -46,6 +56,7 @@ public final class RunKeys {
     this.setting = setting;
     this.outer = outer;
     this.stages = new RunStages(setting.loop());
+    this.afterCommit = new AfterCommit(setting.runs());
   }
 
   /** Runs the function, and reports its value after its last stage, or its first failure. */
@@ -81,6 +92,33 @@ public final class RunKeys {
     return CurrentRun.within(Optional.of(this), code);
   }
 
+  /**
+   * The run that a call of this run's {@code tx} is for. Inside a function that has joined this
+   * run, it is that function's, so that all calls see each other in their order.
+   */
+  public RunKeys active() {
+    return CurrentRun.get().filter(run -> run.isWithin(this)).orElse(this);
+  }
+
+  private boolean isWithin(RunKeys other) {
+    return equals(other) || outer.filter(run -> run.isWithin(other)).isPresent();
+  }
+
+  /** Runs {@code function} as a part of this run. */
+  public <T> CompletableFuture<T> join(Function<RunKeys, ? extends CompletionStage<T>> function) {
+    return JoinedTransaction.join(this, function, setting);
+  }
+
+  /** Takes over what a transaction that has joined this run has done. */
+  void adopt(RunKeys inner) {
+    inner.writes().forEach(this::buffer);
+    afterCommit.adopt(inner.afterCommit);
+  }
+
+  Nesting nesting() {
+    return setting.client().nesting();
+  }
+
   void execute(Runnable code) {
     CurrentRun.execute(Optional.of(this), code);
   }
@@ -89,8 +127,9 @@ public final class RunKeys {
     return setting.loop().inLoop();
   }
 
-  boolean isOf(Object client) {
-    return setting.client().equals(client);
+  /** Whether this is a run of {@code client}. */
+  public boolean isOf(OptimisticTransaction.Client client) {
+    return setting.client().id().equals(client.id());
   }
 
   /** The keys of a transaction that joins this run. */
@@ -104,11 +143,23 @@ public final class RunKeys {
   }
 
   List<Write> writes() {
-    return writes.values().stream().flatMap(each -> each.writes().stream()).toList();
+    return writes.values().stream().flatMap(each -> each.all().stream()).toList();
   }
 
   /** Reads {@code key} as the earlier writes of this run left it. */
   public <T> CompletableFuture<Optional<T>> read(ByteString key, Function<ByteString, T> convert) {
+    return read(key, this::stored, convert);
+  }
+
+  /** The same, but a change of the key causes no conflict. */
+  public <T> CompletableFuture<Optional<T>> peek(ByteString key, Function<ByteString, T> convert) {
+    return read(key, any -> deliver(stored.peek(key)).delivered, convert);
+  }
+
+  private <T> CompletableFuture<Optional<T>> read(
+      ByteString key,
+      Function<ByteString, CompletableFuture<Optional<VersionedValue>>> source,
+      Function<ByteString, T> convert) {
     enter();
     try {
       KeyWrites own = writesOf(key);
@@ -117,7 +168,7 @@ public final class RunKeys {
         before = stages.newRead(() -> {});
         before.complete(Optional.empty());
       } else {
-        before = stored(key);
+        before = source.apply(key);
       }
       // A read that fails has no effect unless a stage depends on it, so it counts as handled.
       return before
@@ -169,6 +220,32 @@ public final class RunKeys {
     }
   }
 
+  /** When {@code key} ends after the earlier writes of this run. */
+  public CompletableFuture<Optional<Instant>> expiresAt(ByteString key) {
+    enter();
+    try {
+      CompletableFuture<Long> millis =
+          writesOf(key)
+              .expiry()
+              .map(RunKeys::deadlineOf)
+              .orElseGet(() -> stored.deadline(key).thenApply(GetResponse::getExpiresAtMs));
+      return deliver(millis)
+          .delivered
+          .thenApply(at -> Optional.of(at).filter(any -> at != 0).map(Instant::ofEpochMilli))
+          .toCompletableFuture();
+    } finally {
+      leave();
+    }
+  }
+
+  private static CompletableFuture<Long> deadlineOf(Expiry expiry) {
+    return expiry.hasTtlMs() || expiry.hasLease()
+        ? CompletableFuture.failedFuture(
+            Requests.invalid(
+                "the transaction has given the key a TTL or lease, so only its commit sets the deadline"))
+        : CompletableFuture.completedFuture(expiry.getAtMs());
+  }
+
   /** Reads a page of {@code range} as the earlier writes of this run left it. */
   public CompletableFuture<ScanPage> scan(Range range) {
     enter();
@@ -190,9 +267,41 @@ public final class RunKeys {
 
   /** Buffers a write, and merges it with an earlier one of the same key. */
   public void write(Write write) {
-    enter();
+    whileOpen(
+        () ->
+            buffer(
+                WriteOptions.isBounded(write) ? writesOf(write.getKey()).checked(write) : write));
+  }
+
+  private void buffer(Write write) {
     writes.merge(write.getKey(), KeyWrites.NONE.then(write), (earlier, any) -> earlier.then(write));
-    leave();
+  }
+
+  /** Keeps {@code action} for the time after the outermost run's commit. */
+  public void afterCommit(Runnable action) {
+    whileOpen(() -> afterCommit.add(action));
+  }
+
+  /** Asks the commit for the sum and version of a key that was written. */
+  public Written written(ByteString key) {
+    enter();
+    try {
+      if (writesOf(key).writes().isEmpty()) {
+        throw Requests.invalid("the transaction has not written " + FlotillaException.quoted(key));
+      }
+      return afterCommit.want(key);
+    } finally {
+      leave();
+    }
+  }
+
+  private void whileOpen(Runnable call) {
+    enter();
+    try {
+      call.run();
+    } finally {
+      leave();
+    }
   }
 
   private KeyWrites writesOf(ByteString key) {

@@ -8,7 +8,10 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +21,21 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /** What a run, and the transactions that have joined it, have read from the store. Any thread. */
 final class StoredReads {
+  /**
+   * A run gets priority on the keys that it writes without reading, if they are at most so many.
+   * Two transfers in opposite directions would otherwise wait for each other until one's time is
+   * over.
+   */
+  private static final int BLIND_PRIORITIES_MAX = 16;
+
   private final KeyValueStore store;
   private final Map<ByteString, CompletableFuture<Optional<VersionedValue>>> gets =
+      new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
+  private final Map<ByteString, CompletableFuture<GetResponse>> deadlines =
       new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
   private final Queue<Page> pages = new ConcurrentLinkedQueue<>();
 
@@ -35,18 +47,45 @@ final class StoredReads {
 
   /** Asks the store once for each key. */
   CompletableFuture<Optional<VersionedValue>> get(ByteString key) {
-    return gets.computeIfAbsent(key, store::getVersioned);
+    return gets.computeIfAbsent(key, this::peek);
+  }
+
+  /** Reads a key that the commit does not compare. */
+  CompletableFuture<Optional<VersionedValue>> peek(ByteString key) {
+    CompletableFuture<Optional<VersionedValue>> known = gets.get(key);
+    return known != null ? known : own(() -> store.getVersioned(key));
+  }
+
+  CompletableFuture<GetResponse> deadline(ByteString key) {
+    return deadlines.computeIfAbsent(
+        key, any -> own(() -> store.call(key, () -> Requests.exists(key), Outcome::getGet)));
   }
 
   CompletableFuture<ScanPage> page(RunScan scan) {
-    Page page = new Page(scan.stored(), scan.ask(store));
+    Page page = new Page(scan.stored(), own(() -> scan.ask(store)));
     pages.add(page);
     return page.stored();
   }
 
+  /** The run's own reads are no {@link StrayCall}. */
+  private static <T> T own(Supplier<T> read) {
+    return CurrentRun.within(Optional.empty(), read);
+  }
+
   KeyPriorities.Used usedWith(List<Write> writes) {
+    List<ByteString> keys = new ArrayList<>(gets.keySet());
+    keys.addAll(deadlines.keySet());
+    List<ByteString> blind =
+        writes.stream()
+            .map(Write::getKey)
+            .filter(key -> !gets.containsKey(key))
+            .distinct()
+            .toList();
+    if (blind.size() <= BLIND_PRIORITIES_MAX) {
+      keys.addAll(blind);
+    }
     return new KeyPriorities.Used(
-        Stream.concat(gets.keySet().stream(), writes.stream().map(Write::getKey)).toList(),
+        keys,
         pages.stream()
             .map(page -> page.range().request().getPrefix())
             .filter(KeySlot::hasTag)
@@ -64,12 +103,18 @@ final class StoredReads {
                 Transaction.version(key, stored.join().map(VersionedValue::version).orElse(0L)));
           }
         });
+    deadlines.forEach(
+        (key, stored) -> {
+          if (stored.isDone() && !stored.isCompletedExceptionally()) {
+            compares.add(Transaction.version(key, stored.join().getVersion()));
+          }
+        });
     for (Page page : pages) {
       if (page.stored().isDone() && !page.stored().isCompletedExceptionally()) {
         // SAFETY scans-become-compares: the writes may depend on a key that is there, or is not
         compares.add(Transaction.unchanged(page.range(), page.stored().join()));
       }
     }
-    return compares;
+    return compares.stream().distinct().toList();
   }
 }

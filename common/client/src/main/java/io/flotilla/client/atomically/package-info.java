@@ -8,10 +8,12 @@
  * │ ├ KeyWrites, RunScan  the writes of one key; a page with those writes
  * │ └ StoredReads         the answers of the store, which the commit compares
  * ├ RunStages             the stages that a run waits for
+ * ├ AfterCommit           the reports and actions that a run has asked for
  * ├ KeyPriorities         gives a run priority after conflicts
  * └ ConflictBackoff       delays runs on a client's loop
  * JoinedTransaction       runs a function as a part of the run that has called it
- * └ CurrentRun            knows that run, and warns of writes that pass it by
+ * └ CurrentRun            knows that run
+ * StrayCall               warns of a call that passes a run by, or refuses it
  * </pre>
  */
 package io.flotilla.client.atomically;

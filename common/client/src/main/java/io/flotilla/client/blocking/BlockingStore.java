@@ -6,11 +6,13 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
+import io.flotilla.client.Nesting;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.ScanPage;
+import io.flotilla.client.SumBounds;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
@@ -33,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -168,6 +171,11 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
     return waits.write(() -> store.increment(layout.key(key), delta, ttlIfNew));
   }
 
+  /** The same if the sum is within {@code bounds}. Otherwise it changes nothing, and is empty. */
+  public OptionalLong increment(K key, long delta, SumBounds bounds) {
+    return waits.write(() -> store.increment(layout.key(key), delta, bounds));
+  }
+
   /** Removes {@code key}, and says whether it existed. */
   public boolean delete(K key) {
     return waits.write(() -> store.delete(layout.key(key)));
@@ -265,13 +273,22 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
    * key that it read has changed, it runs again, so it should have no other effects. If it throws,
    * nothing is written. Conflicts that last beyond the deadline end the call with BUSY.
    *
-   * <p>A call in the function of another transaction of the same client joins that transaction. Its
-   * writes then commit with the outer ones, and are dropped if either function throws.
+   * <p>In the function of another transaction, it does what the client's {@link Nesting} says. Call
+   * {@link Tx#atomically} or {@link #independently} there.
    */
   @Override
   public <T> T atomically(Function<Tx<K, V>, T> function) {
+    return run(function, store::atomically);
+  }
+
+  /** Like {@link #atomically}, but it commits by itself also in the function of another one. */
+  public <T> T independently(Function<Tx<K, V>, T> function) {
+    return run(function, store::independently);
+  }
+
+  <T> T run(Function<Tx<K, V>, T> function, CallerRuns.Start<T> start) {
     waits.admit();
-    return new CallerRuns<>(scope -> function.apply(new Tx<>(scope, this))).runIn(store);
+    return new CallerRuns<>(scope -> function.apply(new Tx<>(scope, this))).runIn(start);
   }
 
   /** Like {@link #atomically}, for a function without a result. */

@@ -11,13 +11,16 @@ import java.util.function.Function;
 
 /**
  * One call of {@link BlockingStore#atomically}. The store decides when the function runs, and this
- * class brings each run to the thread that waits.
+ * class brings each run, and the actions after the commit, to the thread that waits.
  */
 final class CallerRuns<T> {
-  private record Run<T>(TransactionScope scope, CompletableFuture<T> end) {}
+  /** A call that takes a function, such as {@link KeyValueStore#atomically}. */
+  interface Start<T> {
+    CompletableFuture<T> with(Function<TransactionScope, CompletableFuture<T>> function);
+  }
 
   /** An empty element says that the transaction has ended. */
-  private final BlockingQueue<Optional<Run<T>>> runs = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Optional<Runnable>> tasks = new LinkedBlockingQueue<>();
 
   private final Function<TransactionScope, T> function;
 
@@ -28,12 +31,12 @@ final class CallerRuns<T> {
     this.function = function;
   }
 
-  T runIn(KeyValueStore store) {
-    CompletableFuture<T> result = store.atomically(this::handOver);
-    var unused = result.whenComplete((value, failure) -> runs.add(Optional.empty()));
+  T runIn(Start<T> start) {
+    CompletableFuture<T> result = start.with(this::handOver);
+    var unused = result.whenComplete((value, failure) -> tasks.add(Optional.empty()));
     try {
-      for (Optional<Run<T>> next = runs.take(); next.isPresent(); next = runs.take()) {
-        run(next.get());
+      for (Optional<Runnable> next = tasks.take(); next.isPresent(); next = tasks.take()) {
+        next.get().run();
       }
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
@@ -49,23 +52,24 @@ final class CallerRuns<T> {
   }
 
   private CompletableFuture<T> handOver(TransactionScope scope) {
-    Run<T> run = new Run<>(scope, new CompletableFuture<>());
-    runs.add(Optional.of(run));
-    return run.end();
+    CompletableFuture<T> end = new CompletableFuture<>();
+    scope.runAfterCommitOn(actions -> tasks.add(Optional.of(actions)));
+    tasks.add(Optional.of(() -> run(scope, end)));
+    return end;
   }
 
-  private void run(Run<T> run) {
+  private void run(TransactionScope scope, CompletableFuture<T> end) {
     hasReturned = false;
     try {
-      T value = run.scope().asCurrent(() -> function.apply(run.scope()));
+      T value = scope.asCurrent(() -> function.apply(scope));
       if (Thread.currentThread().isInterrupted()) {
         throw Waits.interrupted();
       }
       hasReturned = true;
-      run.end().complete(value);
+      end.complete(value);
     } catch (Throwable thrown) {
       // The wrapper keeps a CancellationException or CompletionException of the function as it is.
-      run.end().completeExceptionally(new CompletionException(thrown));
+      end.completeExceptionally(new CompletionException(thrown));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.client.blocking;
 
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
+import io.flotilla.client.atomically.CurrentRun;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public sealed interface Keyspace<K, V> permits BlockingStore, Tx {
   /** The rows of {@code range}. In a transaction, the range must be within one {@code {tag}}. */
   Stream<Row<K, V>> scan(Range range);
 
-  /** Runs {@code function} as a transaction, or as a part of the one that is running. */
+  /** Runs {@code function} as a transaction of a store, or as a part of a {@link Tx}. */
   <T> T atomically(Function<Tx<K, V>, T> function);
 
   /** Like {@link #atomically}, for a function without a result. */
@@ -43,6 +44,14 @@ public sealed interface Keyspace<K, V> permits BlockingStore, Tx {
           function.accept(tx);
           return true;
         });
+  }
+
+  /**
+   * Runs {@code action} after the commit of the transaction that is running on this thread, and at
+   * once if there is none. Use it for what a rollback cannot undo.
+   */
+  default void afterCommit(Runnable action) {
+    CurrentRun.get().ifPresentOrElse(run -> run.afterCommit(action), action);
   }
 
   /**

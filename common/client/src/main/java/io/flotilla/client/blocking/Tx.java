@@ -5,8 +5,11 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
+import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionScope;
+import io.flotilla.client.Written;
 import io.flotilla.client.coordination.HeldLock;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +46,21 @@ public final class Tx<K, V> implements Keyspace<K, V> {
   /** Runs {@code function} as a part of this transaction. If it throws, its writes are dropped. */
   @Override
   public <T> T atomically(Function<Tx<K, V>, T> function) {
-    return scope.asCurrent(() -> store.atomically(function));
+    return store.run(function, scope::atomically);
+  }
+
+  /** See {@link TransactionScope#afterCommit}. The action runs on the thread of the function. */
+  @Override
+  public void afterCommit(Runnable action) {
+    scope.afterCommit(action);
+  }
+
+  /**
+   * The sum and version that the commit gives {@code key}, which this transaction must have
+   * written. Return them from the function, or read them in {@link #afterCommit}.
+   */
+  public Written written(K key) {
+    return scope.written(layout.key(key));
   }
 
   /** Reads {@code key}. If another writer changes it before the commit, the function runs again. */
@@ -51,6 +68,17 @@ public final class Tx<K, V> implements Keyspace<K, V> {
   public Optional<V> get(K key) {
     ByteString row = layout.key(key);
     return waits.read(() -> scope.get(row)).map(value -> layout.valueOf(row, value));
+  }
+
+  /** Reads like {@link #get}, but the transaction commits even if the key has changed by then. */
+  public Optional<V> peek(K key) {
+    ByteString row = layout.key(key);
+    return waits.read(() -> scope.peek(row)).map(value -> layout.valueOf(row, value));
+  }
+
+  /** When {@code key} ends. See {@link TransactionScope#expiresAt}. */
+  public Optional<Instant> expiresAt(K key) {
+    return waits.read(() -> scope.expiresAt(layout.key(key)));
   }
 
   /** Reads many keys in one round trip. The result has those that exist, in the same order. */
@@ -104,6 +132,14 @@ public final class Tx<K, V> implements Keyspace<K, V> {
   /** Adds to a decimal number without reading it, so that it causes no conflict. */
   public void increment(K key, long delta) {
     scope.increment(layout.key(key), delta);
+  }
+
+  /**
+   * The same, but the whole transaction fails with OUT_OF_BOUNDS if the sum is outside {@code
+   * bounds}.
+   */
+  public void increment(K key, long delta, SumBounds bounds) {
+    scope.increment(layout.key(key), delta, bounds);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.handoff.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -159,7 +160,8 @@ public final class KeptLease implements AutoCloseable {
   }
 
   private CompletableFuture<Boolean> revoke(int triesLeft) {
-    CompletableFuture<Boolean> call = store.revoke(lease);
+    // A lock may be closed inside the function of a transaction, which must not refuse that.
+    CompletableFuture<Boolean> call = CurrentRun.apart(() -> store.revoke(lease));
     tasks.then(
         call,
         existed -> revoked.complete(null),

@@ -1,5 +1,7 @@
 package io.flotilla.client.handoff;
 
+import com.google.protobuf.ByteString;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the parts of one observed call share. The loop writes it, and any thread reads it. */
@@ -8,6 +10,11 @@ public final class CallTrace {
   public final AtomicInteger attempts = new AtomicInteger();
   public final AtomicInteger retries = new AtomicInteger();
   public final AtomicInteger redirects = new AtomicInteger();
+  public final AtomicInteger runs = new AtomicInteger();
+
+  /** The key or prefix of a transaction's last conflict. */
+  public volatile Optional<ByteString> contended = Optional.empty();
+
   private volatile String node = "";
 
   /**

@@ -378,7 +378,8 @@ public final class CommandTree implements Commands {
 
   private static String advice(FlotillaException.Code code) {
     return switch (code) {
-      case INVALID_ARGUMENT, RESERVED, INTERRUPTED, UNREADABLE -> "nothing was changed";
+      case INVALID_ARGUMENT, RESERVED, INTERRUPTED, UNREADABLE, OUT_OF_BOUNDS ->
+          "nothing was changed";
       case UNAVAILABLE -> "check --endpoints and that the cluster runs, then try again";
       case UNAUTHENTICATED -> "check --cert, --user or --token-file";
       case PERMISSION_DENIED -> "an admin can run 'ctl user grant'";

@@ -31,7 +31,7 @@ public final class Exit {
       case TOO_OLD -> NO;
 
       case UNAVAILABLE, BUSY, NO_SPACE, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
-      case LEASE_EXPIRED, RESERVED -> NO;
+      case LEASE_EXPIRED, RESERVED, OUT_OF_BOUNDS -> NO;
       case UNKNOWN_OUTCOME -> UNKNOWN;
       case INTERRUPTED -> UNAVAILABLE;
       case UNREADABLE -> USAGE;

@@ -96,7 +96,7 @@ final class Commit {
     this.keys = Job.keysOf(jobs);
     this.listener = listener;
     this.held = new HeldValues(jobs.get(0).memory());
-    this.priorities = new KeyPriorities(store.client(), 0);
+    this.priorities = new KeyPriorities(store.client(), store.client()::groupOf, 0);
     this.scripts =
         hasScript(jobs)
             ? Optional.of(new ScriptRuns(store, jobs, failure -> fail(1, failure)))
@@ -356,7 +356,9 @@ final class Commit {
       fail(1, new FlotillaException(Code.BUSY, "other writers keep changing the keys"));
       return;
     }
-    priorities = new KeyPriorities(inTime().client(), store.random().nextLong() | 1);
+    priorities =
+        new KeyPriorities(
+            inTime().client(), store.client()::groupOf, store.random().nextLong() | 1);
     store.when(
         priorities.take(keys, store.loop().nanoTime() - readNanos, () -> false),
         any -> readInTurn(),

@@ -67,6 +67,31 @@ final class StarvationTest {
     assertThat(longestNanos).isLessThan(250 * MILLI);
   }
 
+  /** The groups alternate among the keys, and each transfer writes a key that others read. */
+  @Test
+  void transfersInAllDirectionsNeedAtMostThreeRuns() {
+    List<ByteString> keys = List.of(A, B, C, D);
+    for (FlotillaClient client : clients(12)) {
+      int first = loops;
+      repeat(
+          () -> {
+            AtomicInteger runs = new AtomicInteger();
+            return client.atomically(
+                tx -> {
+                  mostRuns = Math.max(mostRuns, runs.incrementAndGet());
+                  tx.increment(keys.get((first + 1) % 4), -1);
+                  tx.increment(keys.get((first + 2) % 4), -1);
+                  return add(tx, keys.get(first % 4));
+                });
+          });
+    }
+    scene.pass(SECOND / 4);
+    stop();
+
+    assertThat(mostRuns).isEqualTo(3);
+    assertThat(longestNanos).isLessThan(400 * MILLI);
+  }
+
   @Test
   void aSlowFunctionCommitsBesidePlainWriters() {
     clients(4).forEach(client -> repeat(() -> client.increment(A, 1)));
