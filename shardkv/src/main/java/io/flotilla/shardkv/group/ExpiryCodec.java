@@ -70,7 +70,8 @@ final class ExpiryCodec {
         CommandDate.newBuilder()
             .setEarliestMs(dated.now().earliest())
             .setLatestMs(dated.now().latest())
-            .setIsDisputed(dated.isDisputed());
+            .setIsDisputed(dated.isDisputed())
+            .setRequestCheck(dated.requestCheck());
     message.addAllOutages(toProto(dated.outages()));
     Check.that(message.getOutagesCount() <= Outage.COUNT_MAX, "a date does not fit its length");
     ByteString date = message.build().toByteString();
@@ -91,7 +92,12 @@ final class ExpiryCodec {
                 KvCommandCodec.decode(bare)
                     .map(
                         command ->
-                            new KvCommand.Dated(now, outages, date.getIsDisputed(), command)));
+                            new KvCommand.Dated(
+                                now,
+                                outages,
+                                date.getIsDisputed(),
+                                date.getRequestCheck(),
+                                command)));
   }
 
   static List<CommandDate.Outage> toProto(List<Outage> outages) {

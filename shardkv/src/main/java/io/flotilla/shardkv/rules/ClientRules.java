@@ -23,6 +23,9 @@ final class ClientRules {
   private final ReservationRows reservations;
   private final Effect<KvCommand.Mutate> mutation = this::execute;
 
+  /** The checksum of the request behind the current command; 0 for none. */
+  private int requestCheck;
+
   /**
    * Executes an operation whose id is new. Only an {@link KvResult.Answered} result is recorded.
    */
@@ -43,6 +46,11 @@ final class ClientRules {
     this.changes = changes;
     this.transactions = transactions;
     this.reaping = reaping;
+  }
+
+  /** Precedes each command. */
+  void begin(int check) {
+    requestCheck = check;
   }
 
   KvResult apply(KvCommand.Mutate operation) throws StoreDamage {
@@ -111,6 +119,9 @@ final class ClientRules {
       return new KvResult.Refused(Reason.STALE);
     }
     Optional<Answer> known = row.answer(id.seq());
+    if (known.isPresent() && row.isOfOtherRequest(id.seq(), requestCheck)) {
+      return new KvResult.Refused(Reason.REQUEST_USED);
+    }
     // SAFETY recorded-answer-again: a retry has no second effect
     if (known.isPresent()) {
       return new KvResult.Answered(known.get());
@@ -126,7 +137,8 @@ final class ClientRules {
     if (!(result instanceof KvResult.Answered answered)) {
       return result;
     }
-    sessions.put(namespace, key, row.record(firstIncomplete, id.seq(), answered.answer()));
+    sessions.put(
+        namespace, key, row.record(firstIncomplete, id.seq(), answered.answer(), requestCheck));
     if (found.isEmpty()) {
       states.countSessions(shard, 1);
     }

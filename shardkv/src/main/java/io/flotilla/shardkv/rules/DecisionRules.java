@@ -107,7 +107,9 @@ final class DecisionRules {
           ? recorded
           : new KvResult.Refused(KvResult.Reason.REQUEST_USED);
     }
-    return new KvResult.Refused(KvResult.Reason.REQUEST_EXPIRED);
+    return recorded.equals(new KvResult.Refused(KvResult.Reason.REQUEST_USED))
+        ? recorded
+        : new KvResult.Refused(KvResult.Reason.REQUEST_EXPIRED);
   }
 
   private KvResult execute(KvCommand.Decide decide) throws StoreDamage {

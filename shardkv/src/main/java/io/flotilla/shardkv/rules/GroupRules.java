@@ -77,7 +77,10 @@ public final class GroupRules {
   public KvResult apply(KvCommand command) throws StoreDamage {
     // SAFETY locks-survive-a-restart: the index is not stored, only the rows
     transactions.load();
-    reaping.begin(command instanceof KvCommand.Dated dated ? Optional.of(dated) : Optional.empty());
+    Optional<KvCommand.Dated> date =
+        command instanceof KvCommand.Dated dated ? Optional.of(dated) : Optional.empty();
+    reaping.begin(date.filter(KvCommand.Dated::isDateUsed));
+    client.begin(date.map(KvCommand.Dated::requestCheck).orElse(0));
     return dispatch(command.bare());
   }
 

@@ -35,9 +35,16 @@ public sealed interface KvCommand {
    * @param outages the recent ones, after which leases get time to be renewed
    * @param isDisputed whether the clocks disagree, so that TTLs get provisional deadlines; from
    *     feature level 5
+   * @param requestCheck the checksum of the caller's request, which is recorded with the answer; 0
+   *     for none. From feature level 6
    */
-  record Dated(Now now, List<Outage> outages, boolean isDisputed, KvCommand bare)
+  record Dated(Now now, List<Outage> outages, boolean isDisputed, int requestCheck, KvCommand bare)
       implements KvCommand {
+    /** A command without a checksum of its request. */
+    public Dated(Now now, List<Outage> outages, boolean isDisputed, KvCommand bare) {
+      this(now, outages, isDisputed, 0, bare);
+    }
+
     /** A command whose clocks agree. */
     public Dated(Now now, List<Outage> outages, KvCommand bare) {
       this(now, outages, false, bare);
@@ -46,6 +53,17 @@ public sealed interface KvCommand {
     /** A command after no outage. */
     public Dated(Now now, KvCommand bare) {
       this(now, List.of(), bare);
+    }
+
+    /** Whether the date counts. A plain put needs no time, and has one only for its checksum. */
+    boolean isDateUsed() {
+      return requestCheck == 0
+          || !(bare instanceof Mutate write && write.change() instanceof Change.Put);
+    }
+
+    /** The same with a checksum of its request. */
+    public Dated checked(int check) {
+      return new Dated(now, outages, isDisputed, check, bare);
     }
   }
 

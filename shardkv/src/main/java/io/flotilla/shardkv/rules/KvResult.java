@@ -96,7 +96,7 @@ public sealed interface KvResult {
     SESSION_EXPIRED,
     /** The id that a transaction's caller gave is stale or expired. */
     REQUEST_EXPIRED,
-    /** The id that a transaction's caller gave was refused for good, or names another write. */
+    /** The id that a caller gave was refused for good, or names another write. */
     REQUEST_USED,
     /** The command is malformed. */
     MALFORMED

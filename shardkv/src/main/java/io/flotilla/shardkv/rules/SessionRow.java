@@ -15,8 +15,9 @@ import java.util.Optional;
  *
  * <p>Format: firstIncomplete, number of answers, then for each, by ascending seq, the distance from
  * the previous seq (the first: from firstIncomplete), the answer's code and its version; all
- * varints. An answer with reports has their number in place of the version, and then the version
- * and sum of each.
+ * varints. The bits of the code from {@link #CHECK_SHIFT} on hold the checksum of the request. An
+ * answer with reports has their number in place of the version, and then the version and sum of
+ * each.
  *
  * <p>Every operation reads and writes a row, so the answers stay encoded. The usual operation is
  * newer than all of them, and only copies the bytes of those that remain.
@@ -27,8 +28,10 @@ final class SessionRow {
 
   private static final int VARINT_BYTES_MAX = 10;
 
+  private static final int CHECK_SHIFT = Byte.SIZE;
+
   /** One more answer, and longer forms of the two numbers before the answers. */
-  private static final int GROWTH_BYTES_MAX = 3 * VARINT_BYTES_MAX + 2;
+  private static final int GROWTH_BYTES_MAX = 4 * VARINT_BYTES_MAX;
 
   private final ByteString bytes;
   private final long firstIncomplete;
@@ -56,14 +59,23 @@ final class SessionRow {
   }
 
   /**
+   * Whether the answer to {@code seq} was recorded for a request with another checksum. An attempt
+   * before an upgrade, or through an older node, has the checksum 0, which matches every other.
+   */
+  boolean isOfOtherRequest(long seq, int check) {
+    Reader in = new Reader(bytes);
+    return check != 0 && in.skipBelow(seq) && in.seq == seq && in.check != 0 && in.check != check;
+  }
+
+  /**
    * A copy with one more answer, pruned below {@code newFirstIncomplete}. That mark never
    * decreases, although a late attempt carries an old value.
    */
-  SessionRow record(long newFirstIncomplete, long seq, Answer answer) {
+  SessionRow record(long newFirstIncomplete, long seq, Answer answer, int check) {
     long from = Math.max(firstIncomplete, newFirstIncomplete);
     Check.that(seq >= from, "answer %d recorded below %d", seq, from);
     if (from > lastSeq) {
-      return new Writer(from, 1, 0).add(seq, answer).row();
+      return new Writer(from, 1, 0).add(seq, answer, check).row();
     }
     Reader in = new Reader(bytes);
     in.skipBelow(from);
@@ -71,20 +83,20 @@ final class SessionRow {
     Check.that(kept < Limits.OUTSTANDING_MAX, "%d answers in one row", kept + 1);
     Writer out = new Writer(from, kept + 1, bytes.size());
     if (seq > lastSeq) {
-      return out.addRest(in, lastSeq).add(seq, answer).row();
+      return out.addRest(in, lastSeq).add(seq, answer, check).row();
     }
     for (; in.seq < seq; in.next()) {
-      out.add(in.seq, in.answer());
+      out.add(in.seq, in.answer(), in.check);
     }
     Check.that(in.seq != seq, "answer %d recorded twice", seq);
-    return out.add(seq, answer).addRest(in, lastSeq).row();
+    return out.add(seq, answer, check).addRest(in, lastSeq).row();
   }
 
   /** A copy whose answers have the new versions. */
   SessionRow renumbered(Renumbering versions) {
     Writer out = new Writer(firstIncomplete, count, bytes.size() + count * VARINT_BYTES_MAX);
     for (Reader in = new Reader(bytes); in.next(); ) {
-      out.add(in.seq, versions.of(in.answer()));
+      out.add(in.seq, versions.of(in.answer()), in.check);
     }
     return out.row();
   }
@@ -114,7 +126,8 @@ final class SessionRow {
     int at;
     int read;
     long seq;
-    long code;
+    int code;
+    int check;
     long version;
     List<Report> reports = List.of();
 
@@ -131,11 +144,17 @@ final class SessionRow {
       }
       long step = number();
       seq += step;
-      code = number();
+      long checkedCode = number();
+      code = (int) checkedCode & ((1 << CHECK_SHIFT) - 1);
+      check = (int) (checkedCode >>> CHECK_SHIFT);
       version = number();
       reports = code == Answer.Kind.REPORTED.code() ? reports(version) : List.of();
       boolean ascends = step > 0 || (step == 0 && read == 0);
-      isSound &= ascends && seq >= 0 && code == (int) code && Answer.Kind.isCode((int) code);
+      isSound &=
+          ascends
+              && seq >= 0
+              && checkedCode >>> (CHECK_SHIFT + Integer.SIZE) == 0
+              && Answer.Kind.isCode(code);
       read++;
       return isSound;
     }
@@ -151,7 +170,7 @@ final class SessionRow {
     }
 
     Answer answer() {
-      return new Answer(Answer.Kind.ofCode((int) code), reports.isEmpty() ? version : 0, reports);
+      return new Answer(Answer.Kind.ofCode(code), reports.isEmpty() ? version : 0, reports);
     }
 
     private List<Report> reports(long wanted) {
@@ -194,9 +213,9 @@ final class SessionRow {
       number(count);
     }
 
-    Writer add(long seq, Answer answer) {
+    Writer add(long seq, Answer answer, int check) {
       number(seq - previous);
-      number(answer.kind().code());
+      number((Integer.toUnsignedLong(check) << CHECK_SHIFT) | answer.kind().code());
       if (answer.reports().isEmpty()) {
         number(answer.version());
       } else {
@@ -218,7 +237,7 @@ final class SessionRow {
 
     /** Adds the answer at {@code in} and all later ones, whose distances stay as they are. */
     Writer addRest(Reader in, long lastSeq) {
-      add(in.seq, in.answer());
+      add(in.seq, in.answer(), in.check);
       in.bytes.substring(in.at).copyTo(bytes, at);
       at += in.bytes.size() - in.at;
       previous = lastSeq;

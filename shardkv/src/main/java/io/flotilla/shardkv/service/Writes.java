@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
@@ -14,6 +15,7 @@ import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.RangeSteps;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.RequestChecks;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
@@ -58,9 +60,13 @@ final class Writes {
     if (request.hasReservedStep()) {
       return ReservedCodec.command(request).orElseThrow();
     }
-    return request.hasPut()
-        ? Intake.command(request, now)
-        : expiry.dated(group, now, undated(operation, now));
+    // An older replica would record no checksum, and so differ from the others.
+    int check = level.getAsInt() >= FeatureLevel.SIXTH ? RequestChecks.of(request) : 0;
+    if (request.hasPut() && check == 0) {
+      return Intake.command(request, now);
+    }
+    KvCommand command = expiry.dated(group, now, undated(operation, now));
+    return check != 0 && command instanceof KvCommand.Dated dated ? dated.checked(check) : command;
   }
 
   void propose(OpenGroup group, PendingOperation operation, KvCommand dated) {

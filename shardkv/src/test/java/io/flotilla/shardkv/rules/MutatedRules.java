@@ -107,13 +107,13 @@ final class MutatedRules {
       after = after.withSession(id.session(), before);
     } else if (mutant == Mutant.PRUNES_TOO_MUCH) {
       long from = after.session(id.session()).firstIncomplete();
-      after = after.withSession(id.session(), SessionRow.NEW.record(from, id.seq(), answer));
+      after = after.withSession(id.session(), SessionRow.NEW.record(from, id.seq(), answer, 0));
     } else if (mutant == Mutant.FIRST_INCOMPLETE_GOES_BACK) {
       SessionRow back = SessionRow.NEW;
       SessionRow row = after.session(id.session());
       for (long seq = id.firstIncomplete(); seq < id.firstIncomplete() + 8; seq++) {
         Optional<Answer> known = row.answer(seq);
-        back = known.isPresent() ? back.record(id.firstIncomplete(), seq, known.get()) : back;
+        back = known.isPresent() ? back.record(id.firstIncomplete(), seq, known.get(), 0) : back;
       }
       after = after.withSession(id.session(), back);
     }

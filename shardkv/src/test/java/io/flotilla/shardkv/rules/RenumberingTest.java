@@ -30,8 +30,8 @@ final class RenumberingTest {
 
   private static SessionRow sessionWith(long version) {
     return SessionRow.NEW
-        .record(0, 0, new Answer(Kind.STORED, version))
-        .record(0, 1, new Answer(Kind.INCREMENTED, 8))
-        .record(0, 2, new Answer(Kind.STORED, LEASE));
+        .record(0, 0, new Answer(Kind.STORED, version), 0)
+        .record(0, 1, new Answer(Kind.INCREMENTED, 8), 0)
+        .record(0, 2, new Answer(Kind.STORED, LEASE), 0);
   }
 }

@@ -20,8 +20,8 @@ class SessionRowTest {
   void sessionRowsRoundTripAndCorruptOnesAreRejected() {
     SessionRow row =
         SessionRow.NEW
-            .record(5, 7, new Answer(Answer.Kind.WRITTEN, 1L << 60))
-            .record(5, 6, Answer.of(Answer.Kind.DELETED));
+            .record(5, 7, new Answer(Answer.Kind.WRITTEN, 1L << 60), 0)
+            .record(5, 6, Answer.of(Answer.Kind.DELETED), 0);
     ByteString bytes = row.encode();
     SessionRow back = SessionRow.decode(bytes).orElseThrow();
     assertThat(back.firstIncomplete()).isEqualTo(5);
@@ -64,7 +64,7 @@ class SessionRowTest {
         first = from;
         answers.headMap(first).clear();
         answers.put(seq, answer);
-        row = row.record(asked, seq, answer);
+        row = row.record(asked, seq, answer, 0);
 
         assertThat(row.encode()).isEqualTo(bytesOf(first, answers));
         row = step % 2 == 0 ? row : SessionRow.decode(row.encode()).orElseThrow();
@@ -77,10 +77,37 @@ class SessionRowTest {
     Answer answer =
         new Answer(Answer.Kind.REPORTED, 0, List.of(new Report(11, 11), new Report(10, 12)));
 
-    SessionRow row = SessionRow.NEW.record(1, 1, answer).renumbered(new Renumbering(10, 5, 1_000));
+    SessionRow row =
+        SessionRow.NEW.record(1, 1, answer, 0).renumbered(new Renumbering(10, 5, 1_000));
 
     assertThat(row.answer(1).orElseThrow().reports())
         .containsExactly(new Report(1_001, 11), new Report(10, 12));
+  }
+
+  @Test
+  void theChecksumOfARequestStaysWithItsAnswer() {
+    Answer written = new Answer(Answer.Kind.WRITTEN, 3);
+    assertThat(SessionRow.NEW.record(1, 1, written, -1).encode())
+        .isEqualTo(ByteString.fromHex("01010081feffffff1f03"));
+
+    SessionRow row =
+        SessionRow.NEW
+            .record(1, 1, written, 11)
+            .record(1, 4, written, -44)
+            .record(1, 2, written, 0)
+            .record(1, 5, written, 55)
+            .renumbered(new Renumbering(2, 1, 100));
+    SessionRow back = SessionRow.decode(row.encode()).orElseThrow();
+
+    Map.of(1, 11, 4, -44, 5, 55)
+        .forEach(
+            (seq, check) -> {
+              assertThat(back.answer(seq)).contains(new Answer(Answer.Kind.WRITTEN, 101));
+              assertThat(back.isOfOtherRequest(seq, check + 1)).isTrue();
+              assertThat(back.isOfOtherRequest(seq, check)).isFalse();
+              assertThat(back.isOfOtherRequest(seq, 0)).isFalse();
+            });
+    assertThat(back.isOfOtherRequest(2, 22)).isFalse();
   }
 
   private static ByteString bytesOf(long first, TreeMap<Long, Answer> answers) throws IOException {

@@ -11,6 +11,7 @@ import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.RequestChecks;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
@@ -57,7 +58,9 @@ final class PlainTransact {
   private void run(TransactRequest request, long nanos, Reply<TransactResponse> reply) {
     running++;
     CompletableFuture<TransactionResult> outcome =
-        client.withDeadline(Duration.ofNanos(nanos)).transact(new Transaction(request));
+        client
+            .withDeadline(Duration.ofNanos(nanos))
+            .transact(new Transaction(RequestChecks.added(request)));
     reply.bytes().onCancelled(() -> outcome.cancel(false));
     var unused =
         outcome.whenComplete(

@@ -10,6 +10,7 @@ import io.flotilla.shardkv.service.Caller;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.RequestChecks;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
@@ -112,7 +113,7 @@ final class UnaryBatches {
         ended(index, Refusals.busy());
       } else {
         router.start(
-            operation.toBuilder(),
+            RequestChecks.added(operation),
             left,
             Caller.of(outcome -> ended(index, outcome), () -> isCancelled));
       }

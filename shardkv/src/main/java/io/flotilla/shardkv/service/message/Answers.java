@@ -5,6 +5,7 @@ import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.rules.Answer;
+import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.GetResponse;
@@ -24,6 +25,9 @@ public final class Answers {
   public static Outcome of(Operation operation, Answer answer) {
     if (operation.hasReservedStep()) {
       return ReservedCalls.stepped(answer);
+    }
+    if (isOfOtherFamily(operation, answer)) {
+      return Refusals.refused(KvResult.Reason.REQUEST_USED);
     }
     return switch (answer.kind()) {
       case WRITTEN,
@@ -120,15 +124,19 @@ public final class Answers {
     return Outcome.newBuilder().setScan(response).build();
   }
 
-  /**
-   * The answer may be that of another kind of write, if a caller has used its id twice. It then
-   * gets the result of that kind, so that it does not take its own write for done.
-   */
+  /** Whether the caller has used its id for a transaction or a range delete, and now otherwise. */
+  private static boolean isOfOtherFamily(Operation operation, Answer answer) {
+    return switch (answer.kind()) {
+      case TOOK_THEN, TOOK_OTHERWISE, ABORTED -> !TransactionIntake.covers(operation);
+      case RANGE_ENDED, RANGE_GOES_ON, RANGE_CHANGED -> !operation.hasDeleteRange();
+      default -> false;
+    };
+  }
+
+  /** The answer is that of another kind of write if a caller has used its id twice. */
   private static Outcome written(Operation operation, Answer answer) {
-    KeyWrite write =
-        OperationTable.isWrite(operation) && OperationTable.writeOf(operation).gives(answer)
-            ? OperationTable.writeOf(operation)
-            : OperationTable.firstThatGives(answer);
-    return write.outcome(operation.getCall(), answer);
+    return OperationTable.isWrite(operation) && OperationTable.writeOf(operation).gives(answer)
+        ? OperationTable.writeOf(operation).outcome(operation.getCall(), answer)
+        : Refusals.refused(KvResult.Reason.REQUEST_USED);
   }
 }

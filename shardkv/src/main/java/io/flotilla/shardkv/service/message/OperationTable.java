@@ -25,7 +25,6 @@ import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.TouchRequest;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * Says what each operation is, and describes each write to one key. The switches have no default,
@@ -249,14 +248,6 @@ public final class OperationTable {
           REQUEST_NOT_SET ->
           throw new AssertionError("no write to one key: " + operation.getRequestCase());
     };
-  }
-
-  /** The write of the oldest release that has this answer. */
-  static KeyWrite firstThatGives(Answer answer) {
-    return Stream.of(PUT, DELETE, COMPARE_AND_SET, PUT_IF_VERSION, DELETE_IF_VERSION, INCREMENT)
-        .filter(write -> write.gives(answer))
-        .findFirst()
-        .orElseThrow();
   }
 
   private static Optional<String> valueProblem(ByteString value) {

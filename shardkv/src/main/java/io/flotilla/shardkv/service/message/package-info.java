@@ -7,6 +7,7 @@
  * └ KeyWrite            the properties of one write to a key
  * Intake                validates operations; builds commands
  * └ TransactionIntake   for transactions
+ * RequestChecks         the checksums that show a reused id
  * RangeSteps            converts the steps of range deletes
  * ReservedCalls         validates and answers the calls about reservations
  * SuccessorRefusals     refuses calls in the name of a successor

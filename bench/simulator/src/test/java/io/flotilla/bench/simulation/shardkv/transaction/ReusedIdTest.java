@@ -1,0 +1,159 @@
+package io.flotilla.bench.simulation.shardkv.transaction;
+
+import static io.flotilla.bench.simulation.scene.TransactionScene.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.Method;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.scene.TransactionScene;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.request.PublicApi.Kv;
+import io.flotilla.client.request.Requests;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.BatchRequest;
+import io.flotilla.v1.OpId;
+import io.flotilla.v1.OpenSessionRequest;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Plain gRPC callers send an operation id again, with the same request or another. */
+final class ReusedIdTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final String REFUSED = "INVALID_ARGUMENT";
+  private static final ByteString A = bytes("{id}a");
+  private static final ByteString B = bytes("{id}b");
+
+  private final Simulation simulation = new Simulation(7);
+  private final Scene scene = new Scene(simulation, 6);
+  private final Caller plain = Caller.direct(simulation.network().rpc(simulation.node("plain")));
+  private long session;
+
+  @Test
+  void anotherRequestIsRefusedAndARetryIsAnsweredAlsoAfterAMove() {
+    scene.begin();
+    scene.cluster().awaitLatestLevel();
+    openSession();
+    FlotillaClient client = scene.client("client", Duration.ofSeconds(30));
+    // A put with an id must replace a key with a deadline, although it carries no time.
+    scene.await(client.put(B, bytes("old"), PutOptions.ttl(Duration.ofHours(1))));
+    Transaction append = Transaction.always().then(Transaction.append(B, bytes("t")));
+    int shard = KeySlot.shard(A, scene.shards());
+
+    for (int gid : List.of(TransactionScene.LEFT, TransactionScene.RIGHT)) {
+      assertThat(execute(1, Requests.increment(A, 5))).isEqualTo("5");
+      assertThat(execute(2, Requests.put(B, bytes("p")))).isEqualTo("PUT");
+      assertThat(transact(3, append)).isEqualTo("true");
+      scene.moveTo(shard, gid);
+
+      assertThat(
+              List.of(
+                  execute(1, Requests.increment(bytes("{id}c"), 5)),
+                  execute(1, Requests.increment(A, 6)),
+                  execute(2, Requests.put(B, bytes("q"))),
+                  execute(2, Requests.append(B, bytes("p"))),
+                  execute(3, Requests.delete(B)),
+                  transact(1, append),
+                  transact(3, append.then(Transaction.delete(A)))))
+          .containsOnly(REFUSED);
+    }
+    assertThat(scene.await(client.scan(Range.prefix("{id}"))).rows())
+        .map(row -> row.value().value().toStringUtf8())
+        .containsExactly("5", "pt");
+    assertThat(scene.await(client.timeToLive(B))).isEmpty();
+  }
+
+  @Test
+  void aWriteFromBeforeTheUpgradeKeepsItsAnswerAndOnlyItsKindIsKnown() {
+    restartAt(FeatureLevel.FIFTH);
+    scene.begin();
+    scene.cluster().awaitLevel(FeatureLevel.FIFTH);
+    openSession();
+    Transaction append = Transaction.always().then(Transaction.append(B, bytes("t")));
+    assertThat(execute(1, Requests.increment(A, 5))).isEqualTo("5");
+    assertThat(transact(2, append)).isEqualTo("true");
+    assertThat(List.of(execute(1, Requests.put(A, A)), execute(2, Requests.put(A, A))))
+        .containsOnly(REFUSED);
+
+    restartAt(FeatureLevel.SIXTH);
+    scene.cluster().finishUpgrade();
+
+    assertThat(execute(1, Requests.increment(A, 5))).isEqualTo("5");
+    assertThat(transact(2, append)).isEqualTo("true");
+    // Level 5 has recorded no checksum, because an older replica would have differed.
+    assertThat(execute(1, Requests.increment(A, 6))).isEqualTo("5");
+    assertThat(execute(3, Requests.increment(A, 1))).isEqualTo("6");
+    assertThat(execute(3, Requests.increment(A, 2))).isEqualTo(REFUSED);
+  }
+
+  private void restartAt(int level) {
+    scene.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
+    scene.node(3).crash(true);
+    scene.restart(3);
+  }
+
+  private void openSession() {
+    OpenSessionRequest open = OpenSessionRequest.getDefaultInstance();
+    session = Long.parseLong(ask(Kv.OPEN_SESSION, open, opened -> "" + opened.getSession()));
+  }
+
+  /** The sum of an increment, the kind of another result, or the code of a refusal. */
+  private String execute(long seq, Operation.Builder write) {
+    return ask(
+        Kv.EXECUTE,
+        BatchRequest.newBuilder().addOperations(write.setOp(id(seq))).build(),
+        response -> {
+          Outcome outcome = response.getOutcomes(0);
+          if (outcome.hasRefusal()) {
+            return outcome.getRefusal().getCode().name();
+          }
+          return outcome.hasIncrement()
+              ? "" + outcome.getIncrement().getValue()
+              : outcome.getResultCase().name();
+        });
+  }
+
+  private String transact(long seq, Transaction transaction) {
+    return ask(
+        Kv.TRANSACT,
+        transaction.request().toBuilder().setOp(id(seq)).build(),
+        response -> "" + response.getSucceeded());
+  }
+
+  private OpId id(long seq) {
+    return OpId.newBuilder().setSession(session).setSeq(seq).setFirstIncomplete(1).build();
+  }
+
+  /** Goes from node to node while the failure may pass. */
+  private <Q extends MessageLite, R extends MessageLite> String ask(
+      Method<Q, R> method, Q request, Function<R, String> meaning) {
+    List<String> passing = List.of("UNAVAILABLE", "NOT_LEADER", "WRONG_OWNER", "UNKNOWN");
+    String answer = "UNAVAILABLE";
+    for (int attempt = 0; attempt < 30 && passing.contains(answer); attempt++) {
+      scene.pass(SECOND / 10);
+      CompletableFuture<String> heard = new CompletableFuture<>();
+      plain.ask(
+          ClusterNode.clientAddress(1 + attempt % 6),
+          method,
+          request,
+          5 * SECOND,
+          response -> heard.complete(meaning.apply(response)),
+          failure -> heard.complete(failure.code().name()));
+      answer = scene.await(heard);
+    }
+    return answer;
+  }
+}
