@@ -3,12 +3,7 @@
 // Increments KEY exactly TIMES times. One transaction then appends the sum to {KEY}/log and puts it
 // into {KEY}/last, under the lease if one is given that was granted for KEY.
 const { setTimeout: sleep } = require('node:timers/promises');
-const grpc = require('@grpc/grpc-js');
-const loader = require('@grpc/proto-loader');
-
-// Sessions and versions have 64 bits, which a Number would round.
-const options = { includeDirs: ['proto'], longs: String, enums: String, defaults: true };
-const { Kv } = grpc.loadPackageDefinition(loader.loadSync('flotilla/v1/kv.proto', options)).flotilla.v1;
+const { connect } = require('./flotilla');
 
 // Every other code is final. A failure without a code has not come from a node.
 const RETRY = [undefined, 'UNAVAILABLE', 'BUSY', 'NOT_LEADER', 'WRONG_OWNER', 'UNKNOWN', 'UNKNOWN_OUTCOME', 'NO_ANSWER'];
@@ -16,7 +11,7 @@ const RETRY = [undefined, 'UNAVAILABLE', 'BUSY', 'NOT_LEADER', 'WRONG_OWNER', 'U
 // Makes one write at a time. After an error, the write has taken effect at most once.
 class Writer {
   constructor(endpoints) {
-    this.nodes = endpoints.map((each) => new Kv(each, grpc.credentials.createInsecure()));
+    this.nodes = endpoints.map((each) => connect('Kv', each));
     this.renewAt = 0;
   }
 
@@ -36,7 +31,7 @@ class Writer {
       await this.retry(() => this.openSession());
     }
     this.seq += 1;
-    return { session: this.session, seq: this.seq, firstIncomplete: this.seq };
+    return { session: this.session, seq: this.seq, first_incomplete: this.seq };
   }
 
   async openSession() {
@@ -44,14 +39,14 @@ class Writer {
     const opened = await this.call('OpenSession', {});
     this.session = opened.session;
     this.seq = 0;
-    this.renewAt = asked + Number(opened.remainingNanos) / 2e6;
+    this.renewAt = asked + Number(opened.remaining_nanos) / 2e6;
   }
 
   async execute(operation) {
     const [outcome] = (await this.call('Execute', { operations: [operation] })).outcomes;
     if (outcome.refusal) {
-      const { message, code, noSpace } = outcome.refusal;
-      throw Object.assign(new Error(message), { refusal: noSpace ? 'NO_SPACE' : code });
+      const { message, code, no_space } = outcome.refusal;
+      throw Object.assign(new Error(message), { refusal: no_space ? 'NO_SPACE' : code });
     }
     return outcome;
   }
@@ -63,7 +58,7 @@ class Writer {
         return await attempt();
       } catch (failure) {
         const code = failure.refusal ?? failure.metadata?.get('flotilla-code')[0];
-        if (!RETRY.includes(code) || performance.now() > deadline) {
+        if (failure instanceof TypeError || !RETRY.includes(code) || performance.now() > deadline) {
           this.renewAt = 0;
           throw failure;
         }
@@ -85,13 +80,13 @@ async function main(endpoints, key, times, lease) {
   const writer = new Writer(endpoints.split(','));
   let total = '0';
   for (let i = 0; i < Number(times); i++) {
-    const outcome = await writer.write({ increment: { key: Buffer.from(key), delta: 1 } });
+    const outcome = await writer.write({ increment: { key, delta: 1 } });
     total = outcome.increment.value;
     console.log(total);
   }
-  const log = { key: Buffer.from(`{${key}}/log`), append: Buffer.from(`${total} `) };
-  const expiry = lease && { lease: { key: Buffer.from(key), id: lease } };
-  const last = { key: Buffer.from(`{${key}}/last`), put: Buffer.from(total), expiry };
+  const log = { key: `{${key}}/log`, append: `${total} ` };
+  const expiry = lease && { lease: { key, id: lease } };
+  const last = { key: `{${key}}/last`, put: total, expiry };
   await writer.transact({ then: [log, last] });
 }
 

@@ -3,12 +3,7 @@
 // Prints the next COUNT changes of the keys with PREFIX. It misses none when a node fails, because it
 // resumes at the next node from the last token.
 const { setTimeout: sleep } = require('node:timers/promises');
-const grpc = require('@grpc/grpc-js');
-const loader = require('@grpc/proto-loader');
-
-// Versions have 64 bits, which a Number would round.
-const options = { includeDirs: ['proto'], longs: String, defaults: true };
-const { Watches } = grpc.loadPackageDefinition(loader.loadSync('flotilla/v1/watch.proto', options)).flotilla.v1;
+const { connect } = require('./flotilla');
 
 // Every other code is final, such as TOO_OLD. A failure without a code has not come from a node.
 const RETRY = [undefined, 'UNAVAILABLE', 'BUSY'];
@@ -18,11 +13,11 @@ const SILENCE_MS = 15_000;
 
 /**
  * @param {string[]} endpoints
- * @param {Buffer} prefix
+ * @param {string} prefix
  * @returns {AsyncGenerator<{key: Buffer, value: Buffer, deleted: boolean}>}
  */
 async function* changes(endpoints, prefix) {
-  const nodes = endpoints.map((each) => new Watches(each, grpc.credentials.createInsecure()));
+  const nodes = endpoints.map((each) => connect('Watches', each));
   /** @type {string | undefined} */
   let token;
   for (; ; nodes.push(nodes.shift())) {
@@ -52,7 +47,7 @@ async function* changes(endpoints, prefix) {
  */
 async function main(endpoints, prefix, count) {
   let left = Number(count);
-  for await (const change of changes(endpoints.split(','), Buffer.from(prefix))) {
+  for await (const change of changes(endpoints.split(','), prefix)) {
     console.log(`${change.key} ${change.deleted ? 'deleted' : change.value}`);
     if (--left <= 0) break;
   }
