@@ -2,9 +2,13 @@ package io.flotilla.client;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.request.Requests;
+import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,17 +24,22 @@ final class LastRevokes {
 
   /** The result never fails, and its stages run in a task of the loop. */
   static CompletableFuture<Void> send(EventLoop loop, Calls calls, List<Lease> leases) {
-    return CompletableFuture.allOf(
-        leases.stream()
-            .map(lease -> send(loop, calls, lease))
-            .toArray(CompletableFuture<?>[]::new));
+    List<CompletableFuture<Void>> sent = new ArrayList<>();
+    for (Lease lease : leases) {
+      sent.add(send(loop, calls, lease, ExpiryRequests.revoke(lease)));
+      // The key of a lock outlasts its lease at a demotion.
+      LockKeys.ofLease(lease.key(), lease.id())
+          .ifPresent(key -> sent.add(send(loop, calls, lease, Requests.delete(key))));
+    }
+    return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
   }
 
-  private static CompletableFuture<Void> send(EventLoop loop, Calls calls, Lease lease) {
+  private static CompletableFuture<Void> send(
+      EventLoop loop, Calls calls, Lease lease, Operation.Builder request) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     calls.submitEvenIfClosing(
         new PendingCall(
-            ExpiryRequests.revoke(lease),
+            request,
             /* isMutation= */ true,
             KeySlot.slot(lease.key()),
             loop.nanoTime() + DEADLINE_NANOS,

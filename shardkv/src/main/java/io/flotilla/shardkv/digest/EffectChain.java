@@ -50,6 +50,9 @@ public final class EffectChain {
     if (lifetime.isProvisional()) {
       mix(lifetime.provisionalTtl());
     }
+    if (lifetime.isRewritten()) {
+      mix(lifetime.writtenVersion());
+    }
   }
 
   /** Reads a byte string without copying it. */

@@ -132,6 +132,11 @@ public final class GroupClock {
     return level.getAsInt() >= FeatureLevel.FOURTH;
   }
 
+  /** Whether the cluster's feature level has written versions in rows. */
+  boolean marksRewrites() {
+    return level.getAsInt() >= FeatureLevel.SIXTH;
+  }
+
   /** The command as the feature level lets it go into the log. */
   public KvCommand dated(Now now, KvCommand command) {
     // SAFETY dates-wait-for-level: an older replica would stop at the command

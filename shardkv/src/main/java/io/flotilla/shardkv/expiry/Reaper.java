@@ -181,7 +181,8 @@ public final class Reaper {
     List<Integer> shards = pass.stream().limit(SHARDS_PER_ENTRY).toList();
     // The clocks may have been set back during the pass.
     passTime = Math.min(passTime, now.earliest());
-    KvCommand reap = new KvCommand.Reap(passTime, ROWS_PER_ENTRY + credit, shards);
+    KvCommand reap =
+        new KvCommand.Reap(passTime, ROWS_PER_ENTRY + credit, shards, clock.marksRewrites());
     credit = 0;
     raft.propose(KvCommandCodec.encode(clock.dated(now, reap)), this::proposed);
   }

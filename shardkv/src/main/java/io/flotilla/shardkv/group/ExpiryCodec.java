@@ -34,6 +34,7 @@ final class ExpiryCodec {
         .setNowMs(reap.now())
         .setRowsMax(reap.rowsMax())
         .addAllShards(reap.shards())
+        .setMarksRewrites(reap.marksRewrites())
         .build()
         .toByteString();
   }
@@ -167,7 +168,9 @@ final class ExpiryCodec {
             && reap.getRowsMax() <= Limits.REAP_ROWS_MAX
             && reap.getShardsList().stream().allMatch(ExpiryCodec::isShard);
     return isSound
-        ? Optional.of(new KvCommand.Reap(reap.getNowMs(), reap.getRowsMax(), reap.getShardsList()))
+        ? Optional.of(
+            new KvCommand.Reap(
+                reap.getNowMs(), reap.getRowsMax(), reap.getShardsList(), reap.getMarksRewrites()))
         : Optional.empty();
   }
 

@@ -182,6 +182,7 @@ public final class MoveMessages {
         .setExpiresAtMs(row.lifetime().expiresAt())
         .setLease(row.lifetime().lease())
         .setProvisionalTtlMs(row.lifetime().provisionalTtl())
+        .setWrittenVersion(row.lifetime().writtenVersion())
         .build();
   }
 
@@ -269,12 +270,15 @@ public final class MoveMessages {
 
   private static Lifetime lifetime(MovedRow row) {
     return row.getLease() == 0 && row.getExpiresAtMs() != 0
-        ? new Lifetime(row.getExpiresAtMs(), 0, row.getProvisionalTtlMs())
+        ? new Lifetime(row.getExpiresAtMs(), 0, row.getProvisionalTtlMs(), row.getWrittenVersion())
         : new Lifetime(0, row.getLease());
   }
 
   private static boolean fits(MovedRow row) {
-    if (row.getExpiresAtMs() < 0 || row.getLease() < 0 || row.getProvisionalTtlMs() < 0) {
+    if (row.getExpiresAtMs() < 0
+        || row.getLease() < 0
+        || row.getProvisionalTtlMs() < 0
+        || row.getWrittenVersion() < 0) {
       return false;
     }
     int key = row.getKey().size();

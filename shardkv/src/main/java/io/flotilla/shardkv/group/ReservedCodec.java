@@ -74,7 +74,8 @@ public final class ReservedCodec {
           given(
               isFloor(request.getRelease()),
               new ReservedStep.Release(request.getRelease(), lineage(request)));
-      case END_LEASES -> given(request.getEndLeases(), new ReservedStep.EndLeases());
+      case END_LEASES ->
+          given(request.getEndLeases(), new ReservedStep.EndLeases(request.getMarksRewrites()));
       case STEP_NOT_SET -> Optional.empty();
     };
   }
@@ -153,8 +154,8 @@ public final class ReservedCodec {
     } else if (step instanceof ReservedStep.Release release) {
       request.setRelease(release.floor());
       release.lineage().map(ReservedCodec::message).ifPresent(request::setLineage);
-    } else if (step instanceof ReservedStep.EndLeases) {
-      request.setEndLeases(true);
+    } else if (step instanceof ReservedStep.EndLeases end) {
+      request.setEndLeases(true).setMarksRewrites(end.marksRewrites());
     } else {
       request.setDropNotes(true);
     }

@@ -52,12 +52,25 @@ final class KeyRules {
    */
   long put(int shard, ByteString key, Optional<Row> before, ByteString value, Lifetime lifetime)
       throws StoreDamage {
-    return replace(shard, key, RowHead.of(before), value, lifetime);
+    // A write may keep the lifetime of a rewritten row, and must not look as old as that.
+    return replace(shard, key, RowHead.of(before), value, lifetime.writtenAt(0));
   }
 
   /** Writes a key without reading its old value, and returns its new version. */
   long put(int shard, ByteString key, ByteString value, Lifetime lifetime) throws StoreDamage {
-    return replace(shard, key, head(shard, key), value, lifetime);
+    return replace(shard, key, head(shard, key), value, lifetime.writtenAt(0));
+  }
+
+  /**
+   * Gives a key another deadline although nobody has asked for it. The key gets a new version,
+   * because moves, feeds and backups learn of deadlines by versions.
+   *
+   * @param isMarked whether the row remembers its written version, as from feature level 6
+   */
+  void rewrite(int shard, ByteString key, Row row, Lifetime deadline, boolean isMarked)
+      throws StoreDamage {
+    long written = isMarked ? row.head().writtenVersion() : 0;
+    replace(shard, key, Optional.of(row.head()), row.value(), deadline.writtenAt(written));
   }
 
   /** The head of a key's row; empty if the key is absent. */

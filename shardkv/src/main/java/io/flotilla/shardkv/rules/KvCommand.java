@@ -74,7 +74,7 @@ public sealed interface KvCommand {
    * Removes the first keys of a range in one shard, once. From feature level 4.
    *
    * @param rowsMax how many keys it looks at
-   * @param ceiling keys with a higher version stay
+   * @param ceiling keys with a higher written version stay
    * @param ifUnchanged whether such a key keeps all others too
    */
   record DeleteRange(
@@ -264,10 +264,17 @@ public sealed interface KvCommand {
    * dated, it also starts those provisional TTLs again that would start in the future.
    *
    * @param rowsMax bounds the work
+   * @param marksRewrites whether those keys keep their written versions; from feature level 6
    */
-  record Reap(long now, int rowsMax, List<Integer> shards) implements KvCommand {
+  record Reap(long now, int rowsMax, List<Integer> shards, boolean marksRewrites)
+      implements KvCommand {
     public Reap {
       shards = List.copyOf(shards);
+    }
+
+    /** The command of the levels below 6. */
+    public Reap(long now, int rowsMax, List<Integer> shards) {
+      this(now, rowsMax, shards, false);
     }
   }
 

@@ -7,7 +7,6 @@ import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Corrects the deadlines that came from a clock that was ahead. While the clocks disagree, nobody
@@ -31,7 +30,7 @@ final class ProvisionalRules {
   }
 
   /** Returns the cost in rows, which is below {@code budget} only if the shard is finished. */
-  int restart(int shard, Now now, int budget) throws StoreDamage {
+  int restart(int shard, Now now, int budget, boolean marksRewrites) throws StoreDamage {
     ShardTime time = states.time(shard);
     if (!time.hasLateStart(now)) {
       return 0;
@@ -51,7 +50,7 @@ final class ProvisionalRules {
     long start = Math.max(time.now(), now.latest());
     int cost = 0;
     for (int i = 0; i < batch.size() && cost < budget; i++) {
-      cost += restart(shard, batch.get(i), start);
+      cost += restart(shard, batch.get(i), start, marksRewrites);
     }
     if (cost < budget) {
       states.setTime(shard, states.time(shard).provisionalTo(until));
@@ -60,7 +59,8 @@ final class ProvisionalRules {
   }
 
   /** The new deadline is provisional too, because the clock may still be ahead by less. */
-  private int restart(int shard, ExpiryIndex.Due late, long start) throws StoreDamage {
+  private int restart(int shard, ExpiryIndex.Due late, long start, boolean marksRewrites)
+      throws StoreDamage {
     if (late.lease() != 0) {
       LeaseRows.Held lease = leases.get(shard, late.lease()).orElseThrow(() -> damage(shard));
       leases.renew(shard, lease, Term.ofTtl(lease.ttlMillis()).startingAt(start, true));
@@ -71,8 +71,7 @@ final class ProvisionalRules {
             .filter(found -> found.lifetime().isProvisional())
             .orElseThrow(() -> damage(shard));
     Lifetime lifetime = Term.ofTtl(row.lifetime().provisionalTtl()).startingAt(start, true);
-    // The key gets a new version, because moves, feeds and backups learn of deadlines by versions.
-    keys.put(shard, late.key(), Optional.of(row), row.value(), lifetime);
+    keys.rewrite(shard, late.key(), row, lifetime, marksRewrites);
     return 1 + row.value().size() / Limits.REAP_BYTES_PER_ROW;
   }
 

@@ -80,7 +80,7 @@ final class RangeRules {
     private Answer remove(KvCommand.DeleteRange step, List<KeyHead> found) throws StoreDamage {
       List<KeyHead> old = new ArrayList<>(found);
       // SAFETY late-steps-spare-new-keys: the caller may have given up before the key was written
-      old.removeIf(each -> each.head().counter() > step.ceiling());
+      old.removeIf(each -> each.head().writtenVersion() > step.ceiling());
       // SAFETY small-ranges-go-at-once: a key that stays may depend on one that would go
       if (step.ifUnchanged() && old.size() < found.size()) {
         return new Answer(Answer.Kind.RANGE_CHANGED, counter(step.shard()));

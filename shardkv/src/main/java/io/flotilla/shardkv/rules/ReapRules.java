@@ -100,8 +100,8 @@ final class ReapRules {
     for (int shard : reap.shards()) {
       if (advance(shard, reap.now())) {
         left -= reapShard(shard, left);
-        left -=
-            provisional.restart(shard, date.map(KvCommand.Dated::now).orElse(Now.UNKNOWN), left);
+        Now clocks = date.map(KvCommand.Dated::now).orElse(Now.UNKNOWN);
+        left -= provisional.restart(shard, clocks, left, reap.marksRewrites());
       }
       if (left <= 0) {
         break;

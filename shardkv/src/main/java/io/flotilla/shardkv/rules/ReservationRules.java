@@ -58,8 +58,8 @@ final class ReservationRules {
     }
     if (step instanceof ReservedStep.Write write) {
       return write(shard, write.entries());
-    } else if (step instanceof ReservedStep.EndLeases) {
-      return hasWritingLock(shard) ? BUSY : endLeases(shard);
+    } else if (step instanceof ReservedStep.EndLeases end) {
+      return hasWritingLock(shard) ? BUSY : endLeases(shard, end.marksRewrites());
     } else if (step instanceof ReservedStep.Remember remember) {
       reservations.set(shard, now.remembering(remember));
     } else if (step instanceof ReservedStep.PutNote note) {
@@ -120,7 +120,7 @@ final class ReservationRules {
   }
 
   /** It changes no value, so it does not wait for the locks of readers, which may never end. */
-  private KvResult endLeases(int shard) throws StoreDamage {
+  private KvResult endLeases(int shard, boolean marksRewrites) throws StoreDamage {
     List<LeaseRows.Held> found = leases.first(shard, LEASE_ROWS_MAX);
     int cost = 0;
     for (LeaseRows.Held lease : found) {
@@ -134,7 +134,7 @@ final class ReservationRules {
                 .orElseThrow(
                     () -> new StoreDamage("shard " + shard, "a lease names an absent key"));
         // SAFETY leased-keys-outlive-a-demotion: a lock would be free while its holder relies on it
-        keys.put(shard, key, Optional.of(row), row.value(), rest);
+        keys.rewrite(shard, key, row, rest, marksRewrites);
         cost += 1 + row.value().size() / Limits.REAP_BYTES_PER_ROW;
       }
       leases.remove(shard, lease);

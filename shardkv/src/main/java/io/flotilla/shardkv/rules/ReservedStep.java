@@ -30,8 +30,12 @@ public sealed interface ReservedStep {
   /** Removes all notes. */
   record DropNotes() implements ReservedStep {}
 
-  /** Ends some leases. Their keys stay until the deadlines that the leases had. */
-  record EndLeases() implements ReservedStep {}
+  /**
+   * Ends some leases. Their keys stay until the deadlines that the leases had.
+   *
+   * @param marksRewrites whether the keys keep their written versions; from feature level 6
+   */
+  record EndLeases(boolean marksRewrites) implements ReservedStep {}
 
   /** Opens the shard to all writers, and removes its notes. */
   record Release(long floor, Optional<StoredLineage> lineage) implements ReservedStep {}

@@ -7,7 +7,6 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.group.ReservedCodec;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Now;
@@ -16,6 +15,7 @@ import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.RangeSteps;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.RequestChecks;
+import io.flotilla.shardkv.service.message.ReservedCalls;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
@@ -58,7 +58,7 @@ final class Writes {
   KvCommand command(OpenGroup group, PendingOperation operation, Now now) {
     Operation request = operation.request();
     if (request.hasReservedStep()) {
-      return ReservedCodec.command(request).orElseThrow();
+      return ReservedCalls.command(request, level.getAsInt());
     }
     // An older replica would record no checksum, and so differ from the others.
     int check = level.getAsInt() >= FeatureLevel.SIXTH ? RequestChecks.of(request) : 0;

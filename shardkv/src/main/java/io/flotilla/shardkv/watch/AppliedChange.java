@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param previous the key's version before the change; 0 if it was absent
  * @param value the new value; empty if the key was removed
  * @param deadline when the key or its lease is due; 0 for never
+ * @param isRewrite whether the server has changed only the key's deadline
  * @param isJoined whether the shard's previous change is of the same log entry
  * @param eraBefore the era of the shard's previous version
  */
@@ -18,6 +19,7 @@ record AppliedChange(
     Optional<ByteString> value,
     long deadline,
     boolean isExpired,
+    boolean isRewrite,
     boolean isJoined,
     int eraBefore,
     int era) {

@@ -22,6 +22,7 @@ final class HistoryPage {
   private static final int HAS_DEADLINE = 4;
   private static final int JOINED = 8;
   private static final int HAS_ERAS = 16;
+  private static final int REWRITE = 32;
   private static final int ERAS_BYTES = 2 * Integer.BYTES;
 
   /** The segments that have changes here. */
@@ -69,6 +70,7 @@ final class HistoryPage {
         (change.value().isEmpty() ? DELETED : 0)
             | (change.isExpired() ? EXPIRED : 0)
             | (change.deadline() == 0 ? 0 : HAS_DEADLINE)
+            | (change.isRewrite() ? REWRITE : 0)
             | (change.isJoined() ? JOINED : 0)
             | (change.hasEras() ? HAS_ERAS : 0);
     buffer
@@ -133,6 +135,7 @@ final class HistoryPage {
         .setVersion(version)
         .setDeleted(has(offset, DELETED))
         .setExpired(has(offset, EXPIRED))
+        .setRewritten(has(offset, REWRITE))
         .setExpiresAtMs(has(offset, HAS_DEADLINE) ? buffer.getLong(valueEnd(offset)) : 0)
         .build();
   }

@@ -170,6 +170,7 @@ final class WatchedReplica {
                 after.map(Row::value),
                 deadline,
                 isExpired,
+                lifetime.isRewritten(),
                 isJoined,
                 eras.at(version - 1).orElse(0),
                 eras.current()));

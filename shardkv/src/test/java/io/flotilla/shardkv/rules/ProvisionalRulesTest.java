@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,54 @@ final class ProvisionalRulesTest {
 
     assertThat(loaded.time(SHARD)).isEqualTo(new ShardTime(100, 9_010, 0, 9_000));
     assertThat(Lifetime.read(lifetime.header().asReadOnlyByteBuffer())).isEqualTo(lifetime);
+  }
+
+  @Test
+  void rangeDeleteGoesByTheLastWriteOfACorrectedKey() {
+    put("old", TTL);
+    put("appended", TTL);
+    long ceiling = group.state().tally().counter();
+    put("new", TTL);
+    correct(new Now(100, 5_000), true);
+    correct(new Now(200, 200), true);
+    act("appended", new Change.Append(bytes("0")));
+
+    deleteUpTo(ceiling);
+
+    assertThat(group.value("old")).isEmpty();
+    assertThat(group.value("new")).isPresent();
+    assertThat(group.value("appended")).isPresent();
+  }
+
+  @Test
+  void correctionOfAnOldLogCountsAsAWrite() {
+    put("old", TTL);
+    correct(new Now(200, 200), false);
+
+    deleteUpTo(1);
+
+    assertThat(group.value("old")).isPresent();
+  }
+
+  @Test
+  void rowsKeepTheirWrittenVersion() {
+    for (Lifetime lifetime :
+        List.of(new Lifetime(9_010, 0, 10, 7), Lifetime.until(5).writtenAt(7))) {
+      assertThat(Lifetime.read(lifetime.header().asReadOnlyByteBuffer())).isEqualTo(lifetime);
+    }
+  }
+
+  private void correct(Now now, boolean marksRewrites) {
+    KvCommand reap =
+        new KvCommand.Dated(
+            now, new KvCommand.Reap(now.earliest(), 100, List.of(SHARD), marksRewrites));
+    group.apply(KvCommandCodec.decode(KvCommandCodec.encode(reap)).orElseThrow());
+  }
+
+  private void deleteUpTo(long ceiling) {
+    apply(
+        new KvCommand.DeleteRange(
+            SHARD, OpId.NONE, KeyRange.ofPrefix(bytes("")), 9, ceiling, false));
   }
 
   private static void assertEndsTenAfter(TestGroup at, long millis, int rowsLeft) {

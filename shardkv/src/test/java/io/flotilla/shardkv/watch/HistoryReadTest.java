@@ -23,7 +23,15 @@ final class HistoryReadTest {
             segment,
             change + 1,
             new AppliedChange(
-                value.substring(0, 1), 0, Optional.of(value), 0, false, change % 5 != 0, 0, 0));
+                value.substring(0, 1),
+                0,
+                Optional.of(value),
+                0,
+                false,
+                false,
+                change % 5 != 0,
+                0,
+                0));
       }
     }
     PollRequest request =

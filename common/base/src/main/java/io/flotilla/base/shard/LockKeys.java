@@ -3,6 +3,7 @@ package io.flotilla.base.shard;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -26,6 +27,17 @@ public final class LockKeys {
   public static ByteString prefixOf(String name) {
     return ByteString.copyFromUtf8(
         name + MARK + "-" + Integer.toHexString(name.hashCode()) + TAG_END);
+  }
+
+  /** The key that a contender writes under a lease; empty if that was not granted for a lock. */
+  public static Optional<ByteString> ofLease(ByteString grantedFor, long lease) {
+    return Optional.of(keyOf(grantedFor, lease))
+        .filter(key -> grantedFor.endsWith(ByteString.copyFromUtf8(TAG_END)) && is(key));
+  }
+
+  /** The key of the contender with this lease, in the queue with this {@link #prefixOf prefix}. */
+  public static ByteString keyOf(ByteString prefix, long lease) {
+    return prefix.concat(ByteString.copyFromUtf8(Long.toString(lease)));
   }
 
   /** Whether {@code key} is that of a lock. The hash keeps keys that only look alike apart. */

@@ -6,10 +6,10 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
-import io.flotilla.client.ScanPage.Row;
 import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.v1.KeyValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -184,15 +184,17 @@ final class Contender {
       }
     }
 
-    private void seen(List<Row> rows) {
-      int place = rows.stream().map(row -> row.value().version()).toList().indexOf(version);
+    private void seen(List<KeyValue> rows) {
+      int place = rows.stream().map(KeyValue::getVersion).toList().indexOf(version);
       hasSeenQueue = true;
       if (place != 0 && isPatienceOver && !isHolder) {
         giveUp();
         return;
       }
       if (place < 0) {
-        lease.lose(new FlotillaException(Code.LEASE_EXPIRED, "the key of the lock was removed"));
+        lease.lose(
+            new FlotillaException(
+                Code.LEASE_EXPIRED, "the key of the lock was removed or changed"));
         return;
       }
       // SAFETY first-in-queue-holds: the key before this one may only have been another waiter's
@@ -211,9 +213,9 @@ final class Contender {
       }
     }
 
-    private void awaitChange(Row row) {
+    private void awaitChange(KeyValue row) {
       tasks.then(
-          store.watch(WatchSpec.key(row.key()).afterVersion(row.value().version())),
+          store.watch(WatchSpec.key(row.getKey()).afterVersion(row.getVersion())),
           opened -> {
             watch = Optional.of(opened);
             if (lease.isAlive()) {

@@ -84,7 +84,10 @@ public final class Coordination {
     return contend(election, candidate, Optional.empty(), Optional::orElseThrow);
   }
 
-  /** The leader of an election, or the holder of a lock; empty if there is none. */
+  /**
+   * The leader of an election, or the holder of a lock. It is empty if there is none, and while
+   * keys whose leases have stayed behind in another cluster or have ended at a demotion come first.
+   */
   public CompletableFuture<Optional<Leader>> leader(String election) {
     try {
       return new LockQueue(election)
@@ -93,10 +96,8 @@ public final class Coordination {
               rows ->
                   rows.stream()
                       .findFirst()
-                      .map(
-                          row ->
-                              new Leader(
-                                  row.value().value().toStringUtf8(), row.value().version())));
+                      .filter(LockQueue::hasLease)
+                      .map(row -> new Leader(row.getValue().toStringUtf8(), row.getVersion())));
     } catch (FlotillaException invalid) {
       return CompletableFuture.failedFuture(invalid);
     }

@@ -2,6 +2,7 @@ package io.flotilla.client.coordination;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
@@ -40,6 +41,8 @@ public final class KeptLease implements AutoCloseable {
   private final long ttlNanos;
   private final CompletableFuture<FlotillaException> lost;
   private final AtomicBoolean isOver = new AtomicBoolean();
+
+  private volatile boolean isReleased;
 
   /** When the last successful renewal was sent. */
   private volatile long renewedNanos;
@@ -120,6 +123,7 @@ public final class KeptLease implements AutoCloseable {
    */
   public CompletableFuture<Void> release() {
     isOver.set(true);
+    isReleased = true;
     CompletableFuture<Void> released = tasks.loop.newFuture();
     CompletableFuture<Boolean> first = revoke(REVOKES_MAX);
     Futures.onFailure(first, released::completeExceptionally);
@@ -139,6 +143,9 @@ public final class KeptLease implements AutoCloseable {
       if (!tasks.loop.inLoop()) {
         released.join();
       }
+    } else if (!tasks.isClosed()) {
+      // The application has stopped its work, so the margin after a loss is over.
+      leaveOnce();
     }
   }
 
@@ -150,7 +157,7 @@ public final class KeptLease implements AutoCloseable {
     if (isOver.compareAndSet(false, true)) {
       lost.complete(cause);
       stop();
-      tasks.loop.schedule(ttlNanos / MARGIN_OF, this::leave);
+      tasks.loop.schedule(ttlNanos / MARGIN_OF, this::leaveOnce);
     }
   }
 
@@ -159,20 +166,39 @@ public final class KeptLease implements AutoCloseable {
     var unused = release();
   }
 
+  private void leaveOnce() {
+    if (!isReleased) {
+      leave();
+    }
+  }
+
   private CompletableFuture<Boolean> revoke(int triesLeft) {
     // A lock may be closed inside the function of a transaction, which must not refuse that.
-    CompletableFuture<Boolean> call = CurrentRun.apart(() -> store.revoke(lease));
+    CompletableFuture<Boolean> call =
+        CurrentRun.apart(() -> store.revoke(lease).thenCompose(this::removeLockKey));
     tasks.then(
         call,
         existed -> revoked.complete(null),
         failure -> {
-          if (triesLeft > 1 && Tasks.passes(failure)) {
+          // A demotion may be undone.
+          boolean mayPass = Tasks.passes(failure) || failure.code() == Code.RESERVED;
+          if (triesLeft > 1 && mayPass) {
             tasks.loop.schedule(Tasks.RETRY_NANOS, () -> revokeAgain(triesLeft - 1));
           } else if (!tasks.isClosed()) {
             revoked.complete(null);
           }
         });
     return call;
+  }
+
+  /**
+   * A lock's key outlasts its lease at a demotion, and would keep others out until its deadline.
+   */
+  private CompletableFuture<Boolean> removeLockKey(boolean isRevoked) {
+    return LockKeys.ofLease(lease.key(), lease.id())
+        .filter(key -> !isRevoked)
+        .map(store::delete)
+        .orElseGet(() -> CompletableFuture.completedFuture(isRevoked));
   }
 
   private void revokeAgain(int triesLeft) {

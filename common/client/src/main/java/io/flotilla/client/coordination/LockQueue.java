@@ -8,8 +8,8 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.Range;
-import io.flotilla.client.ScanPage.Row;
 import io.flotilla.client.request.Utf8;
+import io.flotilla.v1.KeyValue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The keys of one lock. Each contender has one, under its own lease. They share a tag, so their
  * versions give the order of arrival, and the key with the lowest version holds the lock.
+ *
+ * <p>A key without a lease is left from a demotion, a standby or a restore, and has a new version
+ * from there. Its owner may still rely on it, so it comes before all keys with a lease.
  *
  * @param name the lock's name, with which its keys begin, so that rights on a prefix cover them
  */
@@ -35,24 +38,31 @@ record LockQueue(String name) {
   }
 
   ByteString key(Lease lease) {
-    return prefix().concat(ByteString.copyFromUtf8(Long.toString(lease.id())));
+    return LockKeys.keyOf(prefix(), lease.id());
+  }
+
+  static boolean hasLease(KeyValue contender) {
+    return contender.getLease() != 0;
   }
 
   /** The contenders in their order. One that was there during the whole call is among them. */
-  CompletableFuture<List<Row>> read(KeyValueStore store) {
+  CompletableFuture<List<KeyValue>> read(KeyValueStore store) {
     return read(store, Range.prefix(prefix()).pageSize(KeyLimits.SCAN_ROWS_MAX), new ArrayList<>());
   }
 
-  private CompletableFuture<List<Row>> read(KeyValueStore store, Range range, List<Row> rows) {
+  private CompletableFuture<List<KeyValue>> read(
+      KeyValueStore store, Range range, List<KeyValue> rows) {
     return store
-        .scan(range)
+        .scan(range.request())
         .thenCompose(
             page -> {
-              rows.addAll(page.rows());
-              if (page.next().isPresent()) {
-                return read(store, range.after(page.next().get()), rows);
+              rows.addAll(page.getRowsList());
+              if (page.getMore()) {
+                return read(store, range.after(rows.get(rows.size() - 1).getKey()), rows);
               }
-              rows.sort(Comparator.comparingLong(row -> row.value().version()));
+              // SAFETY keys-without-a-lease-come-first: a waiter would pass a rewritten holder
+              rows.sort(
+                  Comparator.comparing(LockQueue::hasLease).thenComparing(KeyValue::getVersion));
               return CompletableFuture.completedFuture(rows);
             });
   }

@@ -13,13 +13,25 @@ import java.util.Optional;
  * @param version its new version; a deletion has one too
  * @param deadline when the key or its lease was due at the time of the change; empty for never
  * @param isExpired whether it was deleted because its time to live or lease ended
+ * @param isRewrite whether nobody wrote the key, and the server has changed only its deadline
  */
 public record FeedChange(
     ByteString key,
     Optional<ByteString> value,
     long version,
     Optional<Instant> deadline,
-    boolean isExpired) {
+    boolean isExpired,
+    boolean isRewrite) {
+  /** A change that is no rewrite. */
+  public FeedChange(
+      ByteString key,
+      Optional<ByteString> value,
+      long version,
+      Optional<Instant> deadline,
+      boolean isExpired) {
+    this(key, value, version, deadline, isExpired, false);
+  }
+
   /** The change that a message describes. */
   public static FeedChange of(KeyEvent event) {
     long millis = event.getExpiresAtMs();
@@ -28,7 +40,8 @@ public record FeedChange(
         event.getDeleted() ? Optional.empty() : Optional.of(event.getValue()),
         event.getVersion(),
         millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis)),
-        event.getExpired());
+        event.getExpired(),
+        event.getRewritten());
   }
 
   /** This change as a message, for storing or sending it. */
@@ -39,6 +52,7 @@ public record FeedChange(
         .setVersion(version)
         .setDeleted(value.isEmpty())
         .setExpired(isExpired)
+        .setRewritten(isRewrite)
         .setExpiresAtMs(deadline.map(Instant::toEpochMilli).orElse(0L))
         .build();
   }

@@ -26,8 +26,8 @@ import java.util.function.IntSupplier;
  * no step after a failure. Any thread.
  *
  * <p>The first step in a shard removes nothing, and returns the shard's counter. That is the
- * ceiling of the later steps, which leave keys with a higher version alone. So a step that arrives
- * after this call has ended cannot remove what was written since.
+ * ceiling of the later steps, which leave keys with a higher written version alone. So a step that
+ * arrives after this call has ended cannot remove what was written since.
  *
  * <p>The second step removes nothing if it finds such a key, and returns a new ceiling. That makes
  * a small range atomic.

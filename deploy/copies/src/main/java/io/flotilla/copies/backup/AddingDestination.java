@@ -16,12 +16,14 @@ final class AddingDestination implements Destination {
   private final FlotillaClient client;
   private final CopySeams seams;
   private final boolean isOnlyMissing;
+  private final boolean overwrites;
   private final AtomicLong added = new AtomicLong();
 
   AddingDestination(FlotillaClient client, CopySeams seams, Restore.Options options) {
     this.client = client;
     this.seams = seams;
     this.isOnlyMissing = options.mode() == Restore.Mode.ONLY_MISSING;
+    this.overwrites = !isOnlyMissing && options.accepts(Risk.OVERWRITE);
     Range first = Range.prefix(options.into()).keysOnly().pageSize(1);
     if (!isOnlyMissing
         && !options.accepts(Risk.OVERWRITE)
@@ -29,6 +31,11 @@ final class AddingDestination implements Destination {
       throw CopyFailure.refused(
           "the cluster has keys that start with --into-prefix; choose another, or add --overwrite");
     }
+  }
+
+  @Override
+  public boolean replacesLiveKeys() {
+    return overwrites;
   }
 
   @Override

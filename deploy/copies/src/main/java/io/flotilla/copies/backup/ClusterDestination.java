@@ -81,6 +81,13 @@ final class ClusterDestination implements Destination {
   }
 
   @Override
+  public boolean replacesLiveKeys() {
+    return options.accepts(Risk.OVERWRITE)
+        && !isReserved()
+        && look().map(this::isServingSource).orElse(true);
+  }
+
+  @Override
   public Optional<StoredParts> parts() {
     return parts;
   }

@@ -28,6 +28,11 @@ interface Destination {
     return false;
   }
 
+  /** Whether the records may replace keys that clients go on using. */
+  default boolean replacesLiveKeys() {
+    return false;
+  }
+
   /** Once it has begun, what it keeps for a repetition. Otherwise that writes all again. */
   default Optional<StoredParts> parts() {
     return Optional.empty();

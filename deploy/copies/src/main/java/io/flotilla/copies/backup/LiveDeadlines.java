@@ -7,25 +7,36 @@ import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * The deadlines that the keys of a prefix had before its restore. A key with a sliding TTL is in
- * use long after its saved deadline, and must not be removed for it. They are read first, because
- * the archive's changes may overwrite a key several times. Any thread, once they are read.
+ * The deadlines and leases that the keys of a prefix had before its restore. A key with a lease
+ * belongs to a living process, and stays as it is. A key with a sliding TTL is in use long after
+ * its saved deadline, and must not be removed for it. They are read first, because the archive's
+ * changes may overwrite a key several times. Any thread, once they are read.
  */
 final class LiveDeadlines {
   private final Map<ByteString, Long> deadlines = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Set<ByteString> leased = new TreeSet<>(KeyOrder.UNSIGNED);
   private long bytes;
 
   void read(FlotillaClient client, CopySeams seams, ByteString prefix) {
     Destination.scanKeys(client, seams, prefix, rows -> rows.forEach(this::hold));
+    if (!leased.isEmpty()) {
+      seams.say("%d keys stay as they are, because their leases are alive", leased.size());
+    }
     if (bytes > LastChanges.BYTES_MAX) {
       seams.warn(
           "only "
-              + deadlines.size()
-              + " live keys with a TTL can outlast their saved deadlines; restore longer prefixes to keep more");
+              + (deadlines.size() + leased.size())
+              + " live keys with a TTL or lease can outlast their saved deadlines; restore longer prefixes to keep more");
     }
+  }
+
+  boolean isLeased(ByteString key) {
+    return leased.contains(key);
   }
 
   /** An expired record, with the deadline of its live key if that has one. */
@@ -35,9 +46,13 @@ final class LiveDeadlines {
   }
 
   private void hold(KeyValue row) {
-    if (row.getExpiresAtMs() != 0 && row.getLease() == 0 && bytes <= LastChanges.BYTES_MAX) {
+    if (row.getExpiresAtMs() != 0 && bytes <= LastChanges.BYTES_MAX) {
       bytes += row.getKey().size() + LastChanges.ENTRY_BYTES;
-      deadlines.put(row.getKey(), row.getExpiresAtMs());
+      if (row.getLease() == 0) {
+        deadlines.put(row.getKey(), row.getExpiresAtMs());
+      } else {
+        leased.add(row.getKey());
+      }
     }
   }
 }

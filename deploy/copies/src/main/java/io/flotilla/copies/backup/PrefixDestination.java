@@ -5,6 +5,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
 import java.util.Collection;
@@ -13,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One prefix of a running cluster. The records are written first, so no key of the backup is ever
- * absent. A key that still has a version from before the restore is not in the backup, and is
- * deleted at the end.
+ * absent. A key that was last written before the restore is not in the backup, and is deleted at
+ * the end, unless it has a lease.
  */
 final class PrefixDestination implements Destination {
   private final FlotillaClient client;
@@ -25,6 +26,9 @@ final class PrefixDestination implements Destination {
   private final Cut before;
   private long deleted;
 
+  /** Whether a key has changed between its scan and its deletion, which may have been a rewrite. */
+  private boolean hasMissed;
+
   PrefixDestination(
       FlotillaClient client, CopySeams seams, Restore.Options options, SavedBackup backup) {
     this.client = client;
@@ -33,6 +37,11 @@ final class PrefixDestination implements Destination {
     this.backup = backup;
     this.map = seams.await(client.admin().query(-1));
     this.before = seams.await(client.cut());
+  }
+
+  @Override
+  public boolean replacesLiveKeys() {
+    return true;
   }
 
   @Override
@@ -46,8 +55,11 @@ final class PrefixDestination implements Destination {
       seams.warn("no key was deleted, because the backup lacks some shards");
       return;
     }
-    // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
-    Destination.scanKeys(client, seams, prefix, this::deleteOld);
+    do {
+      hasMissed = false;
+      // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
+      Destination.scanKeys(client, seams, prefix, this::deleteOld);
+    } while (hasMissed);
     seams.say("deleted %d keys that the backup does not have", deleted);
   }
 
@@ -64,9 +76,13 @@ final class PrefixDestination implements Destination {
   private void deleteOld(List<KeyValue> rows) {
     List<CompletableFuture<Boolean>> deletions =
         rows.stream()
-            .filter(row -> row.getVersion() <= before.position(map.shardOf(row.getKey())))
+            .filter(row -> row.getLease() == 0)
+            .filter(
+                row -> Rewrites.writtenVersion(row) <= before.position(map.shardOf(row.getKey())))
             .map(row -> client.deleteIfVersion(row.getKey(), row.getVersion()))
             .toList();
-    deleted += deletions.stream().filter(seams::await).count();
+    long done = deletions.stream().filter(seams::await).count();
+    deleted += done;
+    hasMissed |= done < deletions.size();
   }
 }

@@ -120,7 +120,7 @@ public final class Preview implements Destination {
 
   private void reportUnshared(List<KeyValue> rows) {
     for (KeyValue row : rows) {
-      if (!shared.orElseThrow().mightContain(row.getKey().toByteArray())) {
+      if (row.getLease() == 0 && !shared.orElseThrow().mightContain(row.getKey().toByteArray())) {
         report(Effect.DELETE, row.getKey());
       }
     }

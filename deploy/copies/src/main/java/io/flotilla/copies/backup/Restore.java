@@ -36,6 +36,10 @@ public final class Restore {
   private final CopySeams seams;
   private final Options options;
   private final AtomicLong expired = new AtomicLong();
+
+  /** The records that were left out, because their live keys have leases. */
+  private final AtomicLong spared = new AtomicLong();
+
   private final LiveDeadlines live = new LiveDeadlines();
   private Optional<BiConsumer<Preview.Effect, ByteString>> preview = Optional.empty();
   private Consumer<OptionalLong> recorder = keys -> {};
@@ -138,7 +142,10 @@ public final class Restore {
       throw CopyFailure.refused(
           "%s: %s; --accept-incomplete restores what it has", backup, flaw.get());
     }
-    Destination destination = destination(backup, sequel);
+    Destination real = destination(backup, sequel);
+    // A dry run makes the real destination too, so that it is refused where the restore would be.
+    Destination destination =
+        preview.isPresent() ? new Preview(client, seams, options, backup, preview.get()) : real;
     check(backup);
     boolean seesKeysOnce = preview.isPresent() || options.mode() == Mode.ONLY_MISSING;
     Sequel changes = seesKeysOnce ? new LastChanges(sequel, options.prefix()) : sequel;
@@ -151,12 +158,13 @@ public final class Restore {
     recorder.accept(OptionalLong.empty());
     try {
       destination.begin();
-      // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
-      if (options.mode() == Mode.REPLACE) {
-        live.read(client, seams, options.prefix());
+      if (real.replacesLiveKeys()) {
+        // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
+
+        live.read(client, seams, options.into());
       }
       long records = load(backup, changes, destination);
-      if (records == 0) {
+      if (records + spared.get() == 0) {
         refuseEmpty(backup);
       }
       // The users of a whole cluster come last, and may lock this command out.
@@ -182,15 +190,12 @@ public final class Restore {
     }
   }
 
-  /** A dry run makes the real destination too, so that it is refused where the restore would be. */
   private Destination destination(SavedBackup backup, Sequel sequel) {
-    Destination real =
-        switch (options.mode()) {
-          case CLUSTER -> new ClusterDestination(client, seams, options, backup, sequel);
-          case REPLACE -> new PrefixDestination(client, seams, options, backup);
-          case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, options);
-        };
-    return preview.isPresent() ? new Preview(client, seams, options, backup, preview.get()) : real;
+    return switch (options.mode()) {
+      case CLUSTER -> new ClusterDestination(client, seams, options, backup, sequel);
+      case REPLACE -> new PrefixDestination(client, seams, options, backup);
+      case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, options);
+    };
   }
 
   /** A prefix without any record is more likely a mistake than a wish. */
@@ -255,19 +260,28 @@ public final class Restore {
     Batches batches = new Batches(seams, destination, records);
     source.write(
         saved -> {
-          JsonLine.Change change = hasExpired(saved) ? live.renewed(saved) : saved;
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
-          if (change.key().startsWith(options.prefix())
-              && (destination.isReserved() || !LockKeys.is(change.key()))
-              && !isReplaced.test(change.key())) {
-            if (hasExpired(change)) {
-              expired.incrementAndGet();
-            }
-            ByteString key = options.into().concat(change.key().substring(options.prefix().size()));
-            batches.add(new JsonLine.Change(key, change.value(), change.expiresAt()));
+          if (saved.key().startsWith(options.prefix())
+              && (destination.isReserved() || !LockKeys.is(saved.key()))
+              && !isReplaced.test(saved.key())) {
+            ByteString key = options.into().concat(saved.key().substring(options.prefix().size()));
+            add(new JsonLine.Change(key, saved.value(), saved.expiresAt()), batches);
           }
         });
     return batches.finish();
+  }
+
+  private void add(JsonLine.Change saved, Batches batches) {
+    // SAFETY leased-keys-survive-a-restore: their owner would go on renewing a lease without them
+    if (live.isLeased(saved.key())) {
+      spared.incrementAndGet();
+      return;
+    }
+    JsonLine.Change change = hasExpired(saved) ? live.renewed(saved) : saved;
+    if (hasExpired(change)) {
+      expired.incrementAndGet();
+    }
+    batches.add(change);
   }
 
   private boolean hasExpired(JsonLine.Change change) {

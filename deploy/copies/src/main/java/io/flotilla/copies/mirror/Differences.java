@@ -6,6 +6,7 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.View;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ReservedRow;
@@ -26,6 +27,15 @@ final class Differences {
     /** What makes the copy equal to the original. */
     ReservedRow repair() {
       return changeTo(original).toRow();
+    }
+
+    /** Whether only the deadlines differ, and one of them comes from a rewrite or a lease. */
+    boolean isOfServer() {
+      List<KeyValue> both = Stream.concat(original.stream(), copy.stream()).toList();
+      return both.size() == 2
+          && both.get(0).getValue().equals(both.get(1).getValue())
+          && both.stream().allMatch(row -> row.getExpiresAtMs() != 0)
+          && both.stream().anyMatch(row -> Rewrites.isRewritten(row) || row.getLease() != 0);
     }
 
     /** What the repair undoes. */

@@ -11,8 +11,10 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.Gaps;
+import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
@@ -84,6 +86,7 @@ final class Following {
   }
 
   private CompletableFuture<Void> closeGap(FlotillaException gap) {
+    WatchToken reached = WatchToken.parse(standby.state().getToken());
     Function<View, CompletableFuture<Void>> repair =
         view -> {
           setting.listener().warn("the primary: " + gap.getMessage());
@@ -93,7 +96,7 @@ final class Following {
                       repair(
                           view,
                           new LostList(setting, adviceAtFork()),
-                          found -> isForked && found.copy().isPresent()));
+                          found -> isForked && mayBeUndone(found, reached)));
         };
     // A switch-over ends the feed with a gap too, and has then fenced this writer.
     return standby
@@ -101,6 +104,17 @@ final class Following {
         .thenCompose(held -> Primary.facts(setting))
         .thenAccept(fresh -> facts = fresh)
         .thenCompose(done -> withView(repair));
+  }
+
+  /** Whether the standby's side of a difference may be a write that the primary has lost. */
+  private static boolean mayBeUndone(Differences.Difference found, WatchToken reached) {
+    if (found.copy().isPresent()) {
+      return !found.isOfServer();
+    }
+    KeyValue row = found.original().orElseThrow();
+    // The standby may have had this key and deleted it, unless the key is newer than its last cut.
+    // Its copy of a leased key ends by itself, because it learns of no renewal.
+    return row.getLease() == 0 && reached.includes(row.getKey(), Rewrites.writtenVersion(row));
   }
 
   /** A promotion is no way out if the pair has got another primary meanwhile. */

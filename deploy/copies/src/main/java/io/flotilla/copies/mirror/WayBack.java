@@ -7,8 +7,10 @@ import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ReservedRow;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +110,7 @@ final class WayBack {
 
   private CompletableFuture<Void> list(List<FeedChange> batch, LostList lost) {
     for (FeedChange change : batch) {
-      if (!change.isExpired()) {
+      if (!change.isExpired() && !change.isRewrite()) {
         lost.add(JsonLine.Change.of(change));
       }
       // The copy lets go of the message that holds the values.
@@ -157,11 +159,13 @@ final class WayBack {
     WatchToken ofOld = WatchToken.parse(fork.getToken());
     WatchToken ofSuccessor = WatchToken.parse(fork.getStart());
     return found ->
-        found.copy().filter(row -> !ofOld.includes(row.getKey(), row.getVersion())).isPresent()
-            || found
-                .original()
-                .filter(row -> ofSuccessor.includes(row.getKey(), row.getVersion()))
-                .isPresent();
+        found.copy().filter(row -> !isWrittenBy(ofOld, row)).isPresent()
+            || (found.original().filter(row -> isWrittenBy(ofSuccessor, row)).isPresent()
+                && !found.isOfServer());
+  }
+
+  private static boolean isWrittenBy(WatchToken cut, KeyValue row) {
+    return cut.includes(row.getKey(), Rewrites.writtenVersion(row));
   }
 
   private LostList newList() {

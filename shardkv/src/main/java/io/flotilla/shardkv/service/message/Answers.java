@@ -119,6 +119,7 @@ public final class Answers {
               .setVersion(each.row().counter())
               .setExpiresAtMs(each.row().lifetime().expiresAt())
               .setLease(each.row().lifetime().lease())
+              .setWrittenVersion(each.row().lifetime().writtenVersion())
               .setOmittedBytes(each.omittedBytes()));
     }
     return Outcome.newBuilder().setScan(response).build();

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.ReservedCodec;
 import io.flotilla.shardkv.rules.Answer;
+import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
@@ -31,6 +32,14 @@ public final class ReservedCalls {
             .allMatch(row -> KeySlot.shard(row.getKey(), operation.getShardCount()) == shard)
         ? Optional.empty()
         : Optional.of("a key does not belong to shard " + shard);
+  }
+
+  /** The command for a valid step, at the feature level that proposals may use. */
+  public static KvCommand command(Operation operation, int level) {
+    Operation.Builder logged = operation.toBuilder();
+    // An older replica would store no written version.
+    logged.getReservedStepBuilder().setMarksRewrites(level >= FeatureLevel.SIXTH);
+    return ReservedCodec.command(logged.build()).orElseThrow();
   }
 
   /** The lowest feature level at which a step is admitted. */

@@ -48,12 +48,12 @@ final class Lifetimes {
 
   /**
    * Whether a change only moves the provisional deadline of {@code row} up, and not too far.
-   * docs/guarantees.md: "The key then gets a new version, as by `touch`."
+   * docs/guarantees.md: "That is a rewrite."
    */
   boolean isRestart(Row row, Change change) {
     Lifetime before = row.lifetime();
     Lifetime after = Lifetime.of(change.row());
-    Long asked = askedMillis.get(before);
+    Long asked = askedMillis.get(before.writtenAt(0));
     boolean isRestart =
         asked != null
             && after.provisionalTtl() == before.provisionalTtl()
@@ -61,7 +61,7 @@ final class Lifetimes {
             && after.expiresAt() < before.expiresAt()
             && asked - ClockDoubts.ROUNDING_MILLIS <= after.provisionalStart();
     if (isRestart) {
-      askedMillis.merge(after, asked, Math::min);
+      askedMillis.merge(after.writtenAt(0), asked, Math::min);
     }
     return isRestart;
   }

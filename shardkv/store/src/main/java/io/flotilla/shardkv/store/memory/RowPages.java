@@ -175,9 +175,9 @@ final class RowPages {
     long counter = (long) LONG.get(page, at + COUNTER);
     if (state == TYPED) {
       ByteString stored = value(page, at);
-      Lifetime lifetime =
-          Lifetime.read(stored.substring(0, Lifetime.HEADER_BYTES).asReadOnlyByteBuffer());
-      return Slot.of(Row.of(stored.substring(Lifetime.HEADER_BYTES), counter, lifetime));
+      int headerBytesMax = Math.min(stored.size(), Lifetime.HEADER_BYTES + Long.BYTES);
+      Lifetime lifetime = Lifetime.read(stored.substring(0, headerBytesMax).asReadOnlyByteBuffer());
+      return Slot.of(Row.of(stored.substring(lifetime.headerBytes()), counter, lifetime));
     }
     return Slot.of(state == TOMBSTONE ? Row.tombstone(counter) : Row.of(value(page, at), counter));
   }

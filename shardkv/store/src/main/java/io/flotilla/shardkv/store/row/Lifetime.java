@@ -12,12 +12,14 @@ import java.util.Optional;
  * @param lease the lease that the row ends with; 0 for none
  * @param provisionalTtl the TTL in milliseconds if it began while the clocks disagreed, so that the
  *     deadline may be too late; otherwise 0
+ * @param writtenVersion if the server has set this deadline by itself, the version of the write
+ *     that the row stems from; otherwise 0
  */
-public record Lifetime(long expiresAt, long lease, long provisionalTtl) {
+public record Lifetime(long expiresAt, long lease, long provisionalTtl, long writtenVersion) {
   /** The lifetime of a plain row, which is stored without a header. */
   public static final Lifetime FOREVER = new Lifetime(0, 0);
 
-  /** The length of {@link #header}. */
+  /** The length of a {@link #header} without a written version. */
   public static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
 
   /** The header starts with the value's type, so that other types can be added. */
@@ -26,7 +28,15 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl) {
   /** A string with a provisional deadline. Its TTL takes the place of the lease. */
   private static final byte PROVISIONAL_STRING = 2;
 
-  /** A lifetime that is not provisional. */
+  /** Added to the type if the written version follows. */
+  private static final byte REWRITTEN = 4;
+
+  /** A lifetime that a write has asked for. */
+  public Lifetime(long expiresAt, long lease, long provisionalTtl) {
+    this(expiresAt, lease, provisionalTtl, 0);
+  }
+
+  /** Such a lifetime that is not provisional. */
   public Lifetime(long expiresAt, long lease) {
     this(expiresAt, lease, 0);
   }
@@ -51,6 +61,23 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl) {
     return provisionalTtl != 0;
   }
 
+  /** Whether the row's version comes from the server, which has changed only the lifetime. */
+  public boolean isRewritten() {
+    return writtenVersion != 0;
+  }
+
+  /** The same end, with another {@link #writtenVersion}. */
+  public Lifetime writtenAt(long version) {
+    return version == writtenVersion
+        ? this
+        : new Lifetime(expiresAt, lease, provisionalTtl, version);
+  }
+
+  /** The length of {@link #header}. */
+  public int headerBytes() {
+    return HEADER_BYTES + (isRewritten() ? Long.BYTES : 0);
+  }
+
   /** When the TTL of a provisional deadline starts. */
   public long provisionalStart() {
     return Math.max(0, expiresAt - provisionalTtl);
@@ -58,21 +85,25 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl) {
 
   /** The bytes that precede the stored value of a row with a limited lifetime. */
   public ByteString header() {
-    return ByteString.copyFrom(
-        ByteBuffer.allocate(HEADER_BYTES)
-            .put(isProvisional() ? PROVISIONAL_STRING : STRING)
-            .putLong(expiresAt)
-            .putLong(isProvisional() ? provisionalTtl : lease)
-            .flip());
+    int type = (isProvisional() ? PROVISIONAL_STRING : STRING) | (isRewritten() ? REWRITTEN : 0);
+    ByteBuffer out = ByteBuffer.allocate(headerBytes());
+    out.put((byte) type).putLong(expiresAt).putLong(isProvisional() ? provisionalTtl : lease);
+    if (isRewritten()) {
+      out.putLong(writtenVersion);
+    }
+    return ByteString.copyFrom(out.flip());
   }
 
   /** Reads a {@link #header} whose checksum was verified. */
   public static Lifetime read(ByteBuffer in) {
-    byte type = in.get();
-    if (type == PROVISIONAL_STRING) {
-      return new Lifetime(in.getLong(), 0, in.getLong());
-    }
-    Check.that(type == STRING, "a row has type %d", type);
-    return new Lifetime(in.getLong(), in.getLong());
+    byte stored = in.get();
+    int type = stored & ~REWRITTEN;
+    Check.that(type == STRING || type == PROVISIONAL_STRING, "a row has type %d", stored);
+    long expiresAt = in.getLong();
+    long leaseOrTtl = in.getLong();
+    long writtenVersion = type == stored ? 0 : in.getLong();
+    return type == STRING
+        ? new Lifetime(expiresAt, leaseOrTtl, 0, writtenVersion)
+        : new Lifetime(expiresAt, 0, leaseOrTtl, writtenVersion);
   }
 }

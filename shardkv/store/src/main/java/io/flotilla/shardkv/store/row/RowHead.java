@@ -9,6 +9,11 @@ import java.util.Optional;
  * @param valueBytes the length of its value
  */
 public record RowHead(long counter, int valueBytes, Lifetime lifetime) {
+  /** The version of the row's last write, which a rewrite by the server does not change. */
+  public long writtenVersion() {
+    return lifetime.isRewritten() ? lifetime.writtenVersion() : counter;
+  }
+
   /** The head of a row; empty if there is no row, or only a tombstone. */
   public static Optional<RowHead> of(Optional<Row> row) {
     return row.isEmpty() || row.get().isTombstone()

@@ -4,9 +4,11 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.backup.Risk;
 import io.flotilla.copies.line.JsonLine;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +104,25 @@ final class LiveRestoreTest {
 
     assertThat(get("q/changed")).contains("saved");
     assertThat(get("q/sliding")).isEmpty();
+  }
+
+  @Test
+  void overwritingRestoreLeavesAKeyWithItsLivingLease() {
+    Lease lease =
+        scene.await(scene.client.grantLease(copyFromUtf8("p/changed"), Duration.ofHours(1)));
+    scene.await(scene.client.put("p/changed", "leased", PutOptions.lease(lease)));
+    Restore.Options options =
+        new Restore.Options(Restore.Mode.CLUSTER, Set.of(Risk.OVERWRITE), false);
+
+    scene.run(
+        (job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+
+    assertThat(get("p/deleted")).contains("saved");
+    assertThat(get("p/changed")).contains("leased");
+    scene.await(scene.client.revoke(lease));
+    assertThat(get("p/changed")).isEmpty();
   }
 
   private void restore(Restore.Mode mode, Restore.Sequel sequel) {

@@ -3,8 +3,11 @@ package io.flotilla.bench.simulation.copies.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.client.Lease;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.v1.Purpose;
@@ -117,6 +120,59 @@ final class WayBackTest extends TwoSites {
     assertRefused(commands.mirror(INTERVAL, this), "the primary has changed its role");
 
     assertThat(rows(west)).containsExactly("a=east");
+  }
+
+  @Test
+  void aLivingLeaseIsNoLostWriteInTheHistory() {
+    promoteBesideALease();
+
+    goBackWithoutLoss();
+    assertThat(comparisons).isZero();
+  }
+
+  @Test
+  void aLivingLeaseIsNoLostWriteInAComparison() {
+    promoteBesideALease();
+    Reservations reservations = east.operator().reservations();
+    await(reservations.reserve(await(reservations.look()), Purpose.DEMOTED, 1_000));
+
+    goBackWithoutLoss();
+    assertThat(comparisons).isOne();
+  }
+
+  @Test
+  void anUndoneDeleteStopsTheMirrorAndIsListed() {
+    put(east, "token", "valid");
+    stop(east);
+    DiskImage copy = east.nodes().get(0).process().disk().image();
+    restart(east);
+    SimStandby.Job<Void> mirror = follow();
+    await(east.operator().delete("token"));
+    awaitCuts();
+    stop(east);
+    east.nodes().get(0).restore(copy);
+    restart(east);
+
+    assertRefused(mirror, "the primary has been put back");
+    assertThat(rows(west)).isEmpty();
+    mirrorAndUndo(east, west);
+    awaitCuts();
+    assertThat(lost).containsExactly("token deleted");
+  }
+
+  private void promoteBesideALease() {
+    Lease lease =
+        await(east.operator().grantLease(ByteString.copyFromUtf8("address"), Duration.ofHours(1)));
+    await(east.operator().put("address", "east", PutOptions.lease(lease)));
+    follow().kill();
+    await(east.operator().keepAlive(lease));
+    await(promote(west, false).end());
+  }
+
+  /** A mirror without a file for lost writes stops at the first one. */
+  private void goBackWithoutLoss() {
+    follow();
+    assertThat(rows(east)).containsExactly("address=east");
   }
 
   private void leaveAGap(SimCluster cluster) {
