@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.cluster;
 
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.Demotion;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A standby beside a simulated cluster, and the processes that mirror to it and promote it. */
@@ -28,6 +30,7 @@ public final class SimStandby {
   private final String site;
   private int processes;
   private boolean withUsers;
+  private UnaryOperator<Rpc> wrapper = UnaryOperator.identity();
   private Duration deadline = DEADLINE;
 
   /**
@@ -73,6 +76,14 @@ public final class SimStandby {
   /** Later commands wait as long as the real ones, and not only for one silent node. */
   public void useDefaultDeadline() {
     deadline = DEFAULT_DEADLINE;
+  }
+
+  /** Starts a command whose operations pass an interceptor. */
+  public Job<?> intercepted(InterceptedRpc.Interceptor interceptor, Supplier<Job<?>> command) {
+    wrapper = rpc -> new InterceptedRpc(rpc, interceptor);
+    Job<?> job = command.get();
+    wrapper = UnaryOperator.identity();
+    return job;
   }
 
   /** Starts {@code flotilla mirror}. */
@@ -169,13 +180,13 @@ public final class SimStandby {
     return client(machine, cluster, cluster.addresses(), deadline);
   }
 
-  private static FlotillaClient client(
+  private FlotillaClient client(
       SimNode machine, SimCluster cluster, List<String> endpoints, Duration deadline) {
     ClientConfig config =
         ClientConfig.of(endpoints)
             .withDeadline(deadline.plus(cluster.frames().fallbackTime()))
             .withoutFollowing();
-    return cluster.client(machine.name(), config, UnaryOperator.identity());
+    return cluster.client(machine.name(), config, wrapper);
   }
 
   private <T> Job<T> started(SimNode machine, CompletableFuture<T> end) {

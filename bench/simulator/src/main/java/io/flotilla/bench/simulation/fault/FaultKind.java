@@ -78,6 +78,8 @@ public enum FaultKind {
   LASTING_FAULT(false),
   /** The run ends with a cluster whose disks are all put back from a copy. */
   DISKS_GO_BACK(false),
+  /** The run ends with a cluster whose server rewrites keys. */
+  REWRITES(false),
   /** {@link ClusterWideFaults} strike all nodes at once. */
   CLUSTER_WIDE(false),
   /** Shards and replicas move, and groups join and leave. */

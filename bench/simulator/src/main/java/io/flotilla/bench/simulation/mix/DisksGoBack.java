@@ -10,6 +10,9 @@ import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -57,8 +60,8 @@ public final class DisksGoBack {
     move();
     ForkedCluster.Copy copy = site.copy();
 
-    List<String> keys = drawKeys();
-    write(keys, "undone");
+    Map<String, Optional<String>> writes = writeToUndo();
+    List<String> keys = List.copyOf(writes.keySet());
     maybe("an undone move", this::move);
     readers.awaitAllChanges();
     mirror.catchUp();
@@ -80,8 +83,38 @@ public final class DisksGoBack {
     readers.judge(undone.token());
     mirror.catchUp();
     mirror.stop();
-    mirror.requireSaved(Maps.filterKeys(undoneRows, keys::contains));
+    judgeLosses(writes, copy.rows());
     judgeSeries(undone, undoneRows);
+  }
+
+  /** Puts and deletes, or only one of the two. A delete has no value. */
+  private Map<String, Optional<String>> writeToUndo() {
+    Map<String, Optional<String>> writes = new TreeMap<>();
+    List<String> present = List.copyOf(site.rows().keySet());
+    maybe("undone puts", () -> drawKeys().forEach(key -> writes.put(key, Optional.of("undone"))));
+    if (writes.isEmpty()) {
+      situations.add("disks went back, with only deletes undone");
+    }
+    for (int left = random.nextInt(writes.isEmpty() ? 1 : 0, 3); left > 0; left--) {
+      writes.put(present.get(random.nextInt(present.size())), Optional.empty());
+    }
+    writes.forEach(
+        (key, value) -> value.ifPresentOrElse(text -> site.put(key, text), () -> site.delete(key)));
+    return writes;
+  }
+
+  /**
+   * docs/run/standby.md: the file "lacks a delete if the other cluster has changed the same key".
+   */
+  private void judgeLosses(Map<String, Optional<String>> writes, Map<String, String> copied) {
+    Map<String, String> now = site.rows();
+    mirror.requireSaved(
+        Maps.filterEntries(
+            writes,
+            write ->
+                write.getValue().isPresent()
+                    || Objects.equals(now.get(write.getKey()), copied.get(write.getKey()))),
+        /* areAll= */ now.equals(copied));
   }
 
   private void judgeSeries(Cut undone, Map<String, String> undoneRows) {

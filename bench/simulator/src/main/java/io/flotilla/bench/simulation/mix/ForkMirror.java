@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.mix;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 final class ForkMirror implements MirrorListener, LostWrites {
   private final ForkedCluster site;
   private final SimCluster standby;
-  private final Map<String, String> lost = new TreeMap<>();
+  private final Map<String, Optional<String>> lost = new TreeMap<>();
   private Optional<SimNode> machine = Optional.empty();
   private CompletableFuture<Void> end = new CompletableFuture<>();
   private Optional<WatchToken> reached = Optional.empty();
@@ -52,10 +53,14 @@ final class ForkMirror implements MirrorListener, LostWrites {
     machine = Optional.empty();
   }
 
-  /** The mirror must have saved these rows before it undid them. */
-  void requireSaved(Map<String, String> undone) {
+  /**
+   * The mirror must have saved these writes before it undid them. A delete has no value.
+   *
+   * @param areAll whether it must have saved no others
+   */
+  void requireSaved(Map<String, Optional<String>> undone, boolean areAll) {
     Check.that(
-        lost.entrySet().containsAll(undone.entrySet()),
+        areAll ? lost.equals(undone) : lost.entrySet().containsAll(undone.entrySet()),
         "histories: the mirror has saved %s, not %s",
         lost,
         undone);
@@ -92,7 +97,7 @@ final class ForkMirror implements MirrorListener, LostWrites {
 
   @Override
   public void add(JsonLine.Change write) {
-    lost.put(write.key().toStringUtf8(), write.value().orElseThrow().toStringUtf8());
+    lost.put(write.key().toStringUtf8(), write.value().map(ByteString::toStringUtf8));
   }
 
   @Override

@@ -68,7 +68,9 @@ final class ForkReaders {
     }
 
     private void put(ByteString key, Optional<ByteString> value) {
-      rows.put(key.toStringUtf8(), value.orElseThrow().toStringUtf8());
+      value.ifPresentOrElse(
+          text -> rows.put(key.toStringUtf8(), text.toStringUtf8()),
+          () -> rows.remove(key.toStringUtf8()));
     }
 
     private <T> void then(CompletableFuture<T> call, Consumer<T> next) {

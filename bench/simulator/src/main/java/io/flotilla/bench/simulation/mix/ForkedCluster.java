@@ -70,6 +70,11 @@ public final class ForkedCluster {
     rows.put(key, value);
   }
 
+  public void delete(String key) {
+    await(writer.delete(key));
+    rows.remove(key);
+  }
+
   public Map<String, String> rows() {
     return new TreeMap<>(rows);
   }

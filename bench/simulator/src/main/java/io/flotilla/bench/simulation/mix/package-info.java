@@ -24,6 +24,7 @@
  * ├ KeySurveys                               asks for hot keys and usage, and judges the answers
  * ├ Frames                                   sends the batches as native frames
  * └ ShortSessions, TightLimits               other settings
+ * Rewriting, Corrections, EndedLeases        an ending in which the server rewrites keys
  * MixedLoad                                  the calls of all features on the same keys
  * ├ MixedClient, MixedKeys                   one process; the keys, values and lifetimes
  * └ BasicRequests, TimedRequests             calls without and with a lifetime

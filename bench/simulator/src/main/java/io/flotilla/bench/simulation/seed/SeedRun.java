@@ -24,6 +24,7 @@ import io.flotilla.bench.simulation.mix.Exclusions;
 import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.LeaseGraces;
 import io.flotilla.bench.simulation.mix.Mix;
+import io.flotilla.bench.simulation.mix.Rewriting;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.mix.TimeDoubts;
 import io.flotilla.bench.simulation.model.Ledger;
@@ -43,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * One random run: bootstrap, load and features under faults and moves, repair, final reads,
@@ -58,7 +60,8 @@ public final class SeedRun {
 
   /**
    * Of so many seeds, one ends with a {@link StarvedMajority}, one with a {@link LastingFault} and
-   * one with {@link DisksGoBack}. The fourth has {@link ClusterWideFaults} instead of an ending.
+   * one with {@link DisksGoBack}. The fourth has {@link ClusterWideFaults}, and ends with a {@link
+   * Rewriting}.
    */
   private static final int ENDINGS = 4;
 
@@ -213,6 +216,11 @@ public final class SeedRun {
     } else if (ending == 1 && exclusions.has(FaultKind.DISKS_GO_BACK)) {
       DisksGoBack.judge(simulation, cluster.config())
           .forEach(situation -> run.reached(situation, 1));
+    } else if (ending == 3 && exclusions.has(FaultKind.REWRITES)) {
+      Rewriting drawn = Rewriting.drawn(simulation);
+      drawn.judge(simulation);
+      Stream.of(Rewriting.values())
+          .forEach(scene -> run.reached(scene.label(), scene == drawn ? 1 : 0));
     }
   }
 

@@ -4,6 +4,7 @@ import io.flotilla.bench.simulation.workload.FollowingLoad;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.sim.Simulation;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
  * Clients that are never restarted. A disaster may lose their writes, so they use other keys
@@ -25,6 +26,11 @@ final class Applications {
 
   private String newSpace() {
     return SitePair.PREFIX + ++spaces + "-";
+  }
+
+  /** Writes some keys of a new space. */
+  Settings newSettings(Operator operator, RandomGenerator random) {
+    return new Settings(operator, random, clients.get(0), newSpace());
   }
 
   FollowingLoad load() {

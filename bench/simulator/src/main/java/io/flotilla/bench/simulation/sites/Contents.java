@@ -53,6 +53,10 @@ final class Contents {
     }
   }
 
+  Optional<Row> get(ByteString key) {
+    return Optional.ofNullable(alive.get(key));
+  }
+
   void forEach(BiConsumer<ByteString, Row> action) {
     alive.forEach(action);
   }
@@ -78,7 +82,7 @@ final class Contents {
         && (row.lifetime().lease() != 0 ? deadline != 0 : deadline == row.lifetime().expiresAt());
   }
 
-  private static boolean isDue(Row row, long nowMillis) {
+  static boolean isDue(Row row, long nowMillis) {
     return row.lifetime().expiresAt() != 0 && row.lifetime().expiresAt() <= nowMillis;
   }
 }

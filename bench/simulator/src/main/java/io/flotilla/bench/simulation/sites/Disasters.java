@@ -2,7 +2,6 @@ package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimStandby.Job;
-import io.flotilla.bench.simulation.sites.Site.Change;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.mirror.Promotion;
 import java.util.Collections;
@@ -38,9 +37,12 @@ record Disasters(
     Site old = judge.primary();
     Site successor = judge.standby();
     Fate fate = Fate.values()[random.nextInt(Fate.values().length)];
+    Settings settings = applications.newSettings(operator, random);
+    operator.awaitCut(operator.keepMirror());
     begin();
     troubles.awaitStep(operator.keepMirror(), INTERVAL_STEPS);
     long comparisons = operator.comparisons();
+    settings.change();
     WatchToken fork = promote(old, fate);
     Check.that(
         fate != Fate.HEALTHY || old.isClosed(), "fencing: the promotion has left %s open", old);
@@ -54,15 +56,20 @@ record Disasters(
       reached.add(Situation.OLD_PRIMARY_FENCED_BY_THE_MIRROR);
     }
     JudgedLosses losses = goBack(successor);
-    List<Change> lost = old.after(fork).stream().filter(change -> !change.isCopied()).toList();
-    losses.requireOnly(lost);
     if (operator.comparisons() == comparisons) {
-      losses.requireAll(lost);
-      reached.addAll(Collections.nCopies(losses.size(), Situation.LOST_WRITE_FOUND_IN_THE_HISTORY));
+      losses.requireAll(old.after(fork));
+      count(Situation.LOST_WRITE_FOUND_IN_THE_HISTORY, losses.count(any -> true));
     } else {
-      losses.requireLastValues(lost);
-      reached.addAll(Collections.nCopies(losses.size(), Situation.LOST_WRITE_FOUND_BY_COMPARING));
+      losses.requireLastStates(
+          old.after(fork), new Contents(old.upTo(fork)), judge::isUntouched, judge.nowMillis());
+      count(Situation.LOST_WRITE_FOUND_BY_COMPARING, losses.count(any -> true));
+      count(Situation.LOST_DELETE_FOUND_BY_COMPARING, losses.count(line -> line.value().isEmpty()));
+      count(Situation.LOST_TTL_FOUND_BY_COMPARING, losses.count(line -> line.expiresAt() != 0));
     }
+  }
+
+  private void count(Situation situation, int times) {
+    reached.addAll(Collections.nCopies(times, situation));
   }
 
   /** A fault meets the first attempt. Returns the cut of the old primary at which the two part. */
@@ -82,6 +89,7 @@ record Disasters(
     Optional<Promotion.Reached> reached = second.end().join();
     Check.that(reached.isPresent(), "promotion: the standby was at no cut");
     judge.requirePrefix(reached.orElseThrow().token());
+    SitesJudge.requireAhead(operator.counters(successor), old.upTo(reached.orElseThrow().token()));
     return reached.orElseThrow().token();
   }
 
@@ -109,6 +117,7 @@ record Disasters(
         old);
     operator.require(operator.promote(old, true));
     Check.that(old.isOpen(), "liveness: force does not lead back to a writable cluster");
+    SitesJudge.requireAhead(operator.counters(old), successor.changes());
     troubles.repair();
     goBack(old);
     reached.add(Situation.LOST_SUCCESSOR_OVERRULED);

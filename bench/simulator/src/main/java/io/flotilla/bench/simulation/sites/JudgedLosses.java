@@ -3,32 +3,28 @@ package io.flotilla.bench.simulation.sites;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.model.Ledger;
+import io.flotilla.bench.simulation.model.Texts;
 import io.flotilla.bench.simulation.sites.Site.Change;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.shardkv.store.row.Lifetime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Takes the lists of lost writes of one disaster, and compares them with the old primary's past.
  */
 final class JudgedLosses {
-  private record Write(ByteString key, Optional<ByteString> value) {
-    Write(Change change) {
-      this(change.key(), change.value());
-    }
-  }
-
-  private final Set<Write> saved = new LinkedHashSet<>();
+  private final Set<JsonLine.Change> saved = new LinkedHashSet<>();
 
   /** The file of one mirror. Only a finished list outlasts a kill. */
   LostWrites file() {
-    List<Write> open = new ArrayList<>();
+    List<JsonLine.Change> open = new ArrayList<>();
     return new LostWrites() {
       @Override
       public void begin() {
@@ -37,7 +33,7 @@ final class JudgedLosses {
 
       @Override
       public void add(JsonLine.Change write) {
-        open.add(new Write(write.key(), write.value()));
+        open.add(write);
       }
 
       @Override
@@ -47,36 +43,78 @@ final class JudgedLosses {
     };
   }
 
-  int size() {
-    return saved.size();
+  /** How many of the listed writes are of a kind. */
+  int count(Predicate<JsonLine.Change> isOfKind) {
+    return (int) saved.stream().filter(isOfKind).count();
   }
 
-  /** No list may have a write that is not among the {@code lost} ones. */
-  void requireOnly(List<Change> lost) {
-    List<Write> writes = lost.stream().map(Write::new).toList();
-    for (Write write : saved) {
-      Check.that(writes.contains(write), "lost writes: %s is listed, but was not lost", write);
-    }
+  /**
+   * The lists must have exactly the writes of applications among the changes {@code after} the
+   * fork.
+   */
+  void requireAll(List<Change> after) {
+    List<Change> writes = after.stream().filter(Change::isWrite).toList();
+    requireOnly(writes);
+    writes.forEach(this::requireListed);
   }
 
-  /** The lists must have each write of an application among these changes. */
-  void requireAll(List<Change> lost) {
-    for (Change change : lost) {
-      boolean isOwed = change.isOwn() && !change.isExpired() && !Ledger.isOfLock(change.key());
-      Check.that(
-          !isOwed || saved.contains(new Write(change)),
-          "lost writes: no list says that %s",
-          change);
-    }
-  }
-
-  /** Without a history, a comparison finds only the last value of each key that is still there. */
-  void requireLastValues(List<Change> lost) {
+  /**
+   * docs/run/standby.md: without a history, "the file has only the last state of each key. It then
+   * lacks a delete if the other cluster has changed the same key".
+   *
+   * @param atFork the keys of the old primary at the fork
+   * @param isUntouched whether the successor still has a key as it has inherited it
+   */
+  void requireLastStates(
+      List<Change> after, Contents atFork, Predicate<ByteString> isUntouched, long nowMillis) {
     Map<ByteString, Change> last = new LinkedHashMap<>();
-    lost.stream().filter(Change::isOwn).forEach(change -> last.put(change.key(), change));
-    requireAll(
-        last.values().stream()
-            .filter(change -> change.row().filter(row -> !row.lifetime().isLimited()).isPresent())
-            .toList());
+    List<Change> allowed = new ArrayList<>();
+    for (Change change : after) {
+      if (change.isWrite()) {
+        last.put(change.key(), change);
+        allowed.add(change);
+      } else if (change.isExpired()) {
+        // A lost put or a lost revoke may have ended the key before the deadline of its copy.
+        boolean followsWrite = last.remove(change.key()) != null;
+        if (followsWrite || Lifetime.of(atFork.get(change.key())).lease() != 0) {
+          allowed.add(change);
+        }
+      }
+    }
+    requireOnly(allowed);
+    for (Change write : last.values()) {
+      if (write
+          .row()
+          .map(row -> !Contents.isDue(row, nowMillis))
+          .orElseGet(() -> isUntouched.test(write.key()))) {
+        requireListed(write);
+      }
+    }
+  }
+
+  private void requireOnly(List<Change> lost) {
+    for (JsonLine.Change line : saved) {
+      Check.that(
+          lost.stream().anyMatch(change -> isOf(line, change)),
+          "lost writes: %s is listed, but was not lost",
+          Texts.of(line.key()));
+    }
+  }
+
+  private void requireListed(Change write) {
+    Check.that(
+        Ledger.isOfLock(write.key()) || saved.stream().anyMatch(line -> isOf(line, write)),
+        "lost writes: no list says that %s",
+        write);
+  }
+
+  /** The line of a leased key has a deadline of its lease. */
+  private static boolean isOf(JsonLine.Change line, Change change) {
+    Lifetime lifetime = Lifetime.of(change.row());
+    return line.key().equals(change.key())
+        && line.value().equals(change.value())
+        && (lifetime.lease() == 0
+            ? line.expiresAt() == lifetime.expiresAt()
+            : line.expiresAt() != 0);
   }
 }

@@ -1,20 +1,24 @@
 package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.HeldOperations;
 import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.bench.simulation.cluster.SimStandby.Job;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.reserve.Standing;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.copies.mirror.StandbyRefusal;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.ReservationResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -32,6 +36,7 @@ final class Operator {
   private Optional<Job<?>> mirror = Optional.empty();
   private long judgedCuts;
   private long comparisons;
+  private long warnings;
   private String lastWarning = "none";
 
   Operator(SimStandby commands, SitesJudge judge, Duration interval) {
@@ -47,6 +52,19 @@ final class Operator {
             commands.mirror(from.cluster, judge.other(from).cluster, interval, file, new Lines()));
     mirror = Optional.of(job);
     return job;
+  }
+
+  /** Starts a mirror whose operations can be held on their way. */
+  Job<?> mirror(Site from, HeldOperations held) {
+    return commands.intercepted(held, () -> mirror(from, Optional.empty()));
+  }
+
+  /** The modification counters of the shards of a site that serves. */
+  List<Long> counters(Site site) {
+    CompletableFuture<Standing> look = site.cluster.operator().reservations().look();
+    await(site + " shows its counters", look::isDone);
+    Check.that(!look.isCompletedExceptionally(), "liveness: %s fails: %s", site, look);
+    return look.join().shards().stream().map(ReservationResponse::getCounter).toList();
   }
 
   Job<?> switchOver(Site from) {
@@ -153,6 +171,10 @@ final class Operator {
     return judgedCuts;
   }
 
+  long warnings() {
+    return warnings;
+  }
+
   /** How often a command has read all keys. */
   long comparisons() {
     return comparisons;
@@ -186,6 +208,7 @@ final class Operator {
     @Override
     public void warn(String problem) {
       lastWarning = problem;
+      warnings++;
     }
   }
 }

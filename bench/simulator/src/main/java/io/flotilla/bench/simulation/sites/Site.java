@@ -28,7 +28,7 @@ final class Site {
    * A change of a key.
    *
    * @param row empty if the key was removed
-   * @param isOwn whether no mirror and no demotion has made the change. The shard was open then, or
+   * @param isOwn whether no mirror and no rewrite has made the change. The shard was open then, or
    *     a transaction that had locked the key before it closed was resolved.
    */
   record Change(ByteString key, long version, Optional<Row> row, boolean isExpired, boolean isOwn) {
@@ -36,9 +36,9 @@ final class Site {
       return row.map(Row::value);
     }
 
-    /** Whether a mirror must have made it. A demotion only gives keys deadlines. */
-    boolean isCopied() {
-      return !isOwn && !isExpired && !Lifetime.of(row).isLimited();
+    /** Whether an application has asked for it. */
+    boolean isWrite() {
+      return isOwn && !isExpired;
     }
 
     @Override
@@ -100,11 +100,23 @@ final class Site {
               if (!shard.changes.containsKey(version)) {
                 look(machine, number);
                 boolean isOwn = shard.isOpen || beforeLocksChanged[0] == machine.applied().index();
-                Change change = new Change(key, version, after, isExpired, isOwn);
+                Optional<Row> before =
+                    Optional.ofNullable(shard.changes.get(previous)).flatMap(Change::row);
+                Change change =
+                    new Change(
+                        key, version, after, isExpired, isOwn && !isCorrection(before, after));
                 shard.changes.put(version, change);
                 listener.ifPresent(judge -> judge.changed(this, change));
               }
             });
+  }
+
+  /** Whether a change only moves a provisional deadline up. It does not ask the product's mark. */
+  private static boolean isCorrection(Optional<Row> before, Optional<Row> after) {
+    return Lifetime.of(before).isProvisional()
+        && Lifetime.of(after).isProvisional()
+        && Lifetime.of(after).expiresAt() < Lifetime.of(before).expiresAt()
+        && before.map(Row::value).equals(after.map(Row::value));
   }
 
   private void look(KvMachine machine, int number) {

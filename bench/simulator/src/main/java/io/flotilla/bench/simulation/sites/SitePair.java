@@ -90,6 +90,7 @@ public final class SitePair {
     Optional<Promotion.Reached> reached = job.end().join();
     Check.that(reached.isPresent(), "promotion: the standby was at no cut");
     judge.requireDetachedAt(reached.orElseThrow().token());
+    SitesJudge.requireAhead(operator.counters(copy), home.upTo(reached.orElseThrow().token()));
     CompletableFuture<?> put = copy.cluster.operator().put(PREFIX, "");
     operator.await("the promoted standby answers", put::isDone);
     Check.that(!put.isCompletedExceptionally(), "promotion: the standby refuses a write: %s", put);
@@ -132,6 +133,9 @@ public final class SitePair {
       applications.load().requireService();
       operator.awaitCut(operator.keepMirror());
       applications.load().viewCopy(judge.standby().cluster.operator());
+    }
+    if (random.nextBoolean()) {
+      new HalfInterval(random, judge, operator, applications, reached).play();
     }
     if (!judge.primary().equals(home)) {
       enlargeHistories();

@@ -2,19 +2,24 @@ package io.flotilla.bench.simulation.sites;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.Epochs;
 import io.flotilla.bench.simulation.sites.Site.Change;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The promises that hold over both clusters. */
 final class SitesJudge implements Site.Listener {
   /** A node's time may be this far ahead of the true time, as in the model's "never early". */
   private static final long EARLY_MILLIS_MAX = 15;
+
+  private static final long MOVES_BEFORE_A_RECOVERY = 128;
 
   private record Version(ByteString key, long number) {}
 
@@ -161,7 +166,54 @@ final class SitesJudge implements Site.Listener {
     copy.requireCopyOf(new Contents(source.upTo(fork)), nowMillis(), "promotion");
   }
 
-  private long nowMillis() {
+  /**
+   * docs/guarantees.md: after a promotion, versions repeat only if "a shard of the old cluster
+   * moves more than 128 times after its last cut, and is then recovered by force". Each move takes
+   * an epoch, and a recovery starts at the first version of its epoch.
+   *
+   * @param counters those of the shards of the promoted site
+   * @param replaced the changes of the other site up to that cut
+   */
+  static void requireAhead(List<Long> counters, List<Change> replaced) {
+    long highest = replaced.stream().mapToLong(Change::version).max().orElse(0);
+    long reachable = (highest / Epochs.CHANGES + MOVES_BEFORE_A_RECOVERY) * Epochs.CHANGES;
+    Check.that(
+        Collections.min(counters) > reachable,
+        "versions of two sites: a promoted shard is at %d, and the old primary can reach %d",
+        Collections.min(counters),
+        reachable);
+  }
+
+  /**
+   * docs/run/standby.md: the "views, exports and backups" of a standby "are one moment of the
+   * primary". Its cut has the time of that moment.
+   */
+  void requireMoment(Cut ofStandby) {
+    Contents copy = new Contents(standby.upTo(ofStandby.token()));
+    AssertionError reason =
+        new AssertionError("cut of a standby: no mirror has reached the time of the " + ofStandby);
+    for (Cut moment : cutsOf(primary)) {
+      if (moment.time().equals(ofStandby.time())) {
+        try {
+          copy.requireCopyOf(
+              new Contents(primary.upTo(moment.token())), nowMillis(), "cut of a standby");
+          return;
+        } catch (AssertionError differs) {
+          // Two cuts have one time if the clocks have stood still.
+          reason = differs;
+        }
+      }
+    }
+    throw reason;
+  }
+
+  /** Whether the primary has a key as it has inherited it, and the key is not due. */
+  boolean isUntouched(ByteString key) {
+    Optional<Row> row = inherited.get(key).filter(kept -> !Contents.isDue(kept, nowMillis()));
+    return row.isPresent() && row.equals(new Contents(primary.changes()).get(key));
+  }
+
+  long nowMillis() {
     return primary.cluster.trueMillis() + EARLY_MILLIS_MAX;
   }
 }
