@@ -196,6 +196,12 @@ public final class FlotillaClient implements KeyValueStore {
     return observed("scan", own -> core.scans.response(own, request));
   }
 
+  @Internal
+  @Override
+  public CompletableFuture<ScanResponse> scanWithoutToken(ScanRequest request) {
+    return observed("scan", own -> core.scans.page(own, request, rows -> rows.message().build()));
+  }
+
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return ResourceFuture.of(

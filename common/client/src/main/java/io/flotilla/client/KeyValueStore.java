@@ -395,6 +395,12 @@ public interface KeyValueStore extends AutoCloseable {
    */
   CompletableFuture<ScanResponse> scan(ScanRequest request);
 
+  /** The same for a caller that needs no watch token, so that a tag's group alone is asked. */
+  @Internal
+  default CompletableFuture<ScanResponse> scanWithoutToken(ScanRequest request) {
+    return scan(request);
+  }
+
   /**
    * Watches a key or a prefix. The future completes when the start is fixed, so the watch sees
    * every later write. It fails with {@code FUTURE_VERSION} if the cluster has not reached the

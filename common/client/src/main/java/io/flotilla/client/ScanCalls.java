@@ -57,9 +57,9 @@ final class ScanCalls {
     return page(options, request, rows -> ScanPage.of(rows.message().build()));
   }
 
-  CompletableFuture<ScanPage> page(
-      CallOptions options, ScanRequest request, Function<ScanRows, ScanPage> result) {
-    CompletableFuture<ScanPage> page = seams.loop().newFuture();
+  <T> CompletableFuture<T> page(
+      CallOptions options, ScanRequest request, Function<ScanRows, T> result) {
+    CompletableFuture<T> page = seams.loop().newFuture();
     Consumer<ScanRows> answer = rows -> page.complete(result.apply(rows));
     return read(
         options,

@@ -53,7 +53,7 @@ record LockQueue(String name) {
   private CompletableFuture<List<KeyValue>> read(
       KeyValueStore store, Range range, List<KeyValue> rows) {
     return store
-        .scan(range.request())
+        .scanWithoutToken(range.request())
         .thenCompose(
             page -> {
               rows.addAll(page.getRowsList());

@@ -295,7 +295,12 @@ final class ReservationTest {
             before,
             (now, was) ->
                 assertThat(now)
-                    .isEqualTo(was.toBuilder().clearLease().setVersion(now.getVersion()).build()));
+                    .isEqualTo(
+                        was.toBuilder()
+                            .clearLease()
+                            .setVersion(now.getVersion())
+                            .setWrittenVersion(was.getVersion())
+                            .build()));
     scene.pass(21 * TransactionScene.SECOND);
     assertThat(scene.await(client.count(Range.all()))).isZero();
   }
