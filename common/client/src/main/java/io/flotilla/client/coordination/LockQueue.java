@@ -60,7 +60,7 @@ record LockQueue(String name) {
               if (page.getMore()) {
                 return read(store, range.after(rows.get(rows.size() - 1).getKey()), rows);
               }
-              // SAFETY keys-without-a-lease-come-first: a waiter would pass a rewritten holder
+
               rows.sort(
                   Comparator.comparing(LockQueue::hasLease).thenComparing(KeyValue::getVersion));
               return CompletableFuture.completedFuture(rows);

@@ -66,7 +66,9 @@ final class EndedLeases {
                   .mapToObj(key -> other.put(prefix + key, "", leased))
                   .toList()));
     }
-    IntStream.range(0, WAITERS).forEach(number -> contend("waiter" + number));
+    for (int number = 0; number < WAITERS; number++) {
+      waits.add(contend("waiter" + number));
+    }
     simulation.runFor(PAUSE_NANOS);
   }
 
@@ -122,6 +124,7 @@ final class EndedLeases {
   /** Nobody gets the lock until the first holder lets go, and then a newcomer soon has its turn. */
   private void passOn() {
     CompletableFuture<HeldLock> newcomer = contend("newcomer");
+    waits.add(newcomer);
     requireNoOtherHolder();
     site.simulation.network().heal();
     site.await(first.lost());
@@ -158,10 +161,7 @@ final class EndedLeases {
   }
 
   private CompletableFuture<HeldLock> contend(String name) {
-    CompletableFuture<HeldLock> wait =
-        client(name).coordination().withTtl(TTL).campaign(LOCK, name);
-    waits.add(wait);
-    return wait;
+    return client(name).coordination().withTtl(TTL).campaign(LOCK, name);
   }
 
   private FlotillaClient client(String name) {
