@@ -1,11 +1,15 @@
 package io.flotilla.shardkv.redis;
 
+import java.util.BitSet;
 import java.util.function.Consumer;
 
 /** What the commands without keys need to know on the cluster face. Owned by the loop. */
 public interface Masters {
-  /** Whether clients are now told that this node has the slot. */
-  boolean hasSlot(int slot);
+  /** Whether this node is now the shard's master. Other nodes may have their home slots in it. */
+  boolean hasShard(int shard);
+
+  /** The slots for which clients are now sent to this node. */
+  BitSet slots();
 
   /** Chooses the shards of a scan that begins at this node, and passes them on in a later task. */
   void beginScan(Consumer<Share> then);

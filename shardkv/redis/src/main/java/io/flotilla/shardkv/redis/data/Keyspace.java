@@ -17,10 +17,12 @@ import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The commands that look at all keys. Owned by the loop.
@@ -104,13 +106,18 @@ final class Keyspace {
     List<Reply> found = new ArrayList<>();
     HeldValues held = new HeldValues(memory);
     Consumer<Reply> end = held.releasing(done);
+    // Some libraries send a pattern with a tag only to the master of its slot.
+    BitSet slots = masters.map(Masters::slots).orElseGet(Keyspace::allSlots);
     walk(ScanRequest.newBuilder().setPrefix(glob.prefix()).setLimit(PAGE_KEYS), end)
         .start(
-            ownShards(glob.prefix()),
+            shardsWith(slots, glob.prefix()),
             ByteString.EMPTY,
             (shard, page) -> {
               List<ByteString> keys =
-                  page.getRowsList().stream().map(KeyValue::getKey).filter(glob::matches).toList();
+                  page.getRowsList().stream()
+                      .map(KeyValue::getKey)
+                      .filter(key -> slots.get(KeySlot.slot(key)) && glob.matches(key))
+                      .toList();
               keys.forEach(key -> found.add(Reply.of(Databases.nameOf(key, database))));
               return held.add(keys.stream().mapToLong(key -> KEY_BYTES + key.size()).sum())
                   && held.bytes() <= KEYS_BYTES_MAX;
@@ -136,7 +143,7 @@ final class Keyspace {
                 .setLimit(KeyLimits.SCAN_ROWS_MAX),
             done)
         .start(
-            ownShards(ByteString.EMPTY),
+            ownShards(),
             ByteString.EMPTY,
             (shard, page) -> {
               keys[0] += page.getSkipped() + (long) page.getRowsCount();
@@ -149,7 +156,7 @@ final class Keyspace {
     Census census = new Census(store.epochMillis().getAsLong());
     walk(ScanRequest.newBuilder().setLimit(PAGE_KEYS), done)
         .start(
-            ownShards(ByteString.EMPTY),
+            ownShards(),
             ByteString.EMPTY,
             (shard, page) -> {
               page.getRowsList().forEach(census::add);
@@ -159,7 +166,7 @@ final class Keyspace {
   }
 
   private void randomkey(int database, Consumer<Reply> done) {
-    List<Integer> shards = new ArrayList<>(ownShards(ByteString.EMPTY));
+    List<Integer> shards = new ArrayList<>(ownShards());
     for (int i = shards.size() - 1; i > 0; i--) {
       Collections.swap(shards, i, store.random().nextInt(i + 1));
     }
@@ -203,12 +210,24 @@ final class Keyspace {
     return new ShardWalk(store, shardCount(), scan, failure -> done.accept(Failures.of(failure)));
   }
 
-  private List<Integer> ownShards(ByteString prefix) {
-    return KeySlot.shardsOf(prefix, shardCount()).stream()
-        .filter(
-            shard ->
-                masters.isEmpty() || masters.get().hasSlot(shard * (KeySlot.SLOTS / shardCount())))
+  private List<Integer> ownShards() {
+    return IntStream.range(0, shardCount())
+        .filter(shard -> masters.isEmpty() || masters.get().hasShard(shard))
+        .boxed()
         .toList();
+  }
+
+  private List<Integer> shardsWith(BitSet slots, ByteString prefix) {
+    int step = KeySlot.SLOTS / shardCount();
+    return KeySlot.shardsOf(prefix, shardCount()).stream()
+        .filter(shard -> !slots.get(shard * step, (shard + 1) * step).isEmpty())
+        .toList();
+  }
+
+  private static BitSet allSlots() {
+    BitSet all = new BitSet();
+    all.set(0, KeySlot.SLOTS);
+    return all;
   }
 
   private int shardCount() {

@@ -94,7 +94,8 @@ final class ClusterCommands {
           .append(node.getNode() == topology.self().getNode() ? "myself,master" : "master")
           .append(" - 0 0 " + node.getNode() + " connected");
       for (Range range : rangesOf(node, ranges)) {
-        lines.append(" " + range.first() + "-" + range.last());
+        lines.append(
+            " " + range.first() + (range.last() > range.first() ? "-" + range.last() : ""));
       }
       lines.append('\n');
     }
@@ -102,7 +103,7 @@ final class ClusterCommands {
   }
 
   private static Reply info(Topology topology) {
-    long masters = topology.ranges().stream().map(range -> id(range.master())).distinct().count();
+
     return new Reply.Verbatim(
         ServerCommands.lines(
             "cluster_state:ok",
@@ -111,7 +112,7 @@ final class ClusterCommands {
             "cluster_slots_pfail:0",
             "cluster_slots_fail:0",
             "cluster_known_nodes:" + topology.nodes().size(),
-            "cluster_size:" + masters,
+            "cluster_size:" + topology.nodes().size(),
             "cluster_current_epoch:" + topology.version(),
             "cluster_my_epoch:" + topology.self().getNode()));
   }

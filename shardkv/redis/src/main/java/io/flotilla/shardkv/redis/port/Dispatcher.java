@@ -37,6 +37,7 @@ final class Dispatcher {
   private final Login login;
   private final DataConnection data;
   private final ConnectionCommands connection;
+  private final Optional<Redirections> redirections;
 
   /** The slot of the commands that MULTI has queued on the cluster face. */
   private int queuedSlot = NO_SLOT;
@@ -54,6 +55,7 @@ final class Dispatcher {
     this.login = new Login(stream, face.logins());
     this.data = face.data().open(face.topology().map(Masters.class::cast), stream.memory());
     this.connection = new ConnectionCommands(face, login, id);
+    this.redirections = face.topology().map(Redirections::new);
     isWaiting = true;
     login.reset(
         () -> {
@@ -102,6 +104,7 @@ final class Dispatcher {
       return;
     }
     Command command = known.get();
+    redirections.ifPresent(chosen -> chosen.note(command));
     if (!command.fits(request)) {
       refuseArity(command, place);
     } else if (countsKeys(command, request)) {
@@ -250,12 +253,12 @@ final class Dispatcher {
   private boolean needsTopology(Command command, int slot, Topology topology) {
     return slot == NO_SLOT
         ? command.kind() == Command.Kind.READ || command.name().equals("cluster")
-        : slot != queuedSlot && !topology.isLedHere(slot);
+        : slot != queuedSlot && !topology.isServedHere(slot);
   }
 
   private void redirect(int slot, Command command, Request request, Place place) {
     Optional<RedisNode> leader =
-        slot == NO_SLOT ? Optional.empty() : face.topology().orElseThrow().redirect(slot);
+        slot == NO_SLOT ? Optional.empty() : redirections.orElseThrow().target(slot);
     if (leader.isPresent()) {
       refuse(
           command,

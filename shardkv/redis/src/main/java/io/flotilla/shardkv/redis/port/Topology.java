@@ -34,7 +34,9 @@ import java.util.function.Consumer;
  *
  * <p>It may be wrong without harm, because every node can execute every command. So it names only
  * nodes that have just answered, and a node that cannot name the leader serves the client itself.
- * Owned by the loop.
+ *
+ * <p>Libraries remember only masters that have slots, and ask only those when one dies. So each
+ * node is the master of one <i>home slot</i>, whoever leads its group. Owned by the loop.
  */
 final class Topology implements Masters {
   private static final long SURVEY_NANOS_MAX = 500_000_000;
@@ -169,9 +171,15 @@ final class Topology implements Masters {
 
   /** The master of each shard. A client may rely on it from now on. */
   private List<Integer> tellMasters() {
-    List<ShardEntry> shards =
-        operations.map().map(ShardMap::shards).orElse(List.of(ShardEntry.NONE));
-    return tell(shards.stream().map(shard -> masterOf(shard.owner()).getNode()).toList());
+    return tell(masters());
+  }
+
+  private List<Integer> masters() {
+    return shards().stream().map(shard -> masterOf(shard.owner()).getNode()).toList();
+  }
+
+  private List<ShardEntry> shards() {
+    return operations.map().map(ShardMap::shards).orElse(List.of(ShardEntry.NONE));
   }
 
   /** The other nodes get a copy, because this one forgets its record when it restarts. */
@@ -202,36 +210,67 @@ final class Topology implements Masters {
   }
 
   /**
-   * Whether this node leads the group that has the slot, or that is to get it. The source of a move
-   * may learn of its end first, and the two must not send a client back and forth.
+   * Whether the slot is this node's home, or it leads the group that has the slot or is to get it.
+   * The source of a move may learn of its end first, and the two must not send a client back and
+   * forth.
    */
-  boolean isLedHere(int slot) {
+  boolean isServedHere(int slot) {
     ShardEntry shard = entryOf(slot);
-    return leads(shard.owner()) || leads(shard.target());
+    return slot == homeOf(self) || leads(shard.owner()) || leads(shard.target());
   }
 
-  /** The other node that leads the slot's group, if it is known and takes cluster clients. */
+  /** The other node that has the slot, if it is known and takes cluster clients. */
   Optional<RedisNode> redirect(int slot) {
-    return leaderOf(entryOf(slot).owner()).filter(leader -> leader.getNode() != self.getNode());
+    return nodes.values().stream()
+        .filter(node -> homeOf(node) == slot)
+        .findFirst()
+        .or(() -> leaderOf(entryOf(slot).owner()))
+        .filter(master -> master.getNode() != self.getNode());
+  }
+
+  private static int homeOf(RedisNode node) {
+    return Math.floorMod(-node.getNode(), KeySlot.SLOTS);
   }
 
   @Override
-  public boolean hasSlot(int slot) {
-    return masterOf(entryOf(slot).owner()).getNode() == self.getNode();
+  public boolean hasShard(int shard) {
+    return shard < shards().size()
+        && masterOf(shards().get(shard).owner()).getNode() == self.getNode();
+  }
+
+  @Override
+  public BitSet slots() {
+    BitSet slots = new BitSet();
+    for (Range range : ranges(masters())) {
+      slots.set(range.first, range.last + 1, range.master.getNode() == self.getNode());
+    }
+    return slots;
   }
 
   /** All slots, without a hole, because some libraries refuse to work with one. */
   List<Range> ranges() {
-    List<Integer> masters = tellMasters();
+    return ranges(tellMasters());
+  }
+
+  private List<Range> ranges(List<Integer> masters) {
     int step = KeySlot.SLOTS / masters.size();
-    List<Range> ranges = new ArrayList<>();
-    for (int slot = 0; slot < KeySlot.SLOTS; slot += step) {
-      RedisNode master = Objects.requireNonNull(nodes.get(masters.get(slot / step)));
-      boolean continues =
-          slot > 0 && ranges.get(ranges.size() - 1).master.getNode() == master.getNode();
-      int first = continues ? ranges.remove(ranges.size() - 1).first : slot;
-      ranges.add(new Range(first, slot + step - 1, master));
+    TreeMap<Integer, Integer> starts = new TreeMap<>();
+    for (RedisNode node : nodes.values()) {
+      int next = (homeOf(node) + 1) % KeySlot.SLOTS;
+      starts.putIfAbsent(next, masters.get(next / step));
+      starts.put(homeOf(node), node.getNode());
     }
+    for (int shard = 0; shard < masters.size(); shard++) {
+      starts.putIfAbsent(shard * step, masters.get(shard));
+    }
+    List<Range> ranges = new ArrayList<>();
+    starts.forEach(
+        (slot, master) -> {
+          boolean continues = slot > 0 && ranges.get(ranges.size() - 1).master.getNode() == master;
+          int first = continues ? ranges.remove(ranges.size() - 1).first : slot;
+          int end = Objects.requireNonNullElse(starts.higherKey(slot), KeySlot.SLOTS);
+          ranges.add(new Range(first, end - 1, Objects.requireNonNull(nodes.get(master))));
+        });
     return ranges;
   }
 

@@ -12,6 +12,7 @@
  * ├ ReplyQueue            sends the replies in order
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ Login               who the caller is
+ *   ├ Redirections        the nodes to which this client may be sent
  *   ├ ConnectionCommands  HELLO, CLIENT, PING and the like
  *   ├ ServerCommands      COMMAND, CONFIG, INFO and ROLE
  *   └ ClusterCommands     CLUSTER

@@ -26,7 +26,7 @@ final class RedisClusterScanTest {
     lead(1, 2);
     lead(2, 3);
     redis.ask(redis.connect(1), "MSET " + String.join(" v ", KEYS) + " v");
-    assertThat(masters(1)).containsExactlyInAnyOrder(2, 3);
+    assertThat(masters(1)).containsExactlyInAnyOrder(1, 2, 3, 4);
   }
 
   @Test
