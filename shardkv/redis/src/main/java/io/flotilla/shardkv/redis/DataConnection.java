@@ -15,7 +15,8 @@ public interface DataConnection {
    *
    * @param done gets the reply once, on the loop, possibly before this method returns
    */
-  void execute(Command command, Request request, Access access, Consumer<Reply> done);
+  void execute(
+      Command command, Request request, Access access, ReplyRoom room, Consumer<Reply> done);
 
   /** Whether MULTI has been given, and neither EXEC nor DISCARD since. */
   boolean isQueuing();

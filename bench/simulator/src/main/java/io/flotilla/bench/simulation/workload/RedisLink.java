@@ -59,6 +59,11 @@ public final class RedisLink {
     }
   }
 
+  /** Stops or resumes the reading of replies. */
+  public void pause(boolean isPaused) {
+    stream.pause(isPaused);
+  }
+
   public boolean isClosed() {
     return isClosed;
   }

@@ -15,6 +15,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -120,8 +121,41 @@ public final class RedisScene {
               new DataCommands.Options(
                   true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)))
           .open(Optional.empty(), memory)
-          .execute(command, placed, access, reply::complete);
+          .execute(command, placed, access, new OnlyCommand(memory), reply::complete);
       return text(scene.await(reply));
+    }
+  }
+
+  /** The room of a command that has no earlier replies to wait for. */
+  private record OnlyCommand(CallerMemory memory) implements ReplyRoom {
+    @Override
+    public boolean hasRoom(long bytes) {
+      return memory.hasRoom(bytes);
+    }
+
+    @Override
+    public boolean add(long bytes) {
+      return memory.add(bytes);
+    }
+
+    @Override
+    public boolean admit(long replyBytes) {
+      return true;
+    }
+
+    @Override
+    public boolean mayWait() {
+      return false;
+    }
+
+    @Override
+    public void await(Runnable then) {
+      throw new AssertionError("the command may not wait");
+    }
+
+    @Override
+    public boolean isClosed() {
+      return false;
     }
   }
 

@@ -13,6 +13,7 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Outcome;
@@ -27,6 +28,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,12 +50,13 @@ final class Commit {
     void ended(List<Job> rest, boolean areRefused);
 
     /**
-     * The commit is over, and its first job goes on alone because its script is slow.
+     * The commit is over, and its first job goes on alone because its script is slow or it waits
+     * for room.
      *
-     * @return what to run when that job has its reply
+     * @return what to run when that job has its reply, with the deadline that it had in the end
      */
-    default Runnable setAside(Job slow, List<Job> rest) {
-      return () -> ended(rest, false);
+    default LongConsumer setAside(Job slow, List<Job> rest) {
+      return deadlineNanos -> ended(rest, false);
     }
 
     /** Takes the jobs that have arrived for the only key of a commit of {@code count} jobs. */
@@ -119,12 +123,21 @@ final class Commit {
     }
     Shortcuts.start(inTime(), jobs)
         .ifPresentOrElse(
-            replies -> store.when(replies, this::answer, this::shortcutFailed), this::runUnread);
+            replies -> store.when(replies, this::shortcutEnded, this::shortcutFailed),
+            this::runUnread);
   }
 
   /** The first job has the earliest deadline. */
   private Store inTime() {
     return store.until(jobs.get(0).deadlineNanos());
+  }
+
+  private void shortcutEnded(List<Reply> replies) {
+    if (lacksRoom(0, replies)) {
+      waitForRoom();
+    } else {
+      answer(replies);
+    }
   }
 
   private void shortcutFailed(FlotillaException failure) {
@@ -225,10 +238,41 @@ final class Commit {
       return;
     }
     release();
-    Runnable over = listener.setAside(jobs.get(0), jobs.subList(1, jobs.size()));
-    Commit alone = new Commit(store, List.of(jobs.get(0)), (rest, areRefused) -> over.run());
+    Commit alone = alone(jobs.get(0), listener.setAside(jobs.get(0), jobs.subList(1, jobs.size())));
     alone.isAside = true;
     alone.start();
+  }
+
+  private Commit alone(Job job, LongConsumer over) {
+    return new Commit(store, List.of(job), (rest, areRefused) -> over.accept(job.deadlineNanos()));
+  }
+
+  private boolean lacksRoom(int index, List<Reply> replies) {
+    Job job = jobs.get(index);
+    return job.isRead()
+        && !job.memory().admit(ReplyWriter.bytesMax(replies.get(index)))
+        && job.memory().mayWait();
+  }
+
+  /** The first job holds nothing while its client reads, and other connections go on. */
+  private void waitForRoom() {
+    release();
+    Job job = jobs.get(0);
+    LongConsumer over = listener.setAside(job, jobs.subList(1, jobs.size()));
+    job.memory()
+        .await(
+            () -> {
+              if (job.memory().isClosed()) {
+                job.fail(noRoom());
+                over.accept(job.deadlineNanos());
+              } else {
+                alone(job.extendedTo(store.newDeadlineNanos()), over).start();
+              }
+            });
+  }
+
+  private static FlotillaException noRoom() {
+    return new FlotillaException(Code.BUSY, CallerMemory.FULL.message());
   }
 
   private void follow(Draft draft, Map<ByteString, GetResponse> stored) {
@@ -236,8 +280,13 @@ final class Commit {
       read();
     } else if (!draft.rows().lackingTime().isEmpty()) {
       readTimes(draft.rows().lackingTime(), () -> run(stored));
+    } else if (lacksRoom(0, draft.replies())) {
+      waitForRoom();
+    } else if (IntStream.range(1, draft.replies().size())
+        .anyMatch(i -> lacksRoom(i, draft.replies()))) {
+      handBack();
     } else if (!held.add(Math.max(0, draft.madeBytes(jobs) - held.bytes()))) {
-      fail(draft.replies().size(), new FlotillaException(Code.BUSY, CallerMemory.FULL.message()));
+      fail(draft.replies().size(), noRoom());
     } else {
       finish(draft, stored);
     }
@@ -412,6 +461,10 @@ final class Commit {
     boolean isCrowded = held.isRefused() || (isPipeline() && failure.code() == Code.BUSY);
     if ((count > 1 || isPipeline()) && (isCrowded || REFUSALS_OF_SOME.contains(failure.code()))) {
       handBack();
+      return;
+    }
+    if (held.isRefused() && jobs.get(0).memory().mayWait()) {
+      waitForRoom();
       return;
     }
     release();

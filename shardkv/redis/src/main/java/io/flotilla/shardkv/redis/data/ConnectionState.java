@@ -6,7 +6,10 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +21,11 @@ import java.util.stream.Stream;
 
 /** The data commands of one connection. Owned by the loop. */
 final class ConnectionState implements DataConnection {
+  private static final Reply NO_ROOM = Failures.of(CallerMemory.FULL);
 
   private final Store store;
   private final Keyspace keyspace;
-  private final CallerMemory memory;
+
   private final CommandOrder order;
   private WatchedKeys watched;
   private Optional<Multi> multi = Optional.empty();
@@ -29,16 +33,17 @@ final class ConnectionState implements DataConnection {
   /** The memory of the transactions between their EXEC and its reply. */
   private long runningBytes;
 
-  ConnectionState(Store store, CommandOrder order, Keyspace keyspace, CallerMemory memory) {
+  ConnectionState(Store store, CommandOrder order, Keyspace keyspace) {
     this.store = store;
     this.keyspace = keyspace;
-    this.memory = memory;
+
     this.order = order;
     this.watched = new WatchedKeys(store);
   }
 
   @Override
-  public void execute(Command command, Request request, Access access, Consumer<Reply> done) {
+  public void execute(
+      Command command, Request request, Access access, ReplyRoom room, Consumer<Reply> done) {
     List<ByteString> keys = command.keys(request);
     for (ByteString key : keys) {
       if (!Keys.isValid(key)) {
@@ -49,52 +54,73 @@ final class ConnectionState implements DataConnection {
     }
     Optional<Rule> rule = CommandTable.ruleOf(command.name());
     if (rule.isEmpty()) {
-      executeWithoutRule(command, request, access, done);
+      executeWithoutRule(command, request, access, room, done);
     } else if (multi.isPresent()) {
       done.accept(multi.get().add(rule.get(), request));
     } else {
-      submit(rule.get(), request, distinct(keys), access, done);
+      submit(rule.get(), request, distinct(keys), access, room, done);
     }
   }
 
   private void executeWithoutRule(
-      Command command, Request request, Access access, Consumer<Reply> done) {
+      Command command, Request request, Access access, ReplyRoom room, Consumer<Reply> done) {
     switch (command.name()) {
       case "multi" -> done.accept(begin());
-      case "exec" -> exec(request, access, done);
+      case "exec" -> exec(request, access, room, done);
       case "discard" -> done.accept(isQueuing() ? forget() : Reply.error("DISCARD without MULTI"));
       case "unwatch" -> done.accept(isQueuing() ? queue(request, () -> Reply.OK) : forget());
-      case "watch" -> watch(distinct(command.keys(request)), done);
+      case "watch" -> watch(distinct(command.keys(request)), room, done);
       default -> {
         if (isQueuing()) {
           spoil();
           done.accept(Multi.NOT_ALLOWED);
         } else {
-          addAlone(done, reply -> keyspace.execute(command, request, access, reply));
+          addAlone(room, done, reply -> keyspace.execute(command, request, access, reply));
         }
       }
     }
   }
 
   private void submit(
-      Rule rule, Request request, List<ByteString> keys, Access access, Consumer<Reply> done) {
+      Rule rule,
+      Request request,
+      List<ByteString> keys,
+      Access access,
+      ReplyRoom room,
+      Consumer<Reply> done) {
     if (keys.size() > ManyKeys.ATOMIC_KEYS_MAX && ManyKeys.serves(rule.command())) {
-      addAlone(done, reply -> new ManyKeys(store, rule, request, memory, reply).next());
+      addAlone(room, done, reply -> new ManyKeys(store, rule, request, room, reply).next());
     } else if (keys.size() <= store.keysMax()) {
-      order.add(job(rule, request, keys, Optional.empty(), access, done));
+      order.add(job(rule, request, keys, Optional.empty(), access, room, done));
     } else {
       done.accept(Multi.tooManyKeys(store.keysMax()));
     }
   }
 
-  private void addAlone(Consumer<Reply> done, Consumer<Consumer<Reply>> work) {
+  private void addAlone(ReplyRoom room, Consumer<Reply> done, Consumer<Consumer<Reply>> work) {
     order.addAlone(
         over ->
-            work.accept(
+            attempt(
+                room,
+                work,
                 reply -> {
                   over.run();
                   done.accept(reply);
                 }));
+  }
+
+  /** Of the commands that run alone, only reads need room, so they can run twice. */
+  private static void attempt(
+      ReplyRoom room, Consumer<Consumer<Reply>> work, Consumer<Reply> done) {
+    work.accept(
+        reply -> {
+          boolean hasRoom = !reply.equals(NO_ROOM) && room.admit(ReplyWriter.bytesMax(reply));
+          if (hasRoom || !room.mayWait()) {
+            done.accept(reply);
+          } else {
+            room.await(() -> work.accept(done));
+          }
+        });
   }
 
   private Reply begin() {
@@ -105,7 +131,7 @@ final class ConnectionState implements DataConnection {
     return Reply.OK;
   }
 
-  private void watch(List<ByteString> keys, Consumer<Reply> done) {
+  private void watch(List<ByteString> keys, ReplyRoom room, Consumer<Reply> done) {
     WatchedKeys current = watched;
     if (isQueuing()) {
       done.accept(Reply.error("WATCH inside MULTI is not allowed"));
@@ -116,11 +142,11 @@ final class ConnectionState implements DataConnection {
     } else {
       List<ByteString> added = current.add(keys);
       // It runs alone, because a watched key may guard other keys that are read after it.
-      addAlone(done, reply -> current.read(added, reply));
+      addAlone(room, done, reply -> current.read(added, reply));
     }
   }
 
-  private void exec(Request request, Access access, Consumer<Reply> done) {
+  private void exec(Request request, Access access, ReplyRoom room, Consumer<Reply> done) {
     if (multi.isEmpty()) {
       done.accept(Reply.error("EXEC without MULTI"));
       return;
@@ -143,7 +169,7 @@ final class ConnectionState implements DataConnection {
           done.accept(commands.complete(reply));
         };
     Optional<WatchedKeys> guarded = Optional.of(guards).filter(any -> !any.keys().isEmpty());
-    order.add(job(rule, request, keys, guarded, access, completed));
+    order.add(job(rule, request, keys, guarded, access, room, completed));
   }
 
   private Job job(
@@ -152,6 +178,7 @@ final class ConnectionState implements DataConnection {
       List<ByteString> keys,
       Optional<WatchedKeys> guards,
       Access access,
+      ReplyRoom room,
       Consumer<Reply> done) {
     return new Job(
         rule,
@@ -160,7 +187,7 @@ final class ConnectionState implements DataConnection {
         store.newDeadlineNanos(),
         /* mayOverlap= */ false,
         guards,
-        memory,
+        room,
         order,
         access,
         done);

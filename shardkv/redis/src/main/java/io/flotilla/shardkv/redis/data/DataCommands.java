@@ -86,12 +86,12 @@ public final class DataCommands {
    * Opens the state of a connection.
    *
    * @param masters present on the cluster face
-   * @param memory the connection's account, for the values that its commands read
+   * @param memory the connection's account, for the keys that its scans find
    */
   public DataConnection open(Optional<Masters> masters, CallerMemory memory) {
     CommandOrder order =
         options.isOrdered() ? new PipelineOrder(store, queues) : new PerKeyOrder(store, queues);
     return new ConnectionState(
-        store, order, new Keyspace(store, cursors, masters, memory, options.mayFlushAll()), memory);
+        store, order, new Keyspace(store, cursors, masters, memory, options.mayFlushAll()));
   }
 }

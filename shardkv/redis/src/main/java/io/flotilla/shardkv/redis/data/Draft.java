@@ -6,7 +6,9 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -18,6 +20,9 @@ import java.util.function.Supplier;
  * @param replies one for each job that it covers
  */
 record Draft(Rows rows, List<Reply> replies) {
+  /** After so many bytes of replies, a connection's next job must ask for room again. */
+  private static final long REPLY_BYTES_MAX = 1 << 20;
+
   /**
    * @param unchanged makes the rows as they are before the first job
    */
@@ -25,13 +30,16 @@ record Draft(Rows rows, List<Reply> replies) {
     Rows rows = unchanged.get();
     List<Reply> replies = new ArrayList<>(jobs.size());
     Passing passing = new Passing();
+    Map<CommandOrder, Long> replyBytes = new LinkedHashMap<>();
     int sharing = 1;
     for (Job job : jobs) {
-      if (!replies.isEmpty() && mustWait(job, rows)) {
+      boolean hasEnough = replyBytes.getOrDefault(job.connection(), 0L) > REPLY_BYTES_MAX;
+      if (!replies.isEmpty() && (hasEnough || mustWait(job, rows))) {
         break;
       }
       rows.trial().ifPresent(Trial::beginJob);
-      replies.add(job.rule().apply(job.request(), rows));
+      Reply reply = job.rule().apply(job.request(), rows);
+      replies.add(reply);
       if (rows.lacksRows() || jobs.size() == 1) {
         return new Draft(rows, replies);
       }
@@ -42,6 +50,7 @@ record Draft(Rows rows, List<Reply> replies) {
       if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
         break;
       }
+      replyBytes.merge(job.connection(), ReplyWriter.bytesMax(reply), Long::sum);
       passing.follow(job, rows);
       // SAFETY redis-created-keys-are-written: a WATCH would miss a key that came and went
       if (!passing.gone.isEmpty()) {

@@ -2,11 +2,11 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
-import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * @param mayOverlap whether it is an increment that follows no command of its connection on the
  *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
  * @param guards the watched keys of an EXEC, if it has any
- * @param memory the account of its connection
+ * @param memory the room that its connection has for it
  * @param connection tells the jobs of one connection from those of others
  * @param access the rights for the keys that a script has not declared
  */
@@ -34,7 +34,7 @@ record Job(
     long deadlineNanos,
     boolean mayOverlap,
     Optional<WatchedKeys> guards,
-    CallerMemory memory,
+    ReplyRoom memory,
     CommandOrder connection,
     Access access,
     Consumer<Reply> done) {
@@ -66,6 +66,13 @@ record Job(
         connection,
         access,
         onReply.andThen(done));
+  }
+
+  /** The job with a deadline that is at least {@code nanos}, after it has waited for its client. */
+  Job extendedTo(long nanos) {
+    long later = deadlineNanos + Math.max(0, nanos - deadlineNanos);
+    return new Job(
+        rule, request, keys, later, mayOverlap, guards, memory, connection, access, done);
   }
 
   /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */

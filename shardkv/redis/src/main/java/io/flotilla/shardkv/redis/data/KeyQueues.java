@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * Executes the jobs of one key in the order of their arrival, whatever their connections. Those
@@ -42,7 +43,9 @@ final class KeyQueues {
     private final ByteString key;
     private final ArrayDeque<Job> waiting = new ArrayDeque<>(1);
 
-    /** The jobs that wait behind a slow script of their own connection, while others go on. */
+    /**
+     * The jobs that wait behind a job of their connection that is set aside, while others go on.
+     */
     private final Map<CommandOrder, ArrayDeque<Job>> behindSlow = new LinkedHashMap<>();
 
     private int running;
@@ -118,15 +121,16 @@ final class KeyQueues {
     }
 
     @Override
-    public Runnable setAside(Job slow, List<Job> rest) {
+    public LongConsumer setAside(Job slow, List<Job> rest) {
       ended(rest, false);
       ArrayDeque<Job> own = new ArrayDeque<>();
       behindSlow.put(slow.connection(), own);
       // SAFETY redis-slow-scripts-keep-their-place: its connection's next ones would pass it
       waiting.removeIf(job -> job.connection().equals(slow.connection()) && own.add(job));
-      return () -> {
+      return deadlineNanos -> {
         behindSlow.remove(slow.connection());
-        own.descendingIterator().forEachRemaining(waiting::addFirst);
+        own.descendingIterator()
+            .forEachRemaining(job -> waiting.addFirst(job.extendedTo(deadlineNanos)));
         schedule();
       };
     }

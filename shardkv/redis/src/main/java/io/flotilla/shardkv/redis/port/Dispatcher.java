@@ -322,6 +322,7 @@ final class Dispatcher {
           command,
           request,
           access,
+          place,
           command.kind() == Command.Kind.READ
               ? reply -> place.answerRead(reply, protocol)
               : reply -> place.answer(reply, protocol));

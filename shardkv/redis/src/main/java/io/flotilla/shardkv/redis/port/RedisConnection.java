@@ -35,7 +35,7 @@ final class RedisConnection implements ByteStream.Listener {
     this.loop = face.loop();
     this.stream = stream;
     this.onClosed = onClosed;
-    this.replies = new ReplyQueue(stream, face.meter(), this::advanceSoon);
+    this.replies = new ReplyQueue(loop, stream, face.meter(), this::advanceSoon);
     this.dispatcher = new Dispatcher(face, stream, id, this::advanceSoon, this::end);
   }
 

@@ -4,11 +4,14 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The unanswered commands of one connection, whose replies leave in order. It accounts for all
@@ -32,6 +35,7 @@ final class ReplyQueue {
   private static final List<String> COUNTED_ERRORS =
       List.of("MOVED", "UNKNOWN", "CLUSTERDOWN", "TRYAGAIN", "NOAUTH", "NOPERM");
 
+  private final EventLoop loop;
   private final ByteStream stream;
   private final CallerMemory memory;
   private final Meter meter;
@@ -44,9 +48,10 @@ final class ReplyQueue {
   private boolean isDiscarded;
 
   /**
-   * @param onReply runs when a command has got its reply
+   * @param onReply runs when a command has got its reply, or waits for room
    */
-  ReplyQueue(ByteStream stream, Meter meter, Runnable onReply) {
+  ReplyQueue(EventLoop loop, ByteStream stream, Meter meter, Runnable onReply) {
+    this.loop = loop;
     this.stream = stream;
     this.memory = stream.memory();
     this.meter = meter;
@@ -54,12 +59,64 @@ final class ReplyQueue {
   }
 
   /** The place of one command in the order. */
-  final class Place {
+  final class Place implements ReplyRoom {
     private long bytes;
     private ByteString reply = ByteString.EMPTY;
+    private long admittedBytes = SMALL_REPLY_BYTES;
+    private Optional<Runnable> waiter = Optional.empty();
+    private boolean hasWaited;
 
     private Place(long requestBytes) {
       this.bytes = requestBytes;
+    }
+
+    /** The replies behind the first cannot leave without it, so it may take what it sets free. */
+    @Override
+    public boolean hasRoom(long more) {
+      return memory.hasRoom(more) || (hasWaited && more <= laterReplyBytes());
+    }
+
+    private long laterReplyBytes() {
+      return places.stream().mapToLong(place -> place.reply.size()).sum();
+    }
+
+    @Override
+    public boolean add(long more) {
+      return memory.add(more);
+    }
+
+    @Override
+    public boolean admit(long replyBytes) {
+      // A reply above the limit becomes a short error.
+      if (replyBytes > admittedBytes && (replyBytes > REPLY_BYTES_MAX || hasRoom(replyBytes))) {
+        admittedBytes = replyBytes;
+      }
+      return replyBytes <= admittedBytes;
+    }
+
+    /** After its wait, a command is the first of its connection, so a second would gain nothing. */
+    @Override
+    public boolean mayWait() {
+      return !hasWaited && !isDiscarded;
+    }
+
+    @Override
+    public void await(Runnable then) {
+      waiter = Optional.of(then);
+      onReply.run();
+    }
+
+    @Override
+    public boolean isClosed() {
+      return isDiscarded;
+    }
+
+    private void wake() {
+      if (waiter.isPresent()) {
+        hasWaited = true;
+        loop.execute(waiter.get());
+        waiter = Optional.empty();
+      }
     }
 
     /** A read has no effect, so it can still be refused if there is no room for its result. */
@@ -68,7 +125,7 @@ final class ReplyQueue {
       expect(size);
       if (size > REPLY_BYTES_MAX) {
         answer(Reply.error("a reply has at most " + REPLY_BYTES_MAX + " bytes"), protocol);
-      } else if (size > SMALL_REPLY_BYTES && !memory.hasRoom(size)) {
+      } else if (!admit(size)) {
         answer(Failures.of(CallerMemory.FULL), protocol);
       } else {
         answer(result, protocol);
@@ -119,7 +176,7 @@ final class ReplyQueue {
     report();
   }
 
-  /** Sends the replies that are next in order, in one write. */
+  /** Sends the replies that are next in order, in one write, and wakes the next command. */
   void flush() {
     ByteString ready = ByteString.EMPTY;
     int count = 0;
@@ -132,10 +189,14 @@ final class ReplyQueue {
       meter.count("flotilla_redis_commands_total", count);
       stream.write(ready);
     }
+    if (!places.isEmpty() && stream.isWritable()) {
+      places.element().wake();
+    }
   }
 
   void discard() {
     isDiscarded = true;
+    places.forEach(Place::wake);
     places.clear();
     memory.add(-reportedBytes);
     reportedBytes = 0;
