@@ -139,6 +139,41 @@ class LuaLimitsTest {
   }
 
   @Test
+  void stringsThatAreGoneDoNotCount() {
+    """
+    local s = '' for i = 1, 2600 do s = s .. '0123456789' end return #s
+    local t = {s = ''} for i = 1, 2600 do t.s = '0123456789' .. t.s end return #t.s
+    local s = '' local function add() s = s .. '0123456789' end for i = 1, 2600 do add() end return #s
+    local s = '' for i = 1, 26 do for _ in ('x'):rep(100):gmatch('.') do s = s .. '0123456789' end end return #s
+    local function f(s) if #s == 26000 then return #s end return f(s .. '0123456789') end return f('')
+    local s = ('x'):rep(26400) for i = 1, 400 do s = s:sub(2) end return #s
+    """
+        .lines()
+        .forEach(source -> assertThat(Examples.run(source)).as(source).isEqualTo(26_000.0));
+  }
+
+  /** Each of these holds 20 strings of 1 MB, in another kind of place. */
+  @Test
+  void stringsThatAreHeldCountWhereverTheyAre() {
+    """
+    local t = {} for i = 1, 20 do t[i] = s .. i end
+    local t = {} for i = 1, 20 do t[s .. i] = true end
+    local t = {} for i = 1, 20 do local own = s .. i t[i] = function() return own end end
+    local t = {} for i = 1, 20 do t[i] = (s .. i):gmatch('y') end
+    local function f(n) local own = s .. n if n > 0 then f(n - 1) end end f(20)
+    local function f(n) return n > 0 and select(2, s .. n, (f(n - 1))) end f(20)
+    local function f(n, ...) if n > 0 then return f(n - 1, s .. n, ...) end end f(20)
+    local function f(n) for _ in type, s .. n do pad() if n > 0 then f(n - 1) end break end end f(20)
+    """
+        .lines()
+        .forEach(
+            source ->
+                assertExceeds(
+                    "local s = ('x'):rep(1e6) local function pad() local _ = s .. s end " + source,
+                    "allocated more than"));
+  }
+
+  @Test
   void recursionEndsBeforeTheStackDoes() throws Exception {
     assertThat(
             Examples.run(

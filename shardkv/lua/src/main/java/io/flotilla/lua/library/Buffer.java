@@ -18,13 +18,13 @@ final class Buffer {
 
   void add(char c) {
     meter.step(1);
-    meter.allocate(1);
+    meter.allocateText(1);
     text.append(c);
   }
 
   void add(String piece) {
     meter.step(1);
-    meter.allocate(piece.length());
+    meter.allocateText(piece.length());
     text.append(piece);
   }
 

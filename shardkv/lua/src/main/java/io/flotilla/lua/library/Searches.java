@@ -5,6 +5,7 @@ import static io.flotilla.lua.runtime.Nil.NIL;
 import io.flotilla.lua.runtime.Arguments;
 import io.flotilla.lua.runtime.Ascii;
 import io.flotilla.lua.runtime.Builtin;
+import io.flotilla.lua.runtime.Holder;
 import io.flotilla.lua.runtime.LuaTable;
 import io.flotilla.lua.runtime.Meter;
 import io.flotilla.lua.runtime.Nil;
@@ -69,8 +70,11 @@ final class Searches {
 
   static Object matchAll(Arguments args) {
     args.meter().allocate(ITERATOR_BYTES);
-    PatternMatcher matcher =
-        new PatternMatcher(args.run(), args.string(1), args.string(2), 0, false);
+    String subject = args.string(1);
+    String pattern = args.string(2);
+    long heldBytes = Meter.textBytes(subject, pattern);
+    args.run().<Holder>keep(() -> heldBytes);
+    PatternMatcher matcher = new PatternMatcher(args.run(), subject, pattern, 0, false);
     return new Builtin(
         args.run().nextId(), unused -> matcher.findNext() ? matcher.captures(1) : Values.NONE);
   }

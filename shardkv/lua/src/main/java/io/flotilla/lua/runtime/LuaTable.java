@@ -13,12 +13,13 @@ import java.util.stream.Stream;
  * rule, and it decides the length of a list with holes. The other keys are in a chained hash table,
  * in the order of their insertion. A script can make these collide, so every probe costs a step.
  */
-public final class LuaTable {
+public final class LuaTable implements Holder {
   private static final int HEADER_BYTES = 80;
   private static final int ENTRY_BYTES = 2 * Meter.VALUE_BYTES + 2 * Integer.BYTES;
   private static final int GOLDEN_RATIO = 0x9E3779B9;
   private static final int[] NO_LINKS = {};
   private static final int ABSENT = -1;
+  private static final int VALUES_PER_STEP = 8;
 
   private final Meter meter;
   private final int id;
@@ -69,6 +70,12 @@ public final class LuaTable {
       throw run.fault("Attempt to modify a readonly table");
     }
     return this;
+  }
+
+  @Override
+  public long textBytes() {
+    charge(1 + (array.length + 2L * keys.length) / VALUES_PER_STEP);
+    return Meter.textBytes(array) + Meter.textBytes(keys) + Meter.textBytes(values);
   }
 
   int id() {

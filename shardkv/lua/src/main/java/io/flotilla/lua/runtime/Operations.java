@@ -74,7 +74,7 @@ public final class Operations {
     if (Values.isText(left) && Values.isText(right)) {
       String head = Values.toText(run.meter(), left);
       String tail = Values.toText(run.meter(), right);
-      run.meter().allocateString((long) head.length() + tail.length());
+      run.meter().allocateCopy((long) head.length() + tail.length());
       return head.concat(tail);
     }
     Object handler = eitherHandler(run, left, right, "__concat");

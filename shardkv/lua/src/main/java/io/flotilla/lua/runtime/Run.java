@@ -2,8 +2,10 @@ package io.flotilla.lua.runtime;
 
 import static io.flotilla.lua.runtime.Nil.NIL;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -16,6 +18,7 @@ public final class Run {
   private final Meter meter;
   private final Object host;
   private final Map<String, Object> definitions = new LinkedHashMap<>();
+  private final List<Holder> holders = new ArrayList<>();
   private final Rand48 random = new Rand48();
   private String scriptName = "";
   private int lastId;
@@ -63,7 +66,27 @@ public final class Run {
   }
 
   public LuaTable newTable() {
-    return new LuaTable(meter, nextId());
+    return keep(new LuaTable(meter, nextId()));
+  }
+
+  /** Makes all later collections count the strings of {@code holder}. */
+  public <T extends Holder> T keep(T holder) {
+    holders.add(holder);
+    return holder;
+  }
+
+  /**
+   * Gives back the memory of the strings that the script can no longer reach.
+   *
+   * @param stackBytes at least the memory of the strings that only the stack holds
+   */
+  public void collect(long stackBytes) {
+    meter.step(holders.size());
+    long reachable = stackBytes;
+    for (Holder holder : holders) {
+      reachable += holder.textBytes();
+    }
+    meter.keepText(reachable);
   }
 
   /** Returns the metatable of any value, or nil. */

@@ -35,8 +35,11 @@ public record Call(Expression target, Optional<Origin> method, List<Expression> 
     if (method.isPresent()) {
       values = Values.prepend(self, values);
     }
-    return isTail && callee instanceof Closure closure
-        ? closure.prepare(frame.run, values)
-        : frame.run.at(line).call(callee, method.isEmpty() ? target : method.get(), values);
+    if (isTail && callee instanceof Closure closure) {
+      Closure.Pending next = closure.prepare(frame.run, values);
+      next.frame().succeed(frame);
+      return next;
+    }
+    return frame.run.at(line).call(callee, method.isEmpty() ? target : method.get(), values);
   }
 }

@@ -1,13 +1,15 @@
 package io.flotilla.lua.tree;
 
+import io.flotilla.lua.runtime.Holder;
 import io.flotilla.lua.runtime.LuaFunction;
+import io.flotilla.lua.runtime.Meter;
 import io.flotilla.lua.runtime.Origin;
 import io.flotilla.lua.runtime.Run;
 import io.flotilla.lua.runtime.Values;
 import java.util.List;
 
 /** A function of a script, with the variables that it has captured. */
-final class Closure extends LuaFunction {
+final class Closure extends LuaFunction implements Holder {
   /** This covers the frames between an operator or a call and the body. */
   private static final int CALL_LEVELS = 6;
 
@@ -30,6 +32,15 @@ final class Closure extends LuaFunction {
       frame.run.meter().ascend(CALL_LEVELS + prototype.height());
       return outcome;
     }
+  }
+
+  @Override
+  public long textBytes() {
+    long bytes = 0;
+    for (Cell cell : upvalues) {
+      bytes += Meter.textBytes(cell.value);
+    }
+    return bytes;
   }
 
   Pending prepare(Run run, Object[] arguments) {

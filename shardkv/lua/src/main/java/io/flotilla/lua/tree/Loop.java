@@ -2,6 +2,7 @@ package io.flotilla.lua.tree;
 
 import static io.flotilla.lua.runtime.Nil.NIL;
 
+import io.flotilla.lua.runtime.Meter;
 import io.flotilla.lua.runtime.Origin;
 import io.flotilla.lua.runtime.Run;
 import io.flotilla.lua.runtime.Values;
@@ -11,6 +12,14 @@ import java.util.List;
 public sealed interface Loop extends Statement {
   private static Object after(Object outcome) {
     return outcome == Flow.BREAK ? Flow.NEXT : outcome;
+  }
+
+  /** Executes the body of a loop that holds so much memory in strings. */
+  private static Object holding(long bytes, Statement body, Frame frame) {
+    frame.loopBytes += bytes;
+    Object outcome = body.execute(frame);
+    frame.loopBytes -= bytes;
+    return outcome;
   }
 
   /** The statement {@code while}. */
@@ -53,11 +62,12 @@ public sealed interface Loop extends Statement {
       double last = number(frame.run, range[1], "limit");
       double stride = number(frame.run, range[2], "step");
       Object outcome = Flow.NEXT;
+      long heldBytes = Meter.textBytes(range);
       // Lua starts one stride early, which shows in the rounding.
       double counter = first - stride + stride;
       while (outcome == Flow.NEXT && (stride > 0 ? counter <= last : counter >= last)) {
         variable.declare(frame, counter);
-        outcome = body.execute(frame);
+        outcome = holding(heldBytes, body, frame);
         counter += stride;
       }
       return after(outcome);
@@ -88,8 +98,11 @@ public sealed interface Loop extends Statement {
         if (control == NIL) {
           break;
         }
-        Variable.declareAll(variables, frame, Values.all(results));
-        outcome = body.execute(frame);
+        Object[] values = Values.all(results);
+        Variable.declareAll(variables, frame, values);
+        long heldBytes =
+            Meter.textBytes(iterator) + Meter.textBytes(arguments) + Meter.textBytes(values);
+        outcome = holding(heldBytes, body, frame);
       }
       return after(outcome);
     }

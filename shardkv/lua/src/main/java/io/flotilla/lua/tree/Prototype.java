@@ -32,6 +32,6 @@ public record Prototype(
               ? local.variable().cell(frame)
               : frame.upvalues[((Place.Upvalue) captures.get(i)).index()];
     }
-    return new Closure(frame.run.nextId(), this, cells);
+    return frame.run.keep(new Closure(frame.run.nextId(), this, cells));
   }
 }

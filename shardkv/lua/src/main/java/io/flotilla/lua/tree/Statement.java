@@ -26,6 +26,7 @@ public interface Statement {
       frame.run.meter().step(steps);
       Object outcome = Flow.NEXT;
       for (int i = 0; outcome == Flow.NEXT && i < statements.size(); i++) {
+        frame.collectIfDue();
         outcome = statements.get(i).execute(frame);
       }
       return outcome;

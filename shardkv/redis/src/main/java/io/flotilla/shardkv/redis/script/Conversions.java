@@ -146,7 +146,7 @@ final class Conversions {
   }
 
   private String text(ByteString bytes) {
-    charge(bytes.size());
+    run.meter().allocateText(ITEM_BYTES + (long) bytes.size());
     return bytes.toString(StandardCharsets.ISO_8859_1);
   }
 
