@@ -1,5 +1,6 @@
 package io.flotilla.lua;
 
+import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LimitExceeded;
 import io.flotilla.lua.runtime.LuaError;
 import io.flotilla.lua.runtime.Run;
@@ -45,6 +46,7 @@ public final class Script {
    *
    * @throws LuaError if the script raises an error and does not catch it
    * @throws LimitExceeded if the script needs more than the run allows
+   * @throws LeftOut if the script uses a library that only Redis has
    */
   public Object run(Run run) {
     return run.execute(name, main.asScript());

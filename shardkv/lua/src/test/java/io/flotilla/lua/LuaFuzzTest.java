@@ -2,6 +2,7 @@ package io.flotilla.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LimitExceeded;
 import io.flotilla.lua.runtime.Limits;
 import io.flotilla.lua.runtime.LuaError;
@@ -80,7 +81,7 @@ class LuaFuzzTest {
     try {
       Script.compile("s", source).run(Examples.SANDBOX.start(LIMITS, "no host"));
       return true;
-    } catch (LuaError | LimitExceeded expected) {
+    } catch (LuaError | LimitExceeded | LeftOut expected) {
       return false;
     } catch (RuntimeException crash) {
       throw new AssertionError(source, crash);

@@ -4,6 +4,7 @@ import static io.flotilla.lua.runtime.Nil.NIL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LuaError;
 import io.flotilla.lua.runtime.LuaTable;
 import java.util.LinkedHashMap;
@@ -30,8 +31,9 @@ class LuaLanguageTest {
   @ValueSource(
       strings = {"cmsgpack.pack(1)", "coroutine.wrap(type)", "loadstring('')", "string.dump(type)"})
   void whatIsLeftOutSaysSo(String source) {
-    assertThatThrownBy(() -> Examples.run(source))
-        .hasMessageMatching("user_script:1: '\\w+' is not supported by this server");
+    assertThatThrownBy(() -> Examples.run("pcall(function() " + source + " end)"))
+        .isInstanceOf(LeftOut.class)
+        .hasMessageMatching("'\\w+' is not supported by this server");
   }
 
   @Test

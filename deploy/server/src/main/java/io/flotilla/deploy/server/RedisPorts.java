@@ -51,7 +51,8 @@ final class RedisPorts implements AutoCloseable {
                   config.advertised(),
                   new DataCommands.Options(
                       config.isOrdered(), config.mayFlushAll(), new ScriptLanes(loops)),
-                  Resources.version()));
+                  Resources.version(),
+                  LOG::warn));
     }
     return role;
   }

@@ -2,7 +2,7 @@ package io.flotilla.lua.library;
 
 import static io.flotilla.lua.runtime.Nil.NIL;
 
-import io.flotilla.lua.runtime.LuaError;
+import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LuaTable;
 import io.flotilla.lua.runtime.Nil;
 import io.flotilla.lua.runtime.Run;
@@ -33,6 +33,8 @@ public final class Globals {
   private static LuaTable json() {
     LuaTable json = LuaTable.library();
     json.set("null", Nil.JSON_NULL);
+    json.set("_NAME", "cjson");
+    json.set("_VERSION", "2.1.0");
     json.define("encode", JsonWriter::encode);
     json.define("decode", JsonReader::decode);
     // In Redis, these settings outlive the script that changes them.
@@ -47,23 +49,20 @@ public final class Globals {
     if (value != NIL) {
       return value;
     }
-    throw LEFT_OUT.contains(name)
-        ? unsupported(run, name)
-        : run.error("Script attempted to access nonexistent global variable '" + name + "'");
+    if (LEFT_OUT.contains(name)) {
+      throw new LeftOut(name);
+    }
+    throw run.error("Script attempted to access nonexistent global variable '" + name + "'");
   }
 
-  /** Defines functions that fail with an error that says that they are not supported. */
+  /** Defines functions that end the run as {@link LeftOut}. */
   public static void leaveOut(LuaTable library, String... names) {
     for (String name : names) {
       library.define(
           name,
           args -> {
-            throw unsupported(args.run(), name);
+            throw new LeftOut(name);
           });
     }
-  }
-
-  private static LuaError unsupported(Run run, String name) {
-    return run.error("'" + name + "' is not supported by this server");
   }
 }

@@ -21,7 +21,12 @@ final class TableLibrary {
     library.define("remove", TableLibrary::remove);
     library.define("concat", TableLibrary::concat);
     library.define("sort", TableLibrary::sort);
-    Globals.leaveOut(library, "foreach", "foreachi", "setn");
+    Globals.leaveOut(library, "foreach", "foreachi");
+    library.define(
+        "setn",
+        args -> {
+          throw args.run().error("'setn' is obsolete");
+        });
     return library;
   }
 

@@ -399,7 +399,8 @@ public final class ClusterNode {
             Optional.of(HostPort.parse(cluster)),
             new DataCommands.Options(
                 ordersPipelines, /* mayFlushAll= */ true, new ScriptLanes(this::openScriptLane)),
-            "simulated");
+            "simulated",
+            warning -> {});
     SimNetwork ports = simulation.network();
     RandomGenerator random = process.random("redis");
     SimByteStream.listen(ports.server(process, single), seams.loop(), random, role::acceptSingle);

@@ -97,7 +97,7 @@ public final class RedisScene {
     ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
 
     Command command =
-        DataCommands.table().stream()
+        Stream.concat(DataCommands.table().stream(), Stream.of(DataCommands.INFO_KEYSPACE))
             .filter(each -> each.name().equals(request.keyword(0)))
             .findFirst()
             .orElseThrow();
@@ -118,6 +118,7 @@ public final class RedisScene {
               scene.cluster()::trueMillis,
               random,
               new HotKeys(loop),
+              missing -> {},
               new DataCommands.Options(
                   true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)))
           .open(Optional.empty(), memory)

@@ -3,9 +3,12 @@ package io.flotilla.shardkv.redis.data;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.v1.KeyValue;
+import java.util.OptionalLong;
 
 /** Counts the keys of each database for INFO. Database 0 includes the others. Pure. */
 final class Census {
+  private static final String TITLE = "# Keyspace\r\n";
+
   private final long nowMillis;
   private final long[] keys = new long[Databases.COUNT];
   private final long[] expiring = new long[Databases.COUNT];
@@ -13,6 +16,17 @@ final class Census {
 
   Census(long nowMillis) {
     this.nowMillis = nowMillis;
+  }
+
+  /** The section without a scan, which has at most the number of all keys. */
+  static Reply unknown(OptionalLong keys) {
+    StringBuilder text = new StringBuilder(TITLE);
+    for (int database = 0; database < Databases.COUNT; database++) {
+      text.append("db" + database + ":keys=");
+      text.append(database == 0 && keys.isPresent() ? Long.toString(keys.getAsLong()) : "nan");
+      text.append(",expires=nan,avg_ttl=nan\r\n");
+    }
+    return new Reply.Verbatim(text.toString());
   }
 
   void add(KeyValue row) {
@@ -26,7 +40,7 @@ final class Census {
   }
 
   Reply reply() {
-    StringBuilder text = new StringBuilder("# Keyspace\r\n");
+    StringBuilder text = new StringBuilder(TITLE);
     for (int database = 0; database < Databases.COUNT; database++) {
       if (keys[database] > 0) {
         long average = (long) (leftMillis[database] / Math.max(1, expiring[database]));

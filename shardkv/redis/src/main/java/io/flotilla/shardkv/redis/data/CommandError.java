@@ -7,21 +7,28 @@ final class CommandError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient Reply reply;
+  private final boolean isOfPort;
 
   /**
    * @param message without the code {@code ERR}
    */
   CommandError(String message) {
-    this(message, Reply.error(message));
+    this(message, Reply.error(message), false);
   }
 
   CommandError(Reply reply) {
-    this("", reply);
+    this("", reply, false);
   }
 
-  private CommandError(String message, Reply reply) {
+  private CommandError(String message, Reply reply, boolean isOfPort) {
     super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     this.reply = reply;
+    this.isOfPort = isOfPort;
+  }
+
+  /** A refusal of something that Redis would do, so that no script is written to expect it. */
+  static CommandError ofPort(String message) {
+    return new CommandError(message, Reply.error(message), true);
   }
 
   static CommandError syntax() {
@@ -30,6 +37,10 @@ final class CommandError extends RuntimeException {
 
   static CommandError arity(String command) {
     return new CommandError("wrong number of arguments for '" + command + "' command");
+  }
+
+  boolean isOfPort() {
+    return isOfPort;
   }
 
   Reply reply() {

@@ -19,10 +19,10 @@ import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,32 +39,6 @@ import java.util.stream.Stream;
  * the loop.
  */
 final class Commit {
-  /** Learns what is left to do, after the other jobs have their replies. */
-  interface Listener {
-    /**
-     * The commit is over.
-     *
-     * @param rest the last jobs, which have not been executed
-     * @param areRefused whether they were refused together, so that fewer must try
-     */
-    void ended(List<Job> rest, boolean areRefused);
-
-    /**
-     * The commit is over, and its first job goes on alone because its script is slow or it waits
-     * for room.
-     *
-     * @return what to run when that job has its reply, with the deadline that it had in the end
-     */
-    default LongConsumer setAside(Job slow, List<Job> rest) {
-      return deadlineNanos -> ended(rest, false);
-    }
-
-    /** Takes the jobs that have arrived for the only key of a commit of {@code count} jobs. */
-    default List<Job> takeLater(int count) {
-      return List.of();
-    }
-  }
-
   /**
    * A full disk, a standby, an old feature level and the limits of a transaction refuse only some
    * commands. None of these codes leaves an outcome open.
@@ -74,7 +48,7 @@ final class Commit {
 
   private final Store store;
   private final List<Job> jobs;
-  private final Listener listener;
+  private final CommitListener listener;
   private final HeldValues held;
   private final Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Optional<ScriptRuns> scripts;
@@ -86,15 +60,26 @@ final class Commit {
   private long readNanos;
   private long readMillis;
 
+  /** When the last clock was read. */
+  private long clockNanos;
+
+  /**
+   * The lane of the last run, in which the scripts go on when they have the rows that it lacked.
+   */
+  private Lane lastLane = Lane.INLINE;
+
   /** Whether no other connection waits for this commit, so that it may use the slow lane. */
   private boolean isAside;
 
   private boolean hasExceededSlowLane;
 
+  /** The commands that the scripts of the last draft have called in vain. */
+  private List<String> missing = List.of();
+
   /**
    * @param jobs those of one key, or those of one connection. A job with absent keys is alone.
    */
-  Commit(Store store, List<Job> jobs, Listener listener) {
+  Commit(Store store, List<Job> jobs, CommitListener listener) {
     this.store = store;
     this.jobs = jobs;
     this.keys = Job.keysOf(jobs);
@@ -150,16 +135,18 @@ final class Commit {
 
   /** Writes that depend on no row, such as those of SET and MSET, save the read. */
   private void runUnread() {
-    run(Collections.emptyMap());
+    run(new TreeMap<>(KeyOrder.UNSIGNED));
   }
 
   private void read() {
     readNanos = store.loop().nanoTime();
     readMillis = store.epochMillis().getAsLong();
+    clockNanos = readNanos;
+    lastLane = Lane.INLINE;
     read(keys, new TreeMap<>(KeyOrder.UNSIGNED));
   }
 
-  private void read(List<ByteString> lacking, Map<ByteString, GetResponse> stored) {
+  private void read(List<ByteString> lacking, NavigableMap<ByteString, GetResponse> stored) {
     boolean needsValues = jobs.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
     Store inTime = inTime();
     List<CompletableFuture<Outcome>> gets = new ArrayList<>(lacking.size());
@@ -186,16 +173,16 @@ final class Commit {
     return jobs.size() > 1 && keys.size() > 1;
   }
 
-  private void run(Map<ByteString, GetResponse> stored) {
+  private void run(NavigableMap<ByteString, GetResponse> stored) {
     if (scripts.isPresent()) {
-      runScripts(stored, Lane.INLINE);
+      runScripts(stored, lastLane);
     } else {
       follow(
           Draft.of(jobs, () -> new Rows(stored, times, store.epochMillis().getAsLong())), stored);
     }
   }
 
-  private void runScripts(Map<ByteString, GetResponse> stored, Lane lane) {
+  private void runScripts(NavigableMap<ByteString, GetResponse> stored, Lane lane) {
     scripts
         .orElseThrow()
         .draft(
@@ -204,8 +191,9 @@ final class Commit {
             draft -> followScripts(draft, stored, lane));
   }
 
-  private void followScripts(Draft draft, Map<ByteString, GetResponse> stored, Lane lane) {
+  private void followScripts(Draft draft, NavigableMap<ByteString, GetResponse> stored, Lane lane) {
     Trial trial = draft.trial();
+    lastLane = lane;
     if (!trial.uses().isEmpty()) {
       keys =
           Stream.concat(jobs.get(0).keys().stream(), trial.uses().stream().map(Trial.Use::key))
@@ -217,7 +205,9 @@ final class Commit {
     } else if (jobs.size() == 1 && keys.size() > store.keysMax()) {
       answer(List.of(Multi.tooManyKeys(store.keysMax())));
     } else if (draft.rows().lacksRows()) {
-      read(keys.stream().filter(key -> !stored.containsKey(key)).toList(), stored);
+      Stream<ByteString> wanted =
+          Stream.concat(keys.stream(), scripts.orElseThrow().takeGuesses(trial));
+      read(wanted.filter(key -> !stored.containsKey(key)).distinct().toList(), stored);
     } else if (trial.isExceeded() && lane == Lane.INLINE) {
       runScripts(stored, Lane.QUICK);
     } else if (trial.isExceeded() && lane == Lane.QUICK) {
@@ -228,7 +218,7 @@ final class Commit {
     }
   }
 
-  private void slowDown(Map<ByteString, GetResponse> stored) {
+  private void slowDown(NavigableMap<ByteString, GetResponse> stored) {
     if (isAside) {
       if (hasExceededSlowLane) {
         // Other writers must not wait for a loop that is probably endless.
@@ -275,7 +265,7 @@ final class Commit {
     return new FlotillaException(Code.BUSY, CallerMemory.FULL.message());
   }
 
-  private void follow(Draft draft, Map<ByteString, GetResponse> stored) {
+  private void follow(Draft draft, NavigableMap<ByteString, GetResponse> stored) {
     if (draft.rows().lacksRows()) {
       read();
     } else if (!draft.rows().lackingTime().isEmpty()) {
@@ -287,6 +277,22 @@ final class Commit {
       handBack();
     } else if (!held.add(Math.max(0, draft.madeBytes(jobs) - held.bytes()))) {
       fail(draft.replies().size(), noRoom());
+    } else {
+      finishInTime(draft, stored);
+    }
+  }
+
+  /**
+   * The next script on these keys, at whichever node, must not see a time that one here has seen.
+   */
+  private void finishInTime(Draft draft, NavigableMap<ByteString, GetResponse> stored) {
+    draft.rows().trial().ifPresent(trial -> missing = List.copyOf(trial.missing()));
+    long earlyNanos =
+        clockNanos
+            + draft.rows().trial().map(Trial::tickedNanos).orElse(0L)
+            - store.loop().nanoTime();
+    if (scripts.isPresent() && earlyNanos > 0) {
+      store.loop().schedule(earlyNanos, () -> finish(draft, stored));
     } else {
       finish(draft, stored);
     }
@@ -300,12 +306,13 @@ final class Commit {
           for (int i = 0; i < lacking.size(); i++) {
             times.put(lacking.get(i), found.get(i));
           }
+          clockNanos = store.loop().nanoTime();
           then.run();
         },
         failure -> fail(jobs.size(), failure));
   }
 
-  private void finish(Draft draft, Map<ByteString, GetResponse> stored) {
+  private void finish(Draft draft, NavigableMap<ByteString, GetResponse> stored) {
     List<Compare> compares = draft.rows().compares();
     List<Write> writes = draft.rows().writes(store.level().getAsInt());
     if (isPipeline() && writes.isEmpty() && compares.size() > 1) {
@@ -429,6 +436,7 @@ final class Commit {
 
   private void answer(List<Reply> replies) {
     release();
+    missing.forEach(store.onMissing());
     if (store.hotKeys().isOn() && replies.size() > 1) {
       reportShared(jobs.subList(0, replies.size()));
     }

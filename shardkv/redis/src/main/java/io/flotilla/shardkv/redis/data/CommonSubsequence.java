@@ -43,7 +43,8 @@ final class CommonSubsequence {
     ByteString right = rows.valueOrEmpty(request.word(2));
     long cells = (long) left.size() * right.size();
     if (cells > CELLS_MAX) {
-      throw new CommandError("LCS takes two values whose lengths multiply to at most " + CELLS_MAX);
+      throw CommandError.ofPort(
+          "LCS takes two values whose lengths multiply to at most " + CELLS_MAX);
     }
     rows.charge(CELL_WORK * (cells + left.size() + right.size()));
     ByteString common = ByteString.EMPTY;

@@ -12,13 +12,14 @@ import io.flotilla.shardkv.top.HotKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** The data commands of one node, which all its connections share. Owned by the loop. */
 public final class DataCommands {
-  /** INFO with only that section, which reads all keys. */
+  /** The section {@code keyspace} of INFO, which reads keys. */
   public static final Command INFO_KEYSPACE = Command.keyless("info", 2, Command.Kind.READ);
 
   /**
@@ -38,6 +39,7 @@ public final class DataCommands {
    * @param client runs on {@code loop}, and has the rights of the node
    * @param timeout for a command on keys, without the time in which those before it succeed
    * @param shardCount 0 while the node has no map
+   * @param onMissing learns the name of a command that a script has called in vain
    */
   public DataCommands(
       EventLoop loop,
@@ -48,6 +50,7 @@ public final class DataCommands {
       LongSupplier epochMillis,
       RandomGenerator random,
       HotKeys hotKeys,
+      Consumer<String> onMissing,
       Options options) {
     this.store =
         new Store(
@@ -59,7 +62,8 @@ public final class DataCommands {
             epochMillis,
             random,
             options.lanes(),
-            hotKeys);
+            hotKeys,
+            onMissing);
     this.queues = new KeyQueues(store);
     this.options = options;
   }

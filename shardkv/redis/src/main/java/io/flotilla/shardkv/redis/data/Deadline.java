@@ -45,7 +45,7 @@ record Deadline(Expiry expiry, OptionalLong at, OptionalLong left) {
       }
       long millis = number * unitMillis;
       if (isRelative && millis > ExpiryLimits.TTL_MILLIS_MAX) {
-        throw new CommandError(invalid(command).getMessage() + ": a TTL is at most 10 years");
+        throw CommandError.ofPort(invalid(command).getMessage() + ": a TTL is at most 10 years");
       }
       // Programs give the greatest number for "never", and the store's last time serves as well.
       return isRelative

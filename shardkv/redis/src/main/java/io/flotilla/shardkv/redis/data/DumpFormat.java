@@ -52,7 +52,7 @@ final class DumpFormat {
         || crc(in.array(), summed) != Long.reverseBytes(in.getLong(summed))) {
       throw new CommandError("DUMP payload version or checksum are wrong");
     } else if (in.get() != STRING_TYPE) {
-      throw new CommandError("the payload is not a string, and Flotilla stores only strings");
+      throw CommandError.ofPort("the payload is not a string, and Flotilla stores only strings");
     }
     try {
       ByteString value = string(in.limit(in.limit() - FOOTER_BYTES), charge);

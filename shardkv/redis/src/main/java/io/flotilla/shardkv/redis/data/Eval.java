@@ -5,9 +5,11 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LimitExceeded;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.RedisCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Execution;
@@ -22,7 +24,11 @@ import java.util.TreeSet;
  * has already replaced the name in an EVALSHA with the source. Pure.
  *
  * <p>An error of the script is a reply, and leaves its writes as in Redis. A {@link CommandError}
- * from this class cannot be caught by the script, and undoes them.
+ * from this class cannot be caught by the script, and undoes them. So ends a script wherever Redis
+ * would have gone on.
+ *
+ * <p>A script that needs a row which was not read goes on with a stand-in. That run only shows
+ * which rows to read for the next, so that a loop over many keys needs few runs.
  */
 final class Eval {
   private static final int FIRST_KEY = 3;
@@ -30,7 +36,7 @@ final class Eval {
   private static final int COMMAND_STEPS = 50;
   private static final int SOURCE_BYTES_PER_STEP = 8;
 
-  /** With this, the steps run out before {@link Rows#charge} gives an error that pcall catches. */
+  /** With this, the steps run out before the limit of {@link Rows#charge}. */
   private static final int WORK_PER_STEP = 3;
 
   private static final List<Command> WITHOUT_DATA =
@@ -39,6 +45,11 @@ final class Eval {
           Command.keyless("ping", -1, Command.Kind.CONNECTION),
           Command.keyless("echo", 2, Command.Kind.CONNECTION),
           Command.keyless("select", 2, Command.Kind.CONNECTION));
+
+  private static final Reply WRONG_ARITY =
+      Reply.error("Wrong number of args calling Redis command from script");
+  private static final Reply ONLY_READS =
+      Reply.error("Write commands are not allowed from read-only scripts.");
 
   private final Request request;
   private final Rows rows;
@@ -49,6 +60,9 @@ final class Eval {
   private final Execution execution;
   private boolean isReadOnly;
   private int database;
+
+  /** The microseconds that this script adds to the clock, once it has asked for the time. */
+  private int tick = -1;
 
   private Eval(Request request, Rows rows, boolean isReadOnly) {
     this.request = request;
@@ -89,6 +103,8 @@ final class Eval {
       return reply;
     } catch (LimitExceeded limit) {
       throw exceeded(String.valueOf(limit.getMessage()));
+    } catch (LeftOut library) {
+      throw withoutEffect(String.valueOf(library.getMessage()));
     } catch (CommandError ended) {
       throw ended;
     } catch (RuntimeException | StackOverflowError defect) {
@@ -102,6 +118,10 @@ final class Eval {
   private CommandError exceeded(String limit) {
     trial.exceed();
     return new CommandError(limit + "; it has had no effect");
+  }
+
+  private static CommandError withoutEffect(String cause) {
+    return new CommandError(cause + "; the script has had no effect");
   }
 
   private Reply run() {
@@ -127,23 +147,36 @@ final class Eval {
     String name = call.keyword(0);
     Optional<Rule> rule = CommandTable.ruleOf(name).filter(found -> !found.hasScript());
     Optional<Command> command = rule.map(Rule::command).or(() -> find(name, WITHOUT_DATA));
-    if (command.isEmpty()) {
-      return Reply.error(
-          find(name, CommandTable.commands()).isPresent()
-              ? "This Redis command is not allowed from script"
-              : "Unknown Redis command called from script: Flotilla's scripts have no '"
-                  + CommandTable.quote(call.word(0))
-                  + "'");
+    if (command.isEmpty() || RedisCommands.isMissingSubcommand(RedisCommands.nameOf(call))) {
+      return missing(call);
     } else if (!command.get().fits(call)) {
-      return Reply.error("Wrong number of args calling Redis command from script");
+      return WRONG_ARITY;
     }
     // SAFETY redis-read-only-scripts-only-read: the caller may have only the right to read
     if (isReadOnly && command.get().kind() == Command.Kind.WRITE) {
-      return Reply.error("Write commands are not allowed from read-only scripts.");
+      return ONLY_READS;
     }
     return rule.isPresent()
         ? apply(rule.get(), Databases.place(command.get(), call, database))
         : withoutData(name, call);
+  }
+
+  /** Gives the error of Redis for a command that scripts lack here, or else ends the script. */
+  private Reply missing(Request call) {
+    String name = RedisCommands.nameOf(call);
+    Optional<RedisCommands.Entry> inRedis = RedisCommands.find(name);
+    if (inRedis.isEmpty()) {
+      trial.miss(name);
+      return Reply.error("Unknown Redis command called from script");
+    } else if (!inRedis.get().fits(call)) {
+      return WRONG_ARITY;
+    } else if (inRedis.get().use() == RedisCommands.Use.NO_SCRIPT) {
+      return Reply.error("This Redis command is not allowed from script");
+    } else if (inRedis.get().use() == RedisCommands.Use.WRITING_SCRIPT && isReadOnly) {
+      return ONLY_READS;
+    }
+    trial.miss(name);
+    throw withoutEffect("Flotilla's scripts have no '" + name + "'");
   }
 
   private static Optional<Command> find(String name, List<Command> commands) {
@@ -153,7 +186,10 @@ final class Eval {
   private Reply apply(Rule rule, Request call) {
     for (ByteString key : rule.command().keys(call)) {
       if (!Keys.isValid(key)) {
-        return Keys.INVALID;
+        throw new CommandError(Keys.INVALID);
+      } else if (rows.lacksRows()) {
+        // A false answer can lead the script to keys that it would never use.
+        trial.guess(new Trial.Use(key, rule.command().role()), rows.isStored(key));
       } else if (!declared.contains(key)) {
         reach(key, rule.command().role());
       } else if (rule.needs() == Rule.Needs.VERSION && rows.isWritten(key)) {
@@ -161,17 +197,20 @@ final class Eval {
       }
     }
     long workBefore = rows.work();
-    Reply reply = rule.apply(call, rows);
-    if (rows.lacksRows()) {
-      // A false answer could lead the script to keys that it would never use.
-      throw new CommandError("the script needs a row that was not read");
-    }
-    if (reply.equals(Rows.TOO_LONG)) {
-      // Redis has no such limit, so no script is written to end halfway at it.
-      throw new CommandError(reply);
-    }
+    Reply reply = execute(rule, call);
     execution.charge((rows.work() - workBefore) / WORK_PER_STEP);
     return reply;
+  }
+
+  private Reply execute(Rule rule, Request call) {
+    try {
+      return rule.function().apply(call, rows);
+    } catch (CommandError error) {
+      if (error.isOfPort()) {
+        throw error;
+      }
+      return error.reply();
+    }
   }
 
   private void reach(ByteString key, Access.Role role) {
@@ -184,12 +223,19 @@ final class Eval {
 
   private Reply withoutData(String name, Request call) {
     return switch (name) {
-      // The clock of a shard is the same through every node, and is the one that ends its keys.
-      case "time" ->
-          Reply.time(keys.isEmpty() ? rows.nodeMillis() : rows.time(keys.get(0)).getAsLong());
+      case "time" -> time();
       case "select" -> select(DecimalValue.parse(call.word(1)).orElse(-1));
       default -> Reply.pong(call);
     };
+  }
+
+  /** The clock of a shard is the same through every node, and is the one that ends its keys. */
+  private Reply time() {
+    if (tick < 0) {
+      tick = trial.nextTick();
+    }
+    long millis = keys.isEmpty() ? rows.nodeMillis() : rows.time(keys.get(0)).getAsLong();
+    return Reply.time(millis * 1_000 + tick);
   }
 
   private Reply select(long index) {

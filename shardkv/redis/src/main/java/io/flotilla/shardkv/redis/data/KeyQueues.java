@@ -39,7 +39,7 @@ final class KeyQueues {
     }
   }
 
-  private final class KeyQueue implements Commit.Listener {
+  private final class KeyQueue implements CommitListener {
     private final ByteString key;
     private final ArrayDeque<Job> waiting = new ArrayDeque<>(1);
 

@@ -116,7 +116,7 @@ final class Keys {
   private static void requireOwn(long database, Request request) {
     if (database != request.database()) {
       throw Databases.exists(database)
-          ? new CommandError("COPY stays within one database; use DUMP and RESTORE")
+          ? CommandError.ofPort("COPY stays within one database; use DUMP and RESTORE")
           : new CommandError(Databases.OUT_OF_RANGE);
     }
   }

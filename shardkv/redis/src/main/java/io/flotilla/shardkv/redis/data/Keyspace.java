@@ -3,7 +3,6 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
-import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
@@ -21,6 +20,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -61,7 +61,7 @@ final class Keyspace {
   }
 
   void execute(Command command, Request request, Access access, Consumer<Reply> done) {
-    if (shardCount() == 0) {
+    if (shardCount() == 0 && !isOfMonitor(command, request)) {
       done.accept(
           Failures.of(
               new FlotillaException(
@@ -82,13 +82,7 @@ final class Keyspace {
         }
         case "dbsize" -> ifAllowed(access, prefix, done, () -> dbsize(prefix, done));
         case "randomkey" -> ifAllowed(access, prefix, done, () -> randomkey(database, done));
-        // INFO needs only a login, so a caller who may not read all keys gets an empty section.
-        case "info" ->
-            ifAllowed(
-                access,
-                ByteString.EMPTY,
-                refused -> done.accept(new Census(0).reply()),
-                () -> info(done));
+        case "info" -> info(isOfMonitor(command, request), access, done);
         default -> flush(request, command.flushedPrefix(request), access, done);
       }
     } catch (CommandError error) {
@@ -135,34 +129,24 @@ final class Keyspace {
   }
 
   private void dbsize(ByteString prefix, Consumer<Reply> done) {
-    long[] keys = {0};
-    walk(
-            ScanRequest.newBuilder()
-                .setPrefix(prefix)
-                .setCountOnly(true)
-                .setLimit(KeyLimits.SCAN_ROWS_MAX),
-            done)
-        .start(
-            ownShards(),
-            ByteString.EMPTY,
-            (shard, page) -> {
-              keys[0] += page.getSkipped() + (long) page.getRowsCount();
-              return true;
-            },
-            () -> done.accept(Reply.of(keys[0])));
+    walk(ShardWalk.counting(prefix), done).count(ownShards(), keys -> done.accept(Reply.of(keys)));
   }
 
-  private void info(Consumer<Reply> done) {
-    Census census = new Census(store.epochMillis().getAsLong());
-    walk(ScanRequest.newBuilder().setLimit(PAGE_KEYS), done)
-        .start(
-            ownShards(),
-            ByteString.EMPTY,
-            (shard, page) -> {
-              page.getRowsList().forEach(census::add);
-              return true;
-            },
-            () -> done.accept(census.reply()));
+  private static boolean isOfMonitor(Command command, Request request) {
+    return command.name().equals("info")
+        && !(request.size() == 2 && request.keyword(1).equals("keyspace"));
+  }
+
+  /** INFO needs only a login, so a caller who may not read all keys gets no figures. */
+  private void info(boolean isOfMonitor, Access access, Consumer<Reply> done) {
+    KeyspaceInfo info = new KeyspaceInfo(store, ownShards(), done);
+    if (shardCount() == 0 || access.check(Access.Role.READ, ByteString.EMPTY).isPresent()) {
+      done.accept(isOfMonitor ? Census.unknown(OptionalLong.empty()) : new Census(0).reply());
+    } else if (isOfMonitor) {
+      info.monitor();
+    } else {
+      info.scan();
+    }
   }
 
   private void randomkey(int database, Consumer<Reply> done) {

@@ -13,24 +13,28 @@ import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The keys as a series of commands sees them: the rows that were read, under the writes of the
  * earlier commands. It notes which rows the commands depend on. Pure.
  */
 final class Rows {
-  static final Reply TOO_LONG =
-      Reply.error("string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");
 
   /** The work after which no further command joins a commit. A unit takes about a nanosecond. */
   private static final long SHARED_WORK_MAX = 2_000_000;
@@ -51,6 +55,7 @@ final class Rows {
   private final Map<ByteString, Long> versionsRead = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Optional<Entry>> written = new TreeMap<>(KeyOrder.UNSIGNED);
   private Optional<Trial> trial = Optional.empty();
+  private Function<ByteString, GetResponse> standIn = key -> GetResponse.getDefaultInstance();
   private boolean lacksRows;
   private long work;
 
@@ -67,12 +72,25 @@ final class Rows {
 
   /** The rows for jobs with scripts. */
   Rows(
-      Map<ByteString, GetResponse> stored,
+      NavigableMap<ByteString, GetResponse> stored,
       Map<ByteString, Long> times,
       long guessedMillis,
       Trial trial) {
     this(stored, times, guessedMillis);
     this.trial = Optional.of(trial);
+    this.standIn = key -> mostAlike(stored, key);
+  }
+
+  /** Keys with similar names have similar values, on which a script can usually go on. */
+  private static GetResponse mostAlike(
+      NavigableMap<ByteString, GetResponse> stored, ByteString key) {
+    return Stream.of(stored.lowerEntry(key), stored.higherEntry(key))
+        .filter(Objects::nonNull)
+        .max(
+            Comparator.comparingInt(
+                row -> Arrays.mismatch(row.getKey().toByteArray(), key.toByteArray())))
+        .map(Map.Entry::getValue)
+        .orElse(GetResponse.getDefaultInstance());
   }
 
   Optional<Trial> trial() {
@@ -86,7 +104,8 @@ final class Rows {
 
   static void checkLength(long valueBytes) {
     if (valueBytes > KeyLimits.VALUE_BYTES_MAX) {
-      throw new CommandError(TOO_LONG);
+      throw CommandError.ofPort(
+          "string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");
     }
   }
 
@@ -132,7 +151,7 @@ final class Rows {
     GetResponse row = stored.get(key);
     if (row == null) {
       lacksRows = true;
-      return GetResponse.getDefaultInstance();
+      return standIn.apply(key);
     }
     // SAFETY redis-reads-are-compared: another writer's change would be overwritten or missed
     versionsRead.put(key, row.getVersion());
@@ -147,7 +166,7 @@ final class Rows {
       charge(value.size() / Long.BYTES);
     }
     if (deadline.expiry().hasLease() && leasedWrite(key, value, deadline).isEmpty()) {
-      throw new CommandError("the key has a lease, which this command cannot keep");
+      throw CommandError.ofPort("the key has a lease, which this command cannot keep");
     }
     written.put(
         key,
@@ -172,7 +191,7 @@ final class Rows {
   void charge(long units) {
     work += units;
     if (work > WORK_MAX) {
-      throw new CommandError("the transaction computes or returns too much; split it");
+      throw CommandError.ofPort("the transaction computes or returns too much; split it");
     }
   }
 
@@ -219,6 +238,10 @@ final class Rows {
       bytes += entry.isPresent() ? entry.get().value().size() : 0;
     }
     return bytes;
+  }
+
+  boolean isStored(ByteString key) {
+    return stored.containsKey(key);
   }
 
   boolean isWritten(ByteString key) {

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.data;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
@@ -12,12 +13,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Makes the drafts of a {@link Commit} that has scripts, in the {@link ScriptLanes}. No draft
  * leaves here unless the caller may use all its keys. Owned by the loop.
  */
 final class ScriptRuns {
+  /** A script may read this many keys ahead, and two more for each that it has really used. */
+  private static final int FIRST_GUESSES = 8;
+
   private final Store store;
   private final List<Job> jobs;
   private final int keysMax;
@@ -25,6 +30,7 @@ final class ScriptRuns {
   private final Consumer<FlotillaException> failed;
   private final Map<Trial.Use, Reply> refusals = new LinkedHashMap<>();
   private int chargedUses;
+  private int guessed;
 
   ScriptRuns(Store store, List<Job> jobs, Consumer<FlotillaException> failed) {
     this.store = store;
@@ -58,7 +64,17 @@ final class ScriptRuns {
   }
 
   private Trial trialIn(ScriptLanes.Lane lane) {
-    return new Trial(store.lanes().programs, lane, keysMax, seed, jobs.size() > 1, refusals);
+    int guessesMax = Math.min(FIRST_GUESSES + 2 * chargedUses - guessed, keysMax - chargedUses);
+    return new Trial(
+        store.lanes().programs, lane, keysMax, guessesMax, seed, jobs.size() > 1, refusals);
+  }
+
+  /** The keys that the next run will probably use, as far as the caller may use them. */
+  Stream<ByteString> takeGuesses(Trial trial) {
+    guessed += trial.guesses().size();
+    return trial.guesses().stream()
+        .filter(use -> jobs.get(0).access().check(use.role(), use.key()).isEmpty())
+        .map(Trial.Use::key);
   }
 
   /**

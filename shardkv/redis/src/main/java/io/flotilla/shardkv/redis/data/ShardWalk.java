@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Reads the keys of some shards, one shard after the other and each in the order of its keys. Such
@@ -59,6 +61,27 @@ final class ShardWalk {
    */
   void start(List<Integer> shards, ByteString after, Visitor visitor, Runnable ended) {
     new Walk(shards, after, visitor, ended).next(1);
+  }
+
+  /** The scan for {@link #count}. */
+  static ScanRequest.Builder counting(ByteString prefix) {
+    return ScanRequest.newBuilder()
+        .setPrefix(prefix)
+        .setCountOnly(true)
+        .setLimit(KeyLimits.SCAN_ROWS_MAX);
+  }
+
+  /** Passes on the number of keys that the scan finds in the shards. */
+  void count(List<Integer> shards, LongConsumer then) {
+    long[] keys = {0};
+    start(
+        shards,
+        ByteString.EMPTY,
+        (shard, page) -> {
+          keys[0] += page.getSkipped() + (long) page.getRowsCount();
+          return true;
+        },
+        () -> then.accept(keys[0]));
   }
 
   private final class Walk {

@@ -23,6 +23,7 @@ import java.util.random.RandomGenerator;
  * @param timeoutNanos the time for one command, with its waiting and all its calls
  * @param shardCount 0 while the node has no map
  * @param level the feature level that this node knows
+ * @param onMissing learns the name of a command that a script has called in vain
  */
 record Store(
     EventLoop loop,
@@ -33,7 +34,8 @@ record Store(
     LongSupplier epochMillis,
     RandomGenerator random,
     ScriptLanes lanes,
-    HotKeys hotKeys) {
+    HotKeys hotKeys,
+    Consumer<String> onMissing) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
 
@@ -64,7 +66,8 @@ record Store(
         epochMillis,
         random,
         lanes,
-        hotKeys);
+        hotKeys,
+        onMissing);
   }
 
   /** Executes one native operation. */

@@ -22,6 +22,11 @@ final class Trial {
   /** The steps after which no further job joins a commit. */
   private static final long SHARED_STEPS_MAX = 100_000;
 
+  /** A run on stand-ins ends after so many keys that it has or wants already. */
+  private static final int REPEATS_MAX = 4_096;
+
+  private static final int MISSING_MAX = 8;
+
   /** A use of a key that the script has not declared. */
   record Use(ByteString key, Access.Role role) {}
 
@@ -32,6 +37,11 @@ final class Trial {
   private final boolean isShared;
   private final Map<Use, Reply> refusals;
   private final Set<Use> uses = new LinkedHashSet<>();
+  private final Set<Use> guesses = new LinkedHashSet<>();
+  private final int guessesMax;
+  private final Set<String> missing = new LinkedHashSet<>();
+  private int repeats;
+  private int ticks;
   private long steps;
   private long stepsBeforeJob;
   private boolean mustBeAlone;
@@ -46,6 +56,7 @@ final class Trial {
       Programs programs,
       Lane lane,
       int keysMax,
+      int guessesMax,
       long seed,
       boolean isShared,
       Map<Use, Reply> refusals) {
@@ -53,6 +64,7 @@ final class Trial {
     this.lane = lane;
     this.seeds = new SplittableRandom(seed);
     this.keysMax = keysMax;
+    this.guessesMax = guessesMax;
     this.isShared = isShared;
     this.refusals = refusals;
   }
@@ -100,6 +112,41 @@ final class Trial {
 
   Set<Use> uses() {
     return uses;
+  }
+
+  /** Notes a key that a run on stand-ins has reached, or ends a run that has shown enough. */
+  void guess(Use use, boolean isStored) {
+    if (guesses.size() >= guessesMax || repeats >= REPEATS_MAX) {
+      throw new CommandError("the script needs rows that were not read");
+    }
+    if (isStored || !guesses.add(use)) {
+      repeats++;
+    }
+  }
+
+  Set<Use> guesses() {
+    return guesses;
+  }
+
+  /** Notes the name of a command that a script has called in vain. */
+  void miss(String command) {
+    if (missing.size() < MISSING_MAX) {
+      missing.add(command);
+    }
+  }
+
+  Set<String> missing() {
+    return missing;
+  }
+
+  /** Counts the scripts that ask for the time, so that each gets a later microsecond. */
+  int nextTick() {
+    return ticks++;
+  }
+
+  /** The time after which the clocks have passed all microseconds that the scripts have seen. */
+  long tickedNanos() {
+    return (ticks + 999) / 1_000 * 1_000_000L;
   }
 
   /** Ends the script if its job shares the commit. */

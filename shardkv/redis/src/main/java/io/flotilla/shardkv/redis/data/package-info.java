@@ -15,7 +15,8 @@
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
  * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs.
  *
- * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}. {@code HeldValues}
- * counts what a command has read and computed against its connection's budget.
+ * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}, and {@code
+ * KeyspaceInfo} counts the keys for INFO. {@code HeldValues} counts what a command has read and
+ * computed against its connection's budget.
  */
 package io.flotilla.shardkv.redis.data;

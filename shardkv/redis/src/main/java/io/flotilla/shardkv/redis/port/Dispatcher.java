@@ -12,6 +12,7 @@ import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.RedisCommands;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -99,6 +100,7 @@ final class Dispatcher {
    */
   void dispatch(Request request, Place place, boolean hasRoom) {
     Optional<Command> known = face.server().find(request.keyword(0));
+    count(request, known.isPresent());
     if (known.isEmpty()) {
       refuse(DataCommands.unknown(request, data.isQueuing()), place);
       return;
@@ -107,21 +109,33 @@ final class Dispatcher {
     redirections.ifPresent(chosen -> chosen.note(command));
     if (!command.fits(request)) {
       refuseArity(command, place);
-    } else if (countsKeys(command, request)) {
-      admit(DataCommands.INFO_KEYSPACE, request, place, hasRoom);
     } else if (ConnectionCommands.showsRole(command) && !face.role().isKnown()) {
-      await(face.role()::find, () -> admit(command, request, place, hasRoom));
+      await(
+          face.role()::find, () -> admit(countingKeys(command, request), request, place, hasRoom));
     } else {
-      admit(command, Databases.place(command, request, connection.database()), place, hasRoom);
+      admit(
+          countingKeys(command, request),
+          Databases.place(command, request, connection.database()),
+          place,
+          hasRoom);
     }
   }
 
-  /** Health checks send INFO all the time, so only a request for this one section costs a scan. */
-  private boolean countsKeys(Command command, Request request) {
+  /** A stranger leaves no names in the log. */
+  private void count(Request request, boolean isKnown) {
+    face.traffic().countCommand();
+    String name = RedisCommands.nameOf(request);
+    if ((!isKnown || RedisCommands.isMissingSubcommand(name)) && !isAnonymous()) {
+      face.missing().count(name);
+    }
+  }
+
+  private Command countingKeys(Command command, Request request) {
     return command.name().equals("info")
-        && request.size() == 2
-        && request.keyword(1).equals("keyspace")
-        && !data.isQueuing();
+            && ServerCommands.wantsKeyspace(request)
+            && !data.isQueuing()
+        ? DataCommands.INFO_KEYSPACE
+        : command;
   }
 
   /** A WATCH without keys guards nothing, so as in Redis it leaves the coming EXEC alone. */
@@ -316,7 +330,16 @@ final class Dispatcher {
 
   private void pass(Command command, Request request, Place place) {
     int protocol = connection.protocol();
-    if (!ServerCommands.isOfPort(command)) {
+    if (command.equals(DataCommands.INFO_KEYSPACE)) {
+      data.execute(
+          command,
+          request,
+          login.access().orElseThrow(),
+          place,
+          keys ->
+              place.answerRead(
+                  face.server().info(request, face.role().isStandby(), keys), protocol));
+    } else if (!ServerCommands.isOfPort(command)) {
       Access access = login.access().orElseThrow();
       data.execute(
           command,

@@ -19,6 +19,8 @@ record Face(
     ServerCommands server,
     SiteRole role,
     ScriptSources scripts,
+    MissingCommands missing,
+    Traffic traffic,
     Optional<Topology> topology) {
 
   /** The name of the face in HELLO and INFO. */

@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -49,15 +50,17 @@ public final class RedisRole implements NodeRole {
   private final Optional<HostPort> clusterAddress;
   private final DataCommands.Options options;
   private final String release;
+  private final Consumer<String> log;
   private final Set<RedisConnection> open = new LinkedHashSet<>();
   private Optional<Running> running = Optional.empty();
   private Optional<Runnable> onDrained = Optional.empty();
-  private long lastId;
+  private final Traffic traffic = new Traffic();
 
   /**
    * @param logins finds the users of connections over TLS
    * @param clusterAddress where clients reach the cluster face; empty if the node has none
    * @param release the version that INFO shows
+   * @param log takes the warnings for the node's log
    */
   public RedisRole(
       DataRole data,
@@ -65,13 +68,15 @@ public final class RedisRole implements NodeRole {
       Logins logins,
       Optional<HostPort> clusterAddress,
       DataCommands.Options options,
-      String release) {
+      String release,
+      Consumer<String> log) {
     this.data = data;
     this.clock = clock;
     this.logins = logins;
     this.clusterAddress = clusterAddress;
     this.options = options;
     this.release = release;
+    this.log = log;
   }
 
   @Override
@@ -88,13 +93,14 @@ public final class RedisRole implements NodeRole {
         new ScriptSources(
             seams, options.lanes(), () -> Topology.otherNodes(operations, node.identity().node()));
     scripts.bind(new LoopServer(seams.loop(), seams.server()));
+    MissingCommands missing = new MissingCommands(seams.meter(), log);
     running =
         Optional.of(
             new Running(
                 seams,
                 client,
-                face(seams, operations, client, scripts, Optional.empty()),
-                topology.map(any -> face(seams, operations, client, scripts, topology))));
+                face(seams, operations, client, scripts, missing, Optional.empty()),
+                topology.map(any -> face(seams, operations, client, scripts, missing, topology))));
   }
 
   /** Takes the connections of the face that looks like one Redis. */
@@ -132,6 +138,7 @@ public final class RedisRole implements NodeRole {
       Operations operations,
       FlotillaClient client,
       ScriptSources scripts,
+      MissingCommands missing,
       Optional<Topology> topology) {
     EventLoop loop = seams.loop();
     Supplier<Optional<ShardMap>> map = operations::map;
@@ -148,10 +155,13 @@ public final class RedisRole implements NodeRole {
             clock::millis,
             seams.random(),
             operations.stats().hotKeys(),
+            missing::count,
             options),
-        new ServerCommands(loop, clock, release, topology.isPresent(), open::size, map),
+        new ServerCommands(loop, clock, release, topology.isPresent(), traffic, map),
         new SiteRole(loop, operations, client),
         scripts,
+        missing,
+        traffic,
         topology);
   }
 
@@ -159,14 +169,17 @@ public final class RedisRole implements NodeRole {
     if (face.isEmpty() || onDrained.isPresent()) {
       return new Refused(stream);
     }
-    RedisConnection connection = new RedisConnection(face.get(), stream, ++lastId, this::closed);
+    RedisConnection connection =
+        new RedisConnection(face.get(), stream, traffic.opened(), this::closed);
     open.add(connection);
     report();
     return connection;
   }
 
   private void closed(RedisConnection connection) {
-    open.remove(connection);
+    if (open.remove(connection)) {
+      traffic.closed();
+    }
     report();
     if (open.isEmpty()) {
       drained();

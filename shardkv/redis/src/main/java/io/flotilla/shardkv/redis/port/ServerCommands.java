@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,28 +42,30 @@ final class ServerCommands {
   private static final int WORDS_MAX = 256;
 
   private static final List<String> ALL_SECTIONS = List.of("all", "default", "everything");
+  private static final List<String> WITH_KEYSPACE = List.of("all", "everything", "keyspace");
 
   private final EventLoop loop;
   private final WallClock clock;
   private final String release;
   private final boolean isCluster;
-  private final IntSupplier connections;
+  private final Traffic traffic;
   private final Supplier<Optional<ShardMap>> map;
   private final long startedNanos;
   private final Map<String, Command> commands = new LinkedHashMap<>();
+  private long lastMicros;
 
   ServerCommands(
       EventLoop loop,
       WallClock clock,
       String release,
       boolean isCluster,
-      IntSupplier connections,
+      Traffic traffic,
       Supplier<Optional<ShardMap>> map) {
     this.loop = loop;
     this.clock = clock;
     this.release = release;
     this.isCluster = isCluster;
-    this.connections = connections;
+    this.traffic = traffic;
     this.map = map;
     this.startedNanos = loop.nanoTime();
     Stream.concat(DataCommands.table().stream(), OF_PORT.stream())
@@ -84,8 +85,14 @@ final class ServerCommands {
     return Optional.ofNullable(commands.get(name));
   }
 
+  /** The clock has only milliseconds, so the calls within one count up its microseconds. */
   Reply time() {
-    return Reply.time(clock.millis());
+    long millis = clock.millis();
+    lastMicros =
+        lastMicros / 1_000 == millis
+            ? Math.min(lastMicros + 1, millis * 1_000 + 999)
+            : millis * 1_000;
+    return Reply.time(lastMicros);
   }
 
   /** How many followers have each acknowledged write at least. */
@@ -143,7 +150,20 @@ final class ServerCommands {
         : Reply.array(Reply.of("master"), Reply.of(0), Reply.array());
   }
 
-  Reply info(Request request, boolean isStandby) {
+  /** Health checks send a plain INFO all the time, so only these requests count the keys. */
+  static boolean wantsKeyspace(Request request) {
+    return keywords(request, 1).stream().anyMatch(WITH_KEYSPACE::contains);
+  }
+
+  /** Puts the other sections that the request names before its counted {@code keyspace}. */
+  Reply info(Request request, boolean isStandby, Reply keyspace) {
+    String others = info(request, isStandby).text();
+    return keyspace instanceof Reply.Verbatim counted && !others.isEmpty()
+        ? new Reply.Verbatim(others + "\r\n" + counted.text())
+        : keyspace;
+  }
+
+  Reply.Verbatim info(Request request, boolean isStandby) {
     Map<String, String> sections = new LinkedHashMap<>();
     sections.put(
         "Server",
@@ -153,10 +173,10 @@ final class ServerCommands {
             "server_name:flotilla",
             "flotilla_version:" + release,
             "uptime_in_seconds:" + (loop.nanoTime() - startedNanos) / 1_000_000_000));
-    sections.put(
-        "Clients", lines("connected_clients:" + connections.getAsInt(), "blocked_clients:0"));
+    sections.put("Clients", traffic.clients());
     sections.put("Memory", lines("maxmemory:0", "maxmemory_policy:noeviction"));
     sections.put("Persistence", lines("loading:0", "aof_enabled:1"));
+    sections.put("Stats", traffic.stats());
     sections.put(
         "Replication", lines(isStandby ? "role:slave" : "role:master", "connected_slaves:0"));
     sections.put("Cluster", lines("cluster_enabled:" + (isCluster ? 1 : 0)));

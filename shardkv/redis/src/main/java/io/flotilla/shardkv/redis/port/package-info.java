@@ -4,6 +4,8 @@
  * <pre>
  * RedisRole               the port's part in a node; accepts connections
  * ├ Face                  what the connections of one face share
+ * ├ Traffic               the connections and commands, for INFO
+ * ├ MissingCommands       the calls of commands that the port lacks
  * ├ SiteRole              whether the cluster is a standby
  * ├ ScriptSources         the scripts by their SHA-1, which the nodes share
  * └ Topology              which node a cluster client should ask for a slot

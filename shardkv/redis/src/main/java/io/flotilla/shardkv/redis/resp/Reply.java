@@ -68,8 +68,8 @@ public sealed interface Reply {
   }
 
   /** The reply to TIME. */
-  static Reply time(long millis) {
-    return array(of(Long.toString(millis / 1_000)), of(Long.toString(millis % 1_000 * 1_000)));
+  static Reply time(long micros) {
+    return array(of(Long.toString(micros / 1_000_000)), of(Long.toString(micros % 1_000_000)));
   }
 
   /** The reply to PING or ECHO. */

@@ -104,6 +104,98 @@ class RedisScriptsTest {
         .endsWith("; 0");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          redis.call('publish', 'c', 1)                  ; no 'publish'
+          redis.pcall('hset', 'h', 'f', 1)               ; no 'hset'
+          pcall(redis.call, 'scan', 0)                   ; no 'scan'
+          redis.pcall('memory', 'stats')                 ; no 'memory|stats'
+          pcall(function() return cmsgpack end)          ; 'cmsgpack' is not supported
+          pcall(collectgarbage)                          ; 'collectgarbage' is not supported
+          redis.pcall('set', '', 1)                      ; a key has 1 to
+          redis.pcall('expire', 'k', 4e8)                ; at most 10 years
+          redis.pcall('copy', 'k', 'l', 'db', 1)         ; within one database
+          redis.call('set', 'k', ('x'):rep(2e3)) redis.pcall('lcs', 'k', 'k') ; LCS takes
+          """)
+  void whatOnlyRedisCanDoEndsTheScriptWithoutEffect(String script, String cause) {
+    assertThat(ask("EVAL `redis.call('set', 'k', 1) " + script + "` 1 k; DBSIZE"))
+        .startsWith("ERR")
+        .contains(cause)
+        .endsWith("; 0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          redis.call('nothing')         ; Unknown Redis command
+          redis.call('hset', 'h')       ; Wrong number of args
+          redis.call('subscribe', 'c')  ; not allowed from script
+          redis.call('client', 'id')    ; not allowed from script
+          table.setn({}, 1)             ; obsolete
+          return os.time()              ; nonexistent global
+          """)
+  void whereRedisStopsTooTheWritesStay(String script, String cause) {
+    assertThat(ask("EVAL `redis.call('set', 'k', 1) " + script + "` 1 k; GET k"))
+        .contains(cause)
+        .endsWith("; 1");
+    assertThat(ask("EVAL `return (pcall(function() " + script + " end)) or 7` 0")).isEqualTo("7");
+  }
+
+  @Test
+  void theTimeGrowsFromScriptToScriptOnAKeyAtAllNodes() {
+    String stamp =
+        "EVAL `local t = redis.call('time') local now = t[1] * 1e6 + t[2]"
+            + " return now - (redis.call('getset', KEYS[1], now) or 0)` 1 k";
+    String pipeline = String.join("; ", Collections.nCopies(200, stamp));
+    List<CompletableFuture<List<String>>> all =
+        IntStream.rangeClosed(1, 4)
+            .mapToObj(node -> redis.send(redis.connect(node), pipeline))
+            .toList();
+    for (CompletableFuture<List<String>> gaps : all) {
+      assertThat(redis.scene.await(gaps)).allMatch(gap -> Long.parseLong(gap) > 0);
+    }
+    assertThat(ask("TIME; ".repeat(199) + "TIME").split("; ")).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"redis.call('get', 'u' .. i)", "#(redis.call('get', 'absent' .. i) or '1')"})
+  void aLoopOverUndeclaredKeysNeedsFewRounds(String value) {
+    ask("EVAL `for i = 1, 1000 do redis.call('set', 'u' .. i, 1) end` 0");
+    long begin = redis.simulation.now();
+    IntStream.range(0, 100).forEach(i -> ask("GET u1"));
+    long hundredReads = redis.simulation.now() - begin;
+    assertThat(ask("EVAL `local n = 0 for i = 1, 1000 do n = n + " + value + " end return n` 0"))
+        .isEqualTo("1000");
+    assertThat(redis.simulation.now() - begin - hundredReads).isLessThan(hundredReads);
+  }
+
+  @Test
+  void aKeyThatOnlyAStandInLeadsToIsNeitherRefusedNorWritten() {
+    ask("SET own 1");
+    String script =
+        "EVAL `if not redis.call('get', 'own') then redis.call('set', 'other', 1)"
+            + " redis.call('publish', 'c', 1) end return 7` 0";
+    assertThat(as(new PrefixUser(Access.Role.WRITE, "own"), script)).isEqualTo("7");
+    assertThat(ask(script + "; EXISTS other")).isEqualTo("7; 0");
+  }
+
+  @Test
+  void missingCommandsAreCountedAlsoIfAScriptSwallowsTheError() {
+    String metric = "flotilla_redis_unknown_commands_total";
+    long before = redis.simulation.meter().counted(metric);
+    ask("HSET h f v; CONFIG SET a b; CONFIG GET a; EVAL `redis.pcall('json.get', 'k')` 0");
+    ask("EVAL `redis.call('get', 'u') redis.pcall('publish', 'c', 1)` 0");
+    assertThat(redis.simulation.meter().counted(metric) - before).isEqualTo(4);
+  }
+
   @Test
   void bytecodeAndVeryLongSourcesAreRefused() {
     assertThat(ask("SCRIPT LOAD \033LuaQ")).startsWith("ERR Error compiling");

@@ -1,0 +1,46 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a monitor learns from INFO ALL. It takes a database without a line for an empty one. */
+@Tag("slow")
+final class RedisInfoTest {
+  private final RedisScene redis = new RedisScene();
+  private final RedisLink link = redis.connect(1);
+
+  @Test
+  void aSmallStoreHasAllFigures() {
+    redis.ask(link, "MSET a 1 b 2; SELECT 3; SET c 3 EX 100");
+    assertThat(redis.ask(link, "INFO ALL"))
+        .contains("role:master", "total_commands_processed:4", "total_connections_received:1")
+        .contains("db0:keys=3,expires=1,", "db3:keys=1,expires=1,")
+        .doesNotContain("db1:", "nan");
+    assertThat(redis.ask(link, "INFO")).doesNotContain("Keyspace");
+  }
+
+  @Test
+  void aUserWhoMayNotReadAllKeysGetsNoFigures() {
+    redis.ask(link, "SET a 1");
+    Access user = new PrefixUser(Access.Role.READ, "own");
+    assertThat(redis.execute("INFO ALL", user, CallerMemory.UNLIMITED)).contains("db0:keys=nan");
+  }
+
+  @Test
+  void figuresThatAreOutOfReachAreNoZeros() {
+    redis.ask(link, "SET a 1; INFO ALL");
+    IntStream.rangeClosed(2, 4).forEach(node -> redis.scene.node(node).crash(false));
+    long begin = redis.simulation.now();
+    assertThat(redis.ask(link, "INFO ALL"))
+        .contains("uptime_in_seconds", "db0:keys=nan,expires=nan", "db15:keys=nan");
+    assertThat(redis.simulation.now() - begin).isLessThan(3_000 * MILLI);
+  }
+}
