@@ -32,6 +32,7 @@ final class RedisScripts {
       if ending == 'asks the time' then redis.call('TIME') end
       if ending == 'raises' then error({err = 'RAISED after the writes'}) end
       if ending == 'exceeds' then string.rep('x', 1e9) end
+      if ending == 'publishes' then redis.pcall('PUBLISH', 'channel', element) end
       return seen
       """;
 
@@ -43,7 +44,8 @@ final class RedisScripts {
       """;
 
   private static final List<String> ENDINGS =
-      List.of("returns", "returns", "is slow", "asks the time", "raises", "exceeds");
+      List.of("returns", "returns", "is slow", "asks the time", "raises", "exceeds", "publishes");
+  private static final List<String> WITHOUT_EFFECT = List.of("exceeds", "publishes");
 
   private final RandomGenerator random;
   private final RedisSteps steps;
@@ -82,11 +84,11 @@ final class RedisScripts {
     List<String> keys = hidesKeys ? used.subList(0, random.nextInt(used.size())) : used;
     return new Step(
         send(keys, Stream.concat(Stream.of(ending, element), used.stream()).toList()),
-        ending.equals("exceeds") ? RedisSteps.NOTHING : effect,
+        WITHOUT_EFFECT.contains(ending) ? RedisSteps.NOTHING : effect,
         reply -> {
           Reply own = RedisSteps.items(reply).get(0);
-          if (ending.equals("exceeds")) {
-            Check.that(own instanceof Reply.Failure, "redis: a script has passed its limit");
+          if (WITHOUT_EFFECT.contains(ending)) {
+            Check.that(own instanceof Reply.Failure, "redis: a script that %s goes on", ending);
             return Optional.empty();
           }
           Check.that(RedisHistory.statusOf(own) == OpStatus.OK, "redis: a script got %s", own);

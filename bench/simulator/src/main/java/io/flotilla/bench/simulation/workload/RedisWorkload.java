@@ -43,6 +43,9 @@ public final class RedisWorkload {
   /** A caller gives a silent connection up after this time. */
   private static final long TIMEOUT_NANOS = 2_000 * MILLI;
 
+  /** Each of these pipelines costs about 400 calls. */
+  private static final int MANY_KEYS_MAX = 3;
+
   private static final int CALM_BEATS = 5;
   private static final long CALM_NANOS_MAX = 60_000 * MILLI;
 
@@ -58,6 +61,7 @@ public final class RedisWorkload {
   private long endNanos;
   private int busy;
   private int deadlines;
+  private int manyKeys;
 
   /**
    * @param changesOf gives all changes that the replicas have applied to a key
@@ -77,6 +81,7 @@ public final class RedisWorkload {
             "redis watch of a passing key",
             "redis script",
             "redis script with undeclared keys",
+            "redis many keys",
             "redis scan",
             "redis scan of all masters",
             "redis masters share a scan",
@@ -201,6 +206,10 @@ public final class RedisWorkload {
         redirection.ifPresent(master -> connect(master, true));
       }
       redirection = Optional.empty();
+      if (!isCluster && manyKeys < MANY_KEYS_MAX && random.nextInt(40) == 0) {
+        useManyKeys();
+        return;
+      }
       switch (random.nextInt(15)) {
         case 0, 1 -> checkAndSet(true);
         case 2 -> checkAndSet(false);
@@ -214,6 +223,17 @@ public final class RedisWorkload {
           send(Stream.generate(() -> step(hot)).limit(count).toList(), replies -> done());
         }
       }
+    }
+
+    private void useManyKeys() {
+      RedisManyKeys many =
+          new RedisManyKeys(random, "redis-many" + ++manyKeys + "-", steps.lists(1).get(0));
+      send(
+          many.pipeline(),
+          replies -> {
+            reach("redis many keys", many.isJudged());
+            done();
+          });
     }
 
     private Step step(String hot) {
