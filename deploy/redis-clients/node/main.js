@@ -1,37 +1,13 @@
 // The Node.js libraries. The script `run` explains the arguments and the rules.
 const assert = require("node:assert");
 const fs = require("node:fs");
-const { setTimeout: sleep } = require("node:timers/promises");
 const Redis = require("ioredis");
 const { forLocks, forLimiters } = require("./contests");
+const { count } = require("./count");
 const libraries = require("./libraries");
 
 const [single, second, cluster, signals] = process.argv.slice(2);
 const stop = `${signals}/stop`;
-
-/** @type {(name: string, client: Redis | Redis.Cluster) => Promise<void>} */
-async function count(name, client) {
-  const isCluster = name.endsWith("-cluster");
-  const last = Array(16).fill(0);
-  let errors = 0;
-  let isDone = false;
-  while (!isDone) {
-    isDone = fs.existsSync(stop);
-    for (const [i, before] of last.entries()) {
-      await sleep(20);
-      try {
-        last[i] = await client.incr(`${name}-count/${i}`);
-      } catch (failure) {
-        if (!isCluster) throw failure;
-        errors++;
-        isDone = false;
-        continue;
-      }
-      assert(isCluster ? last[i] > before : last[i] === before + 1, `${name}: ${last[i]} after ${before}`);
-    }
-  }
-  console.log(`${name}: ${last[0]} rounds, ${errors} errors`);
-}
 
 async function main() {
   const one = new Redis(Number(single), "127.0.0.1");
@@ -48,8 +24,8 @@ async function main() {
   const sites = await Promise.all(urls.map(libraries.expressLimiter));
   fs.writeFileSync(`${signals}/node.ready`, "");
   await Promise.all([
-    count("node", one),
-    count("node-cluster", many),
+    count("node", one, stop),
+    count("node-cluster", many, stop),
     forLocks("redlock", urls.map(libraries.redlocks), stop),
     forLimiters("rate-limiter-flexible", urls.map(libraries.flexibleLimiter), stop),
     forLimiters("express-rate-limit", sites, stop),
