@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheErrorHandler;
@@ -170,9 +171,9 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
         });
   }
 
-  private static boolean nowAndAfterCommit(Supplier<Boolean> eviction) {
-    CurrentRun.get().ifPresent(run -> run.afterCommit(eviction::get));
-    return CurrentRun.apart(eviction);
+  private static boolean nowAndAfterCommit(BooleanSupplier eviction) {
+    CurrentRun.get().ifPresent(run -> run.afterCommit(eviction::getAsBoolean));
+    return CurrentRun.apart(eviction::getAsBoolean);
   }
 
   private String text(Object key) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * by the loop.
  */
 final class Redirections {
-  private static final List<String> INTRODUCTIONS = List.of("client", "cluster", "hello", "info");
+  private static final List<String> GREETINGS = List.of("client", "cluster", "hello", "info");
 
   private final Topology topology;
   private List<Integer> known = List.of();
@@ -32,7 +32,7 @@ final class Redirections {
   }
 
   void note(Command command) {
-    isIntroduced |= INTRODUCTIONS.contains(command.name());
+    isIntroduced |= GREETINGS.contains(command.name());
   }
 
   /** The node to which the client should turn. Without one, this node serves the slot. */
