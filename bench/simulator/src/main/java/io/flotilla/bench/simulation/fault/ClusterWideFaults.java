@@ -26,9 +26,10 @@ import java.util.stream.Stream;
  * Lets the same thing fail on all nodes at once, as a wrong sandbox, a limit or a bug does.
  * Replication does not protect from that, so no node may destroy anything because of it.
  *
- * <p>The faults come one after the other, beside those of the {@link Nemesis}. A node may die or
- * latch from one, and the nemesis then restarts it into the same fault. When a fault has ended, all
- * nodes are restarted. Nothing else is repaired, and no judge makes an allowance.
+ * <p>The faults come one after the other, beside those of the {@link Nemesis}. Most change their
+ * kind halfway. A node may die or latch from one, and the nemesis then restarts it into the same
+ * fault. When a fault has ended, all nodes are restarted. Nothing else is repaired, and no judge
+ * makes an allowance.
  */
 public final class ClusterWideFaults {
   private static final long MILLI = 1_000_000L;
@@ -58,6 +59,17 @@ public final class ClusterWideFaults {
 
   /** A failed mapped read makes a node examine the file, and that fails as well. */
   private static final List<DiskCall> READS = List.of(DiskCall.MAPPED_READ, DiskCall.READ);
+
+  /**
+   * A node seldom makes these calls. Among other failing calls, it would die before it came to
+   * them.
+   */
+  private static final List<List<DiskCall>> RARE_CALLS =
+      List.of(
+          List.of(DiskCall.MAP, DiskCall.RESIZE),
+          List.of(DiskCall.RENAME),
+          List.of(DiskCall.RENAME, DiskCall.DELETE),
+          List.of(DiskCall.LOCK, DiskCall.CREATE, DiskCall.FREE_SPACE));
 
   /** What a transport, a proxy or a peer may say about any call. */
   private static final List<RpcFailure.Code> CODES =
@@ -116,6 +128,9 @@ public final class ClusterWideFaults {
       long lasts = isProof ? FAULT_NANOS_MAX : random.nextLong(FAULT_NANOS_MAX);
       long end = Math.min(begin + lasts, nanos - RESTART_NANOS_MAX);
       simulation.at(begin, "cluster-wide fault", isProof ? this::loseTables : this::strike);
+      if (!isProof) {
+        simulation.at((begin + end) / 2, "cluster-wide fault changes", this::strikeAnew);
+      }
       faults++;
       if (random.nextBoolean()) {
         restartAll(begin, end - begin + 1);
@@ -155,21 +170,33 @@ public final class ClusterWideFaults {
     failDisks(READS, DiskOutage.Cause.IO_ERROR, TABLES);
   }
 
+  private void strikeAnew() {
+    repair();
+    strike();
+  }
+
   private void strike() {
     share = oneOf(SHARES);
     DiskOutage.Cause cause = oneOf(List.of(DiskOutage.Cause.values()));
-    switch (random.nextInt(12)) {
+    switch (random.nextInt(21)) {
       case 0, 1, 2, 3 -> failDisks(drawCalls(), cause, ALL_FILES);
       case 4, 5 -> failDisks(drawCalls(), cause, REPLICA_FILES);
       case 6 -> failDisks(List.of(DiskCall.MAPPED_READ), cause, TABLES);
       case 7 -> failDisks(READS, cause, oneOf(List.of(TABLES, REPLICA_FILES, ALL_FILES)));
       case 8 -> failRules(Hit.RULE_DEFECT);
-      case 9 -> failRules(Hit.RULE_DAMAGE);
+      case 9, 10 -> failRules(Hit.RULE_DAMAGE);
+      case 11, 12, 13, 14, 15, 16 -> failAndRestart(oneOf(RARE_CALLS), cause);
       default ->
           failNetwork(
               oneOf(
                   List.of(Hit.CALL_FAILURE, Hit.CALL_DEFECT, Hit.FRAME_REFUSAL, Hit.FRAME_DEFECT)));
     }
+  }
+
+  private void failAndRestart(List<DiskCall> calls, DiskOutage.Cause cause) {
+    share = 1;
+    failDisks(calls, cause, ALL_FILES);
+    restartAll(0, RESTART_NANOS_MAX);
   }
 
   private List<DiskCall> drawCalls() {
