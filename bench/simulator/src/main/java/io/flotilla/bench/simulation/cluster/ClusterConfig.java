@@ -93,6 +93,10 @@ public record ClusterConfig(
     return new ClusterConfig(nodes, groups, replicas, shards, raft, wal, other, moves, store);
   }
 
+  public ClusterConfig with(MoveSizes other) {
+    return new ClusterConfig(nodes, groups, replicas, shards, raft, wal, controller, other, store);
+  }
+
   public int controllers() {
     return Math.min(CONTROLLERS_MAX, nodes);
   }

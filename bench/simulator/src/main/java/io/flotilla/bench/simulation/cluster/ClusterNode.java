@@ -63,6 +63,7 @@ public final class ClusterNode {
   private Optional<RunningNode> running = Optional.empty();
   private boolean isStarted;
   private boolean isLatched;
+  private boolean isRetiring;
 
   /** Whether the node has ever started on its current disk. */
   private boolean hasStartedOnDisk;
@@ -337,6 +338,26 @@ public final class ClusterNode {
     return lines;
   }
 
+  /** Stops it as the signal TERM does, if it has started. The process exits afterwards. */
+  public void retire() {
+    if (isStarted() && !isRetiring) {
+      isRetiring = true;
+      execute(() -> running.orElseThrow().node().retire(this::retired));
+    }
+  }
+
+  private void retired() {
+    isStarted = false;
+    simulation.at(0, "a node exits", this::endRetirement);
+  }
+
+  /** Ends the process if it is stopping. */
+  public void endRetirement() {
+    if (isRetiring) {
+      process.crash(false);
+    }
+  }
+
   public void restart() {
     process.restart(this::boot);
   }
@@ -345,6 +366,7 @@ public final class ClusterNode {
     lines.clear();
     isStarted = false;
     isLatched = false;
+    isRetiring = false;
     List<String> controllers =
         IntStream.rangeClosed(1, config.controllers())
             .mapToObj(each -> site + clientAddress(each))

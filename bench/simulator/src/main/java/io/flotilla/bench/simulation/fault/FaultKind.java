@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum FaultKind {
   /** A process is killed; what it wrote is in the page cache. */
   KILL(true),
+  /** A process hands its leaderships over, writes its checkpoints and exits. */
+  GRACEFUL_STOP(true),
   /** A machine loses power. */
   POWER_LOSS(true),
   /** A process is killed during a disk operation. */
@@ -80,6 +82,8 @@ public enum FaultKind {
   DISKS_GO_BACK(false),
   /** The run ends with a cluster whose server rewrites keys. */
   REWRITES(false),
+  /** The run ends with a cluster whose controller is lost and rebuilt. */
+  LOST_CONTROLLER(false),
   /** {@link ClusterWideFaults} strike all nodes at once. */
   CLUSTER_WIDE(false),
   /** Shards and replicas move, and groups join and leave. */

@@ -72,6 +72,7 @@ public final class Nemesis {
       process.lag(0);
       process.starve(0);
       process.connectIn(0);
+      node.endRetirement();
     }
     startAll();
   }
@@ -171,6 +172,7 @@ public final class Nemesis {
     simulation.note(process, kind.label(), strikes);
     switch (kind) {
       case KILL -> process.crash(false);
+      case GRACEFUL_STOP -> node.retire();
       case POWER_LOSS -> process.crash(true);
       case BLACKOUT -> cluster.nodes().forEach(each -> each.process().crash(true));
       case WIPE -> {

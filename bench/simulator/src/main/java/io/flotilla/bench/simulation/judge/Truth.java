@@ -8,6 +8,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,6 +59,14 @@ public final class Truth implements Judge {
     /** The internals of the most advanced replica. Valid only during a listener call. */
     ReplicaView furthest() {
       return furthest.orElseThrow();
+    }
+
+    /** Whether it serves {@code shard}, and was importing it in the states {@code before}. */
+    public boolean hasReceived(int shard, List<ShardState> before) {
+      return shard < before.size()
+          && shard(shard).phase().serves()
+          && (before.get(shard).phase() == Phase.READY
+              || before.get(shard).phase() == Phase.STAGING);
     }
 
     /** The group's state of {@code shard}. */

@@ -7,6 +7,7 @@ import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.VersionedValue;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import java.time.Duration;
@@ -66,6 +67,38 @@ final class Coordinators implements Activity {
             : MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
     IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, number).rest());
     cache = Optional.of(new JudgedCache(run, random, endNanos));
+    run.applied
+        .ledger()
+        .listen(
+            change -> {
+              if (change.isOfLock() && change.row().isEmpty()) {
+                run.simulation.at(0, "a key of a lock is gone", () -> requireLost(change.key()));
+              }
+            });
+  }
+
+  private void requireLost(ByteString key) {
+    for (HeldLock lock : won) {
+      Check.that(
+          !lock.fence().getKey().equals(key) || !lock.isHeld(),
+          "locks: %s is believed held, and its key is gone",
+          lock);
+    }
+  }
+
+  /** docs/use/expiry.md: "Waiters get the lock in the order in which they came." */
+  private void requireFirst(Run run, HeldLock lock) {
+    ByteString name = ByteString.copyFromUtf8(job);
+    long first =
+        JudgedCache.rows(run, change -> change.key().startsWith(name)).values().stream()
+            .mapToLong(VersionedValue::version)
+            .min()
+            .orElse(0);
+    Check.that(
+        !lock.isHeld() || first == lock.fence().getVersion(),
+        "locks: %s is held, and the first in the queue has version %d",
+        lock,
+        first);
   }
 
   @Override
@@ -158,6 +191,7 @@ final class Coordinators implements Activity {
           !lock.isHeld() || won.stream().noneMatch(HeldLock::isHeld),
           "locks: %s is held beside an earlier one",
           lock);
+      requireFirst(run, lock);
       won.add(lock);
       if (run.load.isAtLatestLevel()) {
         count();

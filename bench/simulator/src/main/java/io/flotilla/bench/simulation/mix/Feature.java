@@ -35,6 +35,12 @@ public enum Feature {
   TRANSACT_IDS(15),
   INTERRUPTED_COPIES(20),
   CUTS(35),
+  FUNCTIONS(25),
+  APPLICATION(20),
+  WIDE_CALLS(10),
+  COUNTS(20),
+  MOVED_LOCKS(14),
+  STARVED_HOLDER(12),
   REDIS(25),
   LARGE_VALUES(20),
   FRAMES(60),
@@ -83,6 +89,12 @@ public enum Feature {
       case FRAMES -> new Frames(random);
       case REDIS -> new RedisClients(random);
       case CUTS -> new CutTakers(random);
+      case FUNCTIONS -> new Functions(random);
+      case APPLICATION -> new Application(random);
+      case WIDE_CALLS -> new WideCalls(random);
+      case COUNTS -> new Counts(random);
+      case MOVED_LOCKS -> new MovedLocks(random);
+      case STARVED_HOLDER -> new StarvedHolder(random);
       case RANGES -> new Ranges(random);
       case LARGE_DELETES -> new LargeDeletes(random);
       case LARGE_VALUES -> new LargeValues();

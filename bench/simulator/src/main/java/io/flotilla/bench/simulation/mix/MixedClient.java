@@ -8,9 +8,9 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.workload.LibraryApi;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
@@ -74,10 +74,14 @@ final class MixedClient {
     return current.isPresent();
   }
 
-  /** Makes a call and records its outcome. The future then completes. */
-  CompletableFuture<?> call(Exchange call, ByteString key) {
+  /**
+   * Makes a call and records its outcome. The future then completes.
+   *
+   * @param plain takes this call in place of the library
+   */
+  CompletableFuture<?> call(Exchange call, ByteString key, Optional<KeyValueStore> plain) {
     current = Optional.of(call);
-    answer = send(call.request(), key);
+    answer = send(plain.orElseGet(library::client), call.request(), key);
     return answer.handle(
         (response, failure) -> {
           current = Optional.empty();
@@ -90,8 +94,8 @@ final class MixedClient {
         });
   }
 
-  private CompletableFuture<? extends Message> send(Message request, ByteString key) {
-    FlotillaClient client = library.client();
+  private static CompletableFuture<? extends Message> send(
+      KeyValueStore client, Message request, ByteString key) {
     if (request instanceof TransactRequest transaction) {
       return client.transact(new Transaction(transaction)).thenApply(TransactionResult::response);
     }

@@ -7,8 +7,10 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.workload.LateSteps;
+import io.flotilla.bench.simulation.workload.PlainStore;
 import io.flotilla.bench.simulation.workload.Recorder;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Operation;
 import java.time.Duration;
@@ -31,6 +33,11 @@ public final class MixedLoad {
 
   /** About the duration of a transaction over two groups. */
   private static final long CALL_NANOS = 4 * MILLI;
+
+  private static final String NAME = "mixed";
+
+  /** One in this many calls goes without the library. */
+  private static final int PLAIN_OF = 7;
 
   /** One in this many calls is interrupted. */
   private static final int INTERRUPTED_OF = 80;
@@ -57,6 +64,7 @@ public final class MixedLoad {
   private final Recorder recorder;
   private final RandomGenerator random;
   private final LateSteps lateSteps;
+  private final KeyValueStore plain;
   private final int clientsMax;
   private final List<Requests> offered = new ArrayList<>();
   private final List<MixedClient> clients = new ArrayList<>();
@@ -72,6 +80,7 @@ public final class MixedLoad {
     this.clientsMax = clientsMax;
     this.random = simulation.random("mixed load");
     this.lateSteps = new LateSteps(cluster);
+    this.plain = new PlainStore(cluster, "plain " + NAME, rpc -> rpc);
     this.keys = new MixedKeys(random, ledger, cluster.config().shards());
   }
 
@@ -99,7 +108,7 @@ public final class MixedLoad {
     endNanos = simulation.now() + nanos;
     offer(6, new BasicRequests(keys, random));
     for (int number = 1; number <= Math.min(CLIENTS, clientsMax); number++) {
-      addClient("mixed" + number, rpc -> rpc);
+      addClient(NAME + number, rpc -> rpc);
     }
     simulation.at(nanos, "late steps end", lateSteps::stop);
     clients.forEach(this::think);
@@ -128,6 +137,12 @@ public final class MixedLoad {
     }
   }
 
+  /** A client that a feature has added keeps its own network, by which a user logs in. */
+  private Optional<KeyValueStore> plainFor(MixedClient client) {
+    return Optional.of(plain)
+        .filter(any -> client.name().startsWith(NAME) && random.nextInt(PLAIN_OF) == 0);
+  }
+
   private void think(MixedClient client) {
     after(random.nextLong(THINK_NANOS_MAX), () -> call(client, keys.drawFirst()));
   }
@@ -139,7 +154,7 @@ public final class MixedLoad {
     history.add(call);
     var unused =
         client
-            .call(call, key)
+            .call(call, key, plainFor(client))
             .thenRun(() -> ended(client, call, key))
             .whenComplete(
                 (done, unexpected) -> Optional.ofNullable(unexpected).ifPresent(recorder::broken));

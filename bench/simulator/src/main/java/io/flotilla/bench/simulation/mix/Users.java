@@ -70,7 +70,7 @@ final class Users implements Activity {
     List<String> tags = run.load.keys.tags();
     int first = random.nextInt(tags.size());
     prefixes =
-        IntStream.range(0, 3)
+        IntStream.range(0, tags.size())
             .mapToObj(at -> MixedKeys.prefix(tags.get((first + at) % tags.size())))
             .toList();
     add(run, run.cluster, "root", List.of(ADMIN));
@@ -155,6 +155,11 @@ final class Users implements Activity {
                     revokedMillis =
                         run.cluster.trueMillis()
                             + (done.getWarningsCount() > 0 ? STALE_MILLIS : 0)));
+  }
+
+  @Override
+  public void finish(Run run) {
+    new Trespasses(run, prefixes.get(0), prefixes.get(2), prefixes.get(3)).commit(gate);
   }
 
   @Override

@@ -16,9 +16,17 @@
  * ├ Standbys                                 sets up a second site, with its users and clients
  * ├ Promotions                               another standby, which is promoted during the faults
  * ├ ListTransactions, TransactIds            transactions on keys of their own
+ * ├ Functions                                random functions in atomically, replayed in order
+ * │ └ FunctionBodies, FunctionStep           draws them; what each step calls and must see
+ * ├ Application, ApplicationCalls            the only writer of its keys, with blocking calls
+ * │ └ ModelKeys, DrawnRange                  the keys and ranges that both features expect
+ * ├ WideCalls                                transactions and range deletes at their limits
+ * ├ Counts                                   counts all keys, while the keys of locks move
+ * ├ MovedLocks, ActivationGate               a lock arrives while a scan and a backup wait
+ * ├ StarvedHolder, Renewals                  a lock whose renewals fail; its holder's network
  * ├ RedisClients                             clients of the Redis port, on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds
- * ├ Users, UserGate                          a client with few rights; its login
+ * ├ Users, UserGate, Trespasses              a client with few rights; its login; what it may not
  * ├ Placement, WrongClock, OldLevel          features of the nodes
  * ├ Quota, Compactions, LargeValues          features of their disks
  * ├ KeySurveys                               asks for hot keys and usage, and judges the answers
@@ -30,6 +38,7 @@
  * └ BasicRequests, TimedRequests             calls without and with a lifetime
  * AppliedChanges                             tells the model of changes and locks
  * └ StoredChanges, NodeHistory               which nodes must have a change on disk
+ * Tallies                                    holds the tallies of the shards to those changes
  * TimeDoubts, LeaseGraces                    tell it of the outages that allow and require a grace
  * </pre>
  */

@@ -7,6 +7,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -56,6 +57,23 @@ final class Answers {
       outcome.getGetBuilder().clearExpiresAtMs().clearLease().clearTtlMs();
     }
     return outcome.build();
+  }
+
+  /** The rows that a get or a scan has found, with their lifetimes. */
+  static List<KeyValue> rowsOf(Exchange call) {
+    if (call.answer.orElse(call.request) instanceof ScanResponse page) {
+      return page.getRowsList();
+    }
+    GetResponse got = call.outcome().getGet();
+    return got.getFound()
+        ? List.of(
+            KeyValue.newBuilder()
+                .setKey(call.operation().getGet().getKey())
+                .setVersion(got.getVersion())
+                .setExpiresAtMs(got.getExpiresAtMs())
+                .setLease(got.getLease())
+                .build())
+        : List.of();
   }
 
   /** A whole scan as one get for each key of its range, because it reads shards one by one. */

@@ -67,9 +67,9 @@ public final class Ledger {
     return new Replica(applied);
   }
 
-  /** Reports each later change. */
+  /** Also reports each later change to {@code next}. */
   public void listen(Consumer<Change> next) {
-    listener = next;
+    listener = listener.andThen(next);
   }
 
   /** Whether {@code key} is that of a lock. No other key of a run has this text. */

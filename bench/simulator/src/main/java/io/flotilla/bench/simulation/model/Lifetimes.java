@@ -1,10 +1,12 @@
 package io.flotilla.bench.simulation.model;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.Expiry;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.TransactRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -64,6 +66,31 @@ final class Lifetimes {
       askedMillis.merge(after.writtenAt(0), asked, Math::min);
     }
     return isRestart;
+  }
+
+  /** Requires that an answer shows the lifetime of the row that it has read. */
+  void requireShown(Exchange call, Lifetime lifetime, long expiresAt, long lease) {
+    Check.that(
+        lease == lifetime.lease()
+            && (lease == 0 ? expiresAt == lifetime.expiresAt() : expiresAt != 0),
+        "lifetimes: the row has %s for %s",
+        lifetime,
+        call);
+  }
+
+  /** Requires that the time left, which a get shows, is that until its deadline. */
+  void requireTimeLeft(Exchange call, GetResponse got) {
+    long begin = call.begin.millis();
+    long end = call.end.millis();
+    long doubt = allowances.lateness(begin, end);
+    long left = got.getTtlMs();
+    Check.that(
+        got.getExpiresAtMs() == 0
+            ? left == 0
+            : Math.max(1, got.getExpiresAtMs() - end - doubt) <= left
+                && left <= Math.max(1, got.getExpiresAtMs() - begin + doubt),
+        "lifetimes: the time left does not fit %s",
+        call);
   }
 
   /** Whether {@code row} is allowed to expire at the time of this change. */

@@ -10,6 +10,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactRequest;
@@ -17,6 +18,7 @@ import io.flotilla.v1.WriteReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,6 +91,7 @@ public final class ReferenceModel {
     entries.forEach(model::replay);
     model.leases.judge();
     model.judgeAnswers();
+    model.judgeLifetimesShown(entries);
     return model;
   }
 
@@ -334,6 +337,30 @@ public final class ReferenceModel {
     Check.that(doubled.isEmpty(), "exactly once: the call that made %s has made another", doubled);
     Optional<Exchange> lost = Matching.leftOver(writes);
     Check.that(lost.isEmpty(), "exactly once: other calls have made the changes of %s", lost);
+  }
+
+  /** Each row that a get or scan has read is in the ledger by now, under its version. */
+  private void judgeLifetimesShown(List<List<Change>> entries) {
+    Map<ByteString, Map<Long, Lifetime>> byVersion = new TreeMap<>(KeyOrder.UNSIGNED);
+    entries.stream()
+        .flatMap(List::stream)
+        .forEach(
+            change ->
+                byVersion
+                    .computeIfAbsent(change.key(), first -> new TreeMap<>())
+                    .put(change.version(), Lifetime.of(change.row())));
+    for (Exchange call : calls.values()) {
+      for (KeyValue row : Answers.rowsOf(call)) {
+        Lifetime lifetime =
+            byVersion
+                .getOrDefault(row.getKey(), Collections.emptyMap())
+                .getOrDefault(row.getVersion(), Lifetime.FOREVER);
+        lifetimes.requireShown(call, lifetime, row.getExpiresAtMs(), row.getLease());
+      }
+      if (call.outcome().hasGet()) {
+        lifetimes.requireTimeLeft(call, call.outcome().getGet());
+      }
+    }
   }
 
   private void requireRead(Exchange call) {

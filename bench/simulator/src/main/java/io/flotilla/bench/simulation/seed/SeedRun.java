@@ -26,6 +26,7 @@ import io.flotilla.bench.simulation.mix.LeaseGraces;
 import io.flotilla.bench.simulation.mix.Mix;
 import io.flotilla.bench.simulation.mix.Rewriting;
 import io.flotilla.bench.simulation.mix.Run;
+import io.flotilla.bench.simulation.mix.Tallies;
 import io.flotilla.bench.simulation.mix.TimeDoubts;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Moment;
@@ -64,6 +65,9 @@ public final class SeedRun {
    * Rewriting}.
    */
   private static final int ENDINGS = 4;
+
+  /** Of so many seeds, one also ends with a {@link LostController}. */
+  private static final int LOST_CONTROLLER_OF = 4 * ENDINGS;
 
   private static final long OPERATIONS_MIN = 680;
   private static final long OPERATIONS_BESIDE_TRANSACTIONS_MIN = 200;
@@ -127,6 +131,7 @@ public final class SeedRun {
     this.run = new Run(cluster, watch, truth, workload.recorder(), activities.keySet(), exclusions);
     watch.add(new TimeDoubts(cluster, run.applied.allowances()));
     watch.add(new LeaseGraces(cluster, watch, truth, run.applied.allowances()));
+    truth.listen(new Tallies(run.applied.ledger()));
     ReadsAtFreeze reads = new ReadsAtFreeze(cluster, keys);
     cluster.tap(
         new MoveTap(
@@ -221,6 +226,10 @@ public final class SeedRun {
       drawn.judge(simulation);
       Stream.of(Rewriting.values())
           .forEach(scene -> run.reached(scene.label(), scene == drawn ? 1 : 0));
+    }
+    if (simulation.seed() % LOST_CONTROLLER_OF == 3 && exclusions.has(FaultKind.LOST_CONTROLLER)) {
+      LostController.judge(simulation.seed());
+      run.reached("controller rebuilt", 1);
     }
   }
 

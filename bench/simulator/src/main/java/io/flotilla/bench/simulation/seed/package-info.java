@@ -4,6 +4,7 @@
  * <pre>
  * SeedRunner                      runs ranges of seeds
  * ├ SeedRun                       one random run, from bootstrap to verdict
+ * │ └ LostController              an ending that rebuilds the controller
  * ├ ScenarioRun, Scenario, Scene  one scripted run, its script, its cluster
  * ├ SeedResult, Failure           the result and the violated rule
  * ├ Coverage                      the rare states that a run has reached

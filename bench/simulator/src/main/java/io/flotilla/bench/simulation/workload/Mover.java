@@ -18,8 +18,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Changes the configuration continuously: moves shards (often there and back), joins and removes
- * groups, rebalances, replaces replicas, and cancels moves and replacements. Any change may be
- * refused or have an unknown outcome.
+ * groups, rebalances by count and by load, transfers leaderships, replaces replicas, and cancels
+ * moves and replacements. Any change may be refused or have an unknown outcome.
  */
 public final class Mover {
   private static final long MILLI = 1_000_000L;
@@ -71,13 +71,16 @@ public final class Mover {
 
   private void change() {
     int gid = 1 + random.nextInt(gids);
-    switch (random.nextInt(18)) {
+    switch (random.nextInt(20)) {
       case 0 -> submit(admin.join(joinOf(gid)));
       case 1 -> submit(admin.leave(LeaveRequest.newBuilder().addGids(gid).build()));
       case 2 -> submit(admin.rebalance(false));
       case 3 -> cancelOne();
       case 4 -> replace(random.nextInt(gids + 1));
       case 5 -> drain();
+      case 11 -> submit(admin.rebalanceByLoad(false));
+      case 12 ->
+          submit(admin.transferLeader(gid - 1, 1 + random.nextInt(cluster.config().nodes())));
       case 6, 7, 8, 9, 10 -> move(random.nextInt(cluster.config().shards()));
       default -> {
         if (random.nextInt(12) == 0) {
