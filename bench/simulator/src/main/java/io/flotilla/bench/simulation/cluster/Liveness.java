@@ -44,9 +44,13 @@ public final class Liveness {
 
   /**
    * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the cluster aborts an undecided
-   * transaction." The judge grants less, because the last calls have ended seconds before it asks.
+   * transaction." This covers the first case, and the steps of an abort. Only a lock that has asked
+   * for more gets more.
    */
   private static final long TRANSACTIONS_NANOS_MAX = 5_000_000_000L;
+
+  /** The time for the steps of an abort, after the time that a lock has asked for. */
+  private static final long ABORT_NANOS = 1_000_000_000L;
 
   private final SimCluster cluster;
   private final ReplicaObserver watch;
@@ -97,7 +101,19 @@ public final class Liveness {
 
   /** Runs until the cluster has settled and no group holds a lock or a decision. */
   public void awaitNoTransactions() {
-    within(TRANSACTIONS_NANOS_MAX, () -> problem().or(this::openTransactions));
+    within(
+        Math.max(TRANSACTIONS_NANOS_MAX, longestHoldNanos() + ABORT_NANOS),
+        () -> problem().or(this::openTransactions));
+  }
+
+  /** docs/use/transactions.md: "That time starts again after an election or a move." */
+  private long longestHoldNanos() {
+    return watch.replicas().stream()
+        .flatMap(replica -> ReplicaViews.transactions(replica.view).stream())
+        .flatMap(rows -> rows.locks().stream())
+        .mapToLong(lock -> lock.prepare().holdMillis() * 1_000_000L)
+        .max()
+        .orElse(0);
   }
 
   private Optional<Problem> openTransactions() {
