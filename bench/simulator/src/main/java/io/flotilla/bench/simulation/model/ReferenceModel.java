@@ -91,7 +91,7 @@ public final class ReferenceModel {
     entries.forEach(model::replay);
     model.leases.judge();
     model.judgeAnswers();
-    model.judgeLifetimesShown(entries);
+
     return model;
   }
 
@@ -339,10 +339,10 @@ public final class ReferenceModel {
     Check.that(lost.isEmpty(), "exactly once: other calls have made the changes of %s", lost);
   }
 
-  /** Each row that a get or scan has read is in the ledger by now, under its version. */
-  private void judgeLifetimesShown(List<List<Change>> entries) {
+  /** Throws unless each get and scan shows the lifetime that its row has in the ledger. */
+  public void requireLifetimesShown(Ledger ledger) {
     Map<ByteString, Map<Long, Lifetime>> byVersion = new TreeMap<>(KeyOrder.UNSIGNED);
-    entries.stream()
+    ledger.entries().stream()
         .flatMap(List::stream)
         .forEach(
             change ->

@@ -296,6 +296,7 @@ public final class SeedRun {
     workload.recorder().judge();
     ReferenceModel model =
         ReferenceModel.judge(ledger, run.load.history(), run.applied.allowances());
+    model.requireLifetimesShown(ledger);
     model.requireReaped(calm, ledger.now());
     activities.values().forEach(activity -> activity.judge(run, model));
   }
