@@ -67,13 +67,14 @@ final class FunctionBodies {
     last = random.nextBoolean() ? last : random.nextInt(keys.size());
     ByteString key = keys.get(last);
     return switch (random.nextInt(mayWrite ? 12 : 6)) {
-      case 0, 1 -> new FunctionStep.Get(key);
+      case 0 -> new FunctionStep.Get(key);
+      case 1 -> random.nextBoolean() ? new FunctionStep.Get(key) : new FunctionStep.Deadline(key);
       case 2 -> new FunctionStep.GetAll(List.of(keys.get(random.nextInt(keys.size())), key));
       case 3, 4 ->
           new FunctionStep.Scan(DrawnRange.of(random, key.substring(0, key.size() - 1), keys));
       case 5, 6 ->
           depth < DEPTH_MAX
-              ? new FunctionStep.Nested(body(mayWrite, depth + 1))
+              ? new FunctionStep.Nested(body(mayWrite, depth + 1), random.nextInt(4) == 0)
               : new FunctionStep.Get(key);
       default -> update(key);
     };

@@ -1,13 +1,14 @@
 package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.TransactionScope;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** One step in the function of a transaction: what it calls, and what the manual says it does. */
 interface FunctionStep {
@@ -15,8 +16,9 @@ interface FunctionStep {
    * One run of a function.
    *
    * @param seen gets what each read returns
+   * @param committed gets each function whose action has run
    */
-  record Context(KeyValueStore store, TransactionScope tx, List<String> seen) {}
+  record Context(TransactionScope tx, List<String> seen, List<Body> committed) {}
 
   /** What a function throws to drop its writes. */
   final class Abandoned extends RuntimeException {
@@ -37,7 +39,17 @@ interface FunctionStep {
   record Body(List<FunctionStep> steps, boolean isAbandoned) implements FunctionStep {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
+      context.tx().afterCommit(() -> context.committed().add(this));
       return runFrom(0, context);
+    }
+
+    /** This function and those inside it, as far as none of them throws. */
+    Stream<Body> kept() {
+      Stream<Body> inner =
+          steps.stream()
+              .flatMap(
+                  step -> step instanceof Nested nested ? nested.body().kept() : Stream.empty());
+      return isAbandoned ? Stream.empty() : Stream.concat(Stream.of(this), inner);
     }
 
     private CompletableFuture<Boolean> runFrom(int next, Context context) {
@@ -60,15 +72,18 @@ interface FunctionStep {
   }
 
   /**
-   * An {@code atomically} on the store, which joins the transaction. Its caller goes on if it
-   * throws.
+   * A function that joins the transaction. Its caller goes on if it throws.
+   *
+   * @param usesOuterTx whether it makes its calls through its caller's {@code tx}
    */
-  record Nested(Body body) implements FunctionStep {
+  record Nested(Body body, boolean usesOuterTx) implements FunctionStep {
     @Override
     public CompletableFuture<Boolean> run(Context outer) {
       return outer
-          .store()
-          .atomically(tx -> body.run(new Context(outer.store(), tx, outer.seen())))
+          .tx()
+          .atomically(
+              tx ->
+                  body.run(usesOuterTx ? outer : new Context(tx, outer.seen(), outer.committed())))
           .exceptionallyCompose(
               failure ->
                   Abandoned.is(failure)
@@ -94,6 +109,25 @@ interface FunctionStep {
     @Override
     public void expect(ModelKeys keys, List<String> seen) {
       seen.add(keys.get(key).toString());
+    }
+  }
+
+  record Deadline(ByteString key) implements FunctionStep {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return context
+          .tx()
+          .expiresAt(key)
+          .thenApply(
+              end ->
+                  context
+                      .seen()
+                      .add("until " + end.map(Instant::toEpochMilli).orElse(ModelKeys.FOREVER)));
+    }
+
+    @Override
+    public void expect(ModelKeys keys, List<String> seen) {
+      seen.add("until " + keys.lifetime(key));
     }
   }
 

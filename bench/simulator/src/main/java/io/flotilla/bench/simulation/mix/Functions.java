@@ -53,6 +53,7 @@ final class Functions implements Activity {
     final Body body;
     final boolean writes;
     final int begin;
+    final List<Body> committed = new ArrayList<>();
 
     /** It stays so if the outcome is unknown. */
     int end = Integer.MAX_VALUE;
@@ -126,7 +127,7 @@ final class Functions implements Activity {
               if (writes) {
                 tx.put(receipt, number);
               }
-              return call.body.run(new FunctionStep.Context(store, tx, call.seen));
+              return call.body.run(new FunctionStep.Context(tx, call.seen, call.committed));
             });
     run.then(
         result.handle((done, failure) -> Optional.ofNullable(failure)),
@@ -151,6 +152,11 @@ final class Functions implements Activity {
         "functions: %s ends with %s",
         call,
         failure);
+    Check.that(
+        call.committed.equals(call.isAnswered ? call.body.kept().toList() : List.of()),
+        "functions: %s has run the actions of %s",
+        call,
+        call.committed);
     if (!code.equals(Optional.of(Code.UNKNOWN_OUTCOME))) {
       call.end = run.applied.ledger().now().entries();
     }
