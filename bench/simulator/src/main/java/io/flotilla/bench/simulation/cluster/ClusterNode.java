@@ -422,7 +422,7 @@ public final class ClusterNode {
             new DataCommands.Options(
                 ordersPipelines, /* mayFlushAll= */ true, new ScriptLanes(this::openScriptLane)),
             "simulated",
-            warning -> {});
+            warning -> simulation.meter().count("redis warnings", 1));
     SimNetwork ports = simulation.network();
     RandomGenerator random = process.random("redis");
     SimByteStream.listen(ports.server(process, single), seams.loop(), random, role::acceptSingle);

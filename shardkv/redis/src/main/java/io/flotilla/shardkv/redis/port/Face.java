@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * What the connections of one face share. Owned by the loop.
@@ -21,6 +22,7 @@ record Face(
     ScriptSources scripts,
     MissingCommands missing,
     Traffic traffic,
+    Consumer<String> log,
     Optional<Topology> topology) {
 
   /** The name of the face in HELLO and INFO. */

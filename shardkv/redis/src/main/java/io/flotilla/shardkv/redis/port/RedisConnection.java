@@ -2,9 +2,11 @@ package io.flotilla.shardkv.redis.port;
 
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.shardkv.redis.resp.RequestReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,6 +17,8 @@ import java.util.function.Consumer;
  * only when they fill the connection's share of the port's budget.
  */
 final class RedisConnection implements ByteStream.Listener {
+  private static final long STUCK_NANOS = 5_000_000_000L;
+
   private final EventLoop loop;
   private final ByteStream stream;
   private final Consumer<RedisConnection> onClosed;
@@ -31,10 +35,21 @@ final class RedisConnection implements ByteStream.Listener {
   private boolean hasClientEnded;
   private boolean isEnding;
 
+  /** Warns once for the connection, so it is empty afterwards. */
+  private Optional<Runnable> warning;
+
+  private Optional<Timeout> stuck = Optional.empty();
+
   RedisConnection(Face face, ByteStream stream, long id, Consumer<RedisConnection> onClosed) {
     this.loop = face.loop();
     this.stream = stream;
     this.onClosed = onClosed;
+    String problem =
+        "the Redis connection "
+            + id
+            + " has filled its memory with replies that its client does not read, so the node reads"
+            + " no more commands. A library that writes a whole pipeline first now hangs; send smaller pipelines";
+    this.warning = Optional.of(() -> face.log().accept(problem));
     this.replies = new ReplyQueue(loop, stream, face.meter(), this::advanceSoon);
     this.dispatcher = new Dispatcher(face, stream, id, this::advanceSoon, this::end);
   }
@@ -53,6 +68,7 @@ final class RedisConnection implements ByteStream.Listener {
 
   @Override
   public void onWritable() {
+    forgetStuck();
     advanceSoon();
   }
 
@@ -65,6 +81,7 @@ final class RedisConnection implements ByteStream.Listener {
   @Override
   public void onClosed() {
     isEnding = true;
+    forgetStuck();
     backlog.clear();
     replies.discard();
     dispatcher.close();
@@ -144,8 +161,23 @@ final class RedisConnection implements ByteStream.Listener {
       isPaused = !isPaused;
       stream.pause(isPaused);
     }
+    if (!isPaused || stream.isWritable()) {
+      forgetStuck();
+    } else if (stuck.isEmpty() && warning.isPresent()) {
+      stuck = Optional.of(loop.schedule(STUCK_NANOS, this::warn));
+    }
     if ((isEnding || hasClientEnded) && backlog.isEmpty() && replies.isEmpty()) {
       stream.close();
     }
+  }
+
+  private void forgetStuck() {
+    stuck.ifPresent(Timeout::cancel);
+    stuck = Optional.empty();
+  }
+
+  private void warn() {
+    warning.ifPresent(Runnable::run);
+    warning = Optional.empty();
   }
 }

@@ -162,6 +162,7 @@ public final class RedisRole implements NodeRole {
         scripts,
         missing,
         traffic,
+        log,
         topology);
   }
 

@@ -70,7 +70,10 @@ final class RedisLargeRepliesTest {
     memory(node).limit(VALUE_BYTES / 2);
     CompletableFuture<List<String>> pending =
         redis.send(link, repeated("GET " + key + "; APPEND " + key + " x", 30));
+    long warnings = redis.simulation.meter().counted("redis warnings");
+    var unusedLater = redis.send(link, repeated("PING", 2_000));
     redis.scene.pass(15_000 * MILLI);
+    assertThat(redis.simulation.meter().counted("redis warnings")).isEqualTo(warnings + 1);
     memory(node).limit(ROOM_BYTES);
     assertThat(redis.ask(redis.connect(node), "STRLEN " + key)).isEqualTo("" + VALUE_BYTES);
     link.pause(false);
