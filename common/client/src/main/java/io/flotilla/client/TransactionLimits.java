@@ -54,6 +54,13 @@ public final class TransactionLimits {
   /** How far the seq of an operation id may be ahead of its first incomplete one. */
   private static final int SEQS_AHEAD_MAX = 4_096;
 
+  /** The message for an invalid operation id. */
+  @Internal
+  public static final String ID_RULE =
+      "an operation id needs a session, a first_incomplete of at least 1, and a seq that is less than "
+          + SEQS_AHEAD_MAX
+          + " above that";
+
   /** The row of a lock has spare room for the framing of this many compares, reads and writes. */
   private static final int FREE_ITEMS = 4 * KEYS_BEFORE_LEVEL_5_MAX;
 
@@ -199,7 +206,7 @@ public final class TransactionLimits {
         || id.getFirstIncomplete() <= 0
         || id.getSeq() < id.getFirstIncomplete()
         || id.getSeq() - id.getFirstIncomplete() >= SEQS_AHEAD_MAX) {
-      return Optional.of("the operation id is out of range");
+      return Optional.of(ID_RULE);
     }
     return request.getReadsCount() > 0 && request.getThenCount() + request.getOtherwiseCount() > 0
         ? Optional.of(

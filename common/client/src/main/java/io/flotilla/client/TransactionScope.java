@@ -159,7 +159,7 @@ public final class TransactionScope {
 
   /**
    * The same, but the whole transaction fails with OUT_OF_BOUNDS if the sum is outside {@code
-   * bounds} at the commit. If this run has put or deleted the key, this call throws that at once.
+   * bounds} at the commit. The function cannot catch that.
    */
   public void increment(ByteString key, long delta, SumBounds bounds) {
     keys.active().write(Transaction.increment(key, delta, bounds));

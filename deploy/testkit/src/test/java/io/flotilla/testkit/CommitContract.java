@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.flotilla.testkit.NestingContract.elsewhere;
 import static io.flotilla.testkit.StoreContract.assertInvalid;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -78,7 +79,8 @@ interface CommitContract {
           tx -> {
             IntStream.range(0, 8).forEach(file -> tx.put("file" + file, 1L));
             beginning.accept(tx);
-            tx.runAtomically(inner -> inner.increment("used", 2, limit));
+            assertThatCode(() -> tx.runAtomically(inner -> inner.increment("used", 2, limit)))
+                .doesNotThrowAnyException();
             tx.put("used", 0L);
           };
       assertThatThrownBy(() -> rows.runAtomically(function))

@@ -134,7 +134,8 @@ final class DecisionRules {
     if (parts.unmet(decide.unchangedReads()).isPresent()) {
       return ABORTED;
     }
-    Optional<Unmet> unmet = decide.votes() == Branch.THEN ? parts.unmet(part) : Optional.empty();
+    Optional<Unmet> unmet =
+        decide.votes() == Branch.THEN ? parts.unmet(part) : Optional.of(Unmet.ELSEWHERE);
     Branch branch = Branch.OTHERWISE;
     // SAFETY then-needs-all-compares: those of the participants, and those here
     if (decide.votes() == Branch.THEN && unmet.isEmpty()) {

@@ -267,7 +267,8 @@ final class TransactionModel {
   private void decided(
       TransactionWorld world, KvCommand.Decide decide, KvResult.Answered answered) {
     Answer.Kind kind = answered.answer().kind();
-    if (!isFirst(world, decide.id(), answered) || kind == Answer.Kind.ABORTED) {
+    KvResult recorded = new KvResult.Answered(answered.answer());
+    if (!isFirst(world, decide.id(), recorded) || kind == Answer.Kind.ABORTED) {
       return;
     }
     int client = client(decide.id());

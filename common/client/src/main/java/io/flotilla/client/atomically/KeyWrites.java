@@ -37,17 +37,20 @@ record KeyWrites(List<Write> replaced, List<Write> writes) {
     return Stream.concat(replaced.stream(), writes.stream()).toList();
   }
 
-  /** Checks the bounds of {@code next} at once if these writes have set the value. */
-  Write checked(Write next) {
+  /**
+   * Whether these writes have set the value, so that only the run can check the bounds of {@code
+   * next}.
+   */
+  boolean decides(Write next) {
     SumBounds bounds = WriteOptions.boundsOf(next);
-    if (needsStored() || bounds.min() > bounds.max()) {
-      return next;
-    }
+    return !needsStored() && bounds.min() <= bounds.max();
+  }
+
+  /** Whether the sum of {@code next} is within its bounds. These writes must decide that. */
+  boolean admits(Write next) {
+    SumBounds bounds = WriteOptions.boundsOf(next);
     long sum = sum(after(Optional.empty()), next.getIncrement());
-    if (sum < bounds.min() || sum > bounds.max()) {
-      throw outOfBounds(next.getKey());
-    }
-    return Transaction.increment(next.getKey(), next.getIncrement());
+    return bounds.min() <= sum && sum <= bounds.max();
   }
 
   /** The lifetime that these writes set; empty if the key keeps the stored one. */

@@ -147,7 +147,9 @@ public final class OptimisticTransaction<T> {
       List<Write> writes = keys.writes();
       Consumer<List<WriteReport>> done =
           reports -> keys.afterCommit.run(reports, () -> result.complete(value));
-      if (writes.isEmpty()) {
+      if (keys.outOfBounds().isPresent()) {
+        failed(KeyWrites.outOfBounds(keys.outOfBounds().get()));
+      } else if (writes.isEmpty()) {
         validate(() -> done.accept(List.of()));
       } else {
         foreignStart.ifPresent(StrayCall.WRITE::warn);

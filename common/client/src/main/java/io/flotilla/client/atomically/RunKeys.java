@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
+import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.Written;
@@ -21,9 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -43,6 +46,7 @@ public final class RunKeys {
   private final Optional<RunKeys> outer;
 
   private final RunStages stages;
+  private final Queue<ByteString> outOfBounds = new ConcurrentLinkedQueue<>();
   private final Map<ByteString, RunRead<Optional<VersionedValue>>> reads =
       new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, KeyWrites> writes = new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
@@ -113,6 +117,7 @@ public final class RunKeys {
   void adopt(RunKeys inner) {
     inner.writes().forEach(this::buffer);
     afterCommit.adopt(inner.afterCommit);
+    outOfBounds.addAll(inner.outOfBounds);
   }
 
   Nesting nesting() {
@@ -267,10 +272,23 @@ public final class RunKeys {
 
   /** Buffers a write, and merges it with an earlier one of the same key. */
   public void write(Write write) {
-    whileOpen(
-        () ->
-            buffer(
-                WriteOptions.isBounded(write) ? writesOf(write.getKey()).checked(write) : write));
+    whileOpen(() -> buffer(WriteOptions.isBounded(write) ? checked(write) : write));
+  }
+
+  /** A failed check waits for the run's end, where the function cannot catch it and go on. */
+  private Write checked(Write bounded) {
+    KeyWrites earlier = writesOf(bounded.getKey());
+    if (!earlier.decides(bounded)) {
+      return bounded;
+    } else if (!earlier.admits(bounded)) {
+      outOfBounds.add(bounded.getKey());
+    }
+    return Transaction.increment(bounded.getKey(), bounded.getIncrement());
+  }
+
+  /** A key whose sum is outside its bounds, whatever the store holds. */
+  Optional<ByteString> outOfBounds() {
+    return Optional.ofNullable(outOfBounds.peek());
   }
 
   private void buffer(Write write) {
@@ -324,7 +342,8 @@ public final class RunKeys {
     if (!stages.enter()) {
       IllegalStateException late =
           new IllegalStateException(
-              "the transaction has ended; return a stage that completes after its last call");
+              "the transaction has ended; use tx only inside its function, which with futures must"
+                  + " return a stage that completes after its last call");
       // The stage that gets this exception is one that nobody looks at.
       System.getLogger(TransactionScope.class.getName())
           .log(System.Logger.Level.WARNING, "a call is missing from its transaction", late);

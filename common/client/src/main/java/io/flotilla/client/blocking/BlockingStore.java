@@ -250,7 +250,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
    *     another prefix, bound or direction
    */
   public Page<K, V> page(Range range, int rows, String cursor) {
-    return Pages.page(layout, range, rows, Optional.of(cursor), this::read);
+    return Pages.page(layout, range, rows, Pages.given(cursor), this::read);
   }
 
   /** Begins a range whose prefix and bounds are keys of this store. */

@@ -61,7 +61,7 @@ public final class BlockingView<K, V> implements AutoCloseable {
 
   /** The page after {@code cursor}. A cursor holds no moment, so the store can continue it too. */
   public Page<K, V> page(Range range, int rows, String cursor) {
-    return Pages.page(layout, range, rows, Optional.of(cursor), this::read);
+    return Pages.page(layout, range, rows, Pages.given(cursor), this::read);
   }
 
   /** Counts the keys of {@code range}. */

@@ -6,6 +6,7 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.v1.ScanRequest;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -31,6 +32,12 @@ final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
   static <K, V> Stream<Row<K, V>> stream(
       Layout<K, V> layout, Range range, Function<Range, ScanPage> read) {
     return StreamSupport.stream(new Pages<>(layout, range, read), false);
+  }
+
+  /** A web framework gives null for a missing parameter. */
+  static Optional<String> given(String cursor) {
+    return Optional.of(
+        Objects.requireNonNull(cursor, "the cursor is null; the first page is read without one"));
   }
 
   /** Reads one page, from the start of the range or from a cursor. */

@@ -320,9 +320,8 @@ public final class TransactionRun implements PendingWork.Work {
       return;
     }
     switch (response.getOutcome()) {
-      case TOOK_THEN -> succeed(true, found.addAllReports(response.getReportsList()));
-      case TOOK_OTHERWISE ->
-          succeed(false, response.hasFailed() ? found.setFailed(response.getFailed()) : found);
+      case TOOK_THEN -> succeed(true, found.clearFailed().addAllReports(response.getReportsList()));
+      case TOOK_OTHERWISE -> succeed(false, withCause(response, found));
       case ABORTED -> onAborted.run();
       case UNRECOGNIZED ->
           fail(
@@ -330,6 +329,15 @@ public final class TransactionRun implements PendingWork.Work {
                   Code.UNKNOWN_OUTCOME,
                   "the transaction has an outcome that this release does not know"));
     }
+  }
+
+  /** A recorded outcome names no condition, and may be that of another try with other votes. */
+  private TransactResponse.Builder withCause(
+      DecideResponse response, TransactResponse.Builder found) {
+    if (!response.getFailed().getKey().isEmpty()) {
+      return found.setFailed(response.getFailed());
+    }
+    return response.hasFailed() || callerId.isEmpty() ? found : found.clearFailed();
   }
 
   /** Sends a call that outlives the transaction, and whose outcome does not matter. */

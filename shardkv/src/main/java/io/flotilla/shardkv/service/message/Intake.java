@@ -158,6 +158,6 @@ public final class Intake {
             && operation.getOp().getFirstIncomplete() > 0
             && operation.getOp().getSeq() - operation.getOp().getFirstIncomplete()
                 < Limits.OUTSTANDING_MAX;
-    return isSound ? Optional.empty() : Optional.of("the operation id is out of range");
+    return isSound ? Optional.empty() : Optional.of(TransactionLimits.ID_RULE);
   }
 }

@@ -53,7 +53,7 @@ public final class TransactionAnswers {
         .build();
   }
 
-  /** A decide has taken {@code otherwise} for one of its own conditions. */
+  /** A decide has just taken {@code otherwise}. */
   public static Outcome failed(Unmet unmet) {
     return Outcome.newBuilder()
         .setDecide(

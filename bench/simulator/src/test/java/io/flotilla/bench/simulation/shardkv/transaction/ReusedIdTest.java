@@ -15,6 +15,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
+import io.flotilla.client.SumBounds;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.client.request.Requests;
@@ -24,10 +25,12 @@ import io.flotilla.v1.OpId;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.TransactRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Plain gRPC callers send an operation id again, with the same request or another. */
@@ -124,6 +127,35 @@ final class ReusedIdTest {
               ? "" + outcome.getIncrement().getValue()
               : outcome.getResultCase().name();
         });
+  }
+
+  @Test
+  void aRetryOverSeveralShardsNamesNoConditionOfItsOwnTry() {
+    scene.begin();
+    scene.cluster().awaitLatestLevel();
+    ByteString low = TransactionScene.keyIn(0);
+    ByteString home = TransactionScene.keyIn(1);
+    scene.moveTo(0, TransactionScene.LEFT);
+    scene.moveTo(1, TransactionScene.RIGHT);
+    openSession();
+    TransactRequest.Builder sale =
+        Transaction.always()
+            .then(
+                Transaction.increment(low, 1, SumBounds.atMost(1)), Transaction.increment(home, 1))
+            .request()
+            .toBuilder();
+
+    List<String> answers =
+        Stream.of(1, 1, 2, 2)
+            .map(
+                seq ->
+                    ask(
+                        Kv.TRANSACT,
+                        sale.setOp(id(seq)).build(),
+                        response -> response.getSucceeded() + " " + response.hasFailed()))
+            .toList();
+
+    assertThat(answers).containsExactly("true false", "true false", "false true", "false false");
   }
 
   private String transact(long seq, Transaction transaction) {
