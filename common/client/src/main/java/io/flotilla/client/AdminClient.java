@@ -21,6 +21,7 @@ import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.FinishUpgradeRequest;
 import io.flotilla.v1.FinishUpgradeResponse;
 import io.flotilla.v1.ForgetNodeRequest;
+import io.flotilla.v1.ForgetSiteRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.ListUsersRequest;
@@ -29,6 +30,7 @@ import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodesRequest;
 import io.flotilla.v1.NodesResponse;
+import io.flotilla.v1.NoteSiteResponse;
 import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
@@ -39,6 +41,9 @@ import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
 import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.SetPlacementRequest;
+import io.flotilla.v1.SiteList;
+import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SitesRequest;
 import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
 import io.flotilla.v1.TransferLeaderRequest;
@@ -46,6 +51,7 @@ import io.flotilla.v1.TransferLeaderResponse;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -58,6 +64,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AdminClient {
   private static final long READ_NANOS = 2_000_000_000L;
+
+  /** How a leader of an older release refuses a call that a newer node has forwarded. */
+  private static final String UNKNOWN_TO_LEADER = "the controller has no flotilla.";
 
   private final ClientSeams seams;
   private final Endpoints endpoints;
@@ -232,6 +241,40 @@ public final class AdminClient {
     return call(Controller.RAISE_EPOCHS, request);
   }
 
+  /**
+   * Records another cluster, in place of its earlier note. The backup right is enough. Below
+   * feature level 6, it fails with UNSUPPORTED.
+   */
+  @Internal
+  public CompletableFuture<Void> noteSite(SiteNote note) {
+    return callSinceSixth(
+            Controller.NOTE_SITE, note, NoteSiteResponse.newBuilder().setUnsupported(true).build())
+        .thenAccept(
+            response -> {
+              if (response.getUnsupported()) {
+                throw new FlotillaException(
+                    Code.UNSUPPORTED, "a record of other sites needs feature level 6");
+              }
+            });
+  }
+
+  /**
+   * The standbys and the unfenced predecessors of this cluster, by id; none below feature level 6.
+   */
+  public CompletableFuture<List<SiteNote>> sites() {
+    return callSinceSixth(
+            Controller.SITES, SitesRequest.getDefaultInstance(), SiteList.getDefaultInstance())
+        .thenApply(SiteList::getSitesList);
+  }
+
+  /** Removes the note of another cluster, if there is one. That cluster is not changed. */
+  public CompletableFuture<ChangeResponse> forgetSite(String cluster) {
+    return callSinceSixth(
+        Controller.FORGET_SITE,
+        ForgetSiteRequest.newBuilder().setCluster(cluster).build(),
+        ChangeResponse.getDefaultInstance());
+  }
+
   /** The users with their grants. The result has no hashes. */
   public CompletableFuture<UserList> users() {
     return call(Users.LIST, ListUsersRequest.getDefaultInstance());
@@ -265,9 +308,20 @@ public final class AdminClient {
 
   private <Q extends MessageLite, R extends MessageLite, T> CompletableFuture<T> call(
       Method<Q, R> method, Q request, Decoder<R, T> decoder) {
+    return call(method, request, decoder, Optional.empty());
+  }
+
+  /** A node that lacks the method proves that the cluster is below level 6. */
+  private <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> callSinceSixth(
+      Method<Q, R> method, Q request, R belowSixth) {
+    return call(method, request, response -> response, Optional.of(belowSixth));
+  }
+
+  private <Q extends MessageLite, R extends MessageLite, T> CompletableFuture<T> call(
+      Method<Q, R> method, Q request, Decoder<R, T> decoder, Optional<T> ofOldRelease) {
     Time time = Time.until(seams.loop().nanoTime() + deadlineNanos, READ_NANOS);
     CompletableFuture<T> result = seams.loop().newFuture();
-    AdminCall<R, T> call = new AdminCall<>(result, decoder, method.isRepeatable());
+    AdminCall<R, T> call = new AdminCall<>(result, decoder, method.isRepeatable(), ofOldRelease);
     return pending.submit(
         result,
         () -> call.running = retry.start(endpoints, method, () -> request, time, call),
@@ -281,12 +335,26 @@ public final class AdminClient {
   private final class AdminCall<R, T> extends RetriedCall<R, T> {
     private final Decoder<R, T> decoder;
     private final boolean isRepeatable;
+    private final Optional<T> ofOldRelease;
     private Retry.Running running = () -> false;
 
-    AdminCall(CompletableFuture<T> result, Decoder<R, T> decoder, boolean isRepeatable) {
+    AdminCall(
+        CompletableFuture<T> result,
+        Decoder<R, T> decoder,
+        boolean isRepeatable,
+        Optional<T> ofOldRelease) {
       super(result);
       this.decoder = decoder;
       this.isRepeatable = isRepeatable;
+      this.ofOldRelease = ofOldRelease;
+    }
+
+    @Override
+    public Next after(String address, RpcFailure failure, Next usual) {
+      boolean isUnknownMethod =
+          failure.code() == RpcFailure.Code.UNIMPLEMENTED
+              || failure.message().startsWith(UNKNOWN_TO_LEADER);
+      return isUnknownMethod && ofOldRelease.isPresent() ? complete(ofOldRelease.get()) : usual;
     }
 
     @Override

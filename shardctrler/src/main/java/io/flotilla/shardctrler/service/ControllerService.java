@@ -70,6 +70,7 @@ final class ControllerService implements Backend {
           asks(Controller.NODES, at -> at::nodes),
           asks(Controller.STATUS, at -> at::status),
           asks(Controller.PLACEMENT, at -> at.placement::dryRun),
+          asks(Controller.SITES, at -> at.sites::list),
           asks(Users.LIST, at -> at.users::list),
           asks(Users.EXPORT, at -> at.users::export),
           asks(Node.SYNC_USERS, at -> at.users::sync),
@@ -89,6 +90,8 @@ final class ControllerService implements Backend {
           changes(Controller.FORGET_NODE, at -> at.placement::forget),
           changes(Controller.RAISE_EPOCHS, at -> at.placement::raiseEpochs),
           changes(Controller.FINISH_UPGRADE, at -> at.levels::finish),
+          changes(Controller.NOTE_SITE, at -> at.sites::note),
+          changes(Controller.FORGET_SITE, at -> at.sites::forget),
           changes(Users.CHANGE, at -> at.users::change),
           changes(Node.REGISTER, at -> at::register),
           changes(Node.LEASE_BLOCK, at -> at::lease),
@@ -116,6 +119,7 @@ final class ControllerService implements Backend {
   private final PlacementService placement;
   private final LevelService levels;
   private final UserService users;
+  private final SiteService sites;
 
   ControllerService(
       EventLoop loop,
@@ -142,6 +146,7 @@ final class ControllerService implements Backend {
     this.placement = placement;
     this.levels = levels;
     this.users = new UserService(loop, cluster, machine::state, log, levels);
+    this.sites = new SiteService(cluster, machine::state, log);
     this.watchers = new Watchers(loop, new MapFeed(cluster, state().map()));
   }
 
@@ -279,6 +284,7 @@ final class ControllerService implements Backend {
   private StatusResponse statusOf(SortedMap<Integer, ReplicasResponse> replicas, DownLinks links) {
     return Views.status(cluster, log.leader(), state(), replicas).toBuilder()
         .addAllControllers(voting())
+        .addAllSites(state().sites().all())
         .addAllLinksDown(links.all())
         .addAllWarnings(Loads.diskWarnings(replicas))
         .addAllWarnings(placement.warnings(replicas, links))

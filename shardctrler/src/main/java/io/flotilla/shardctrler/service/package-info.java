@@ -18,6 +18,7 @@
  *       ├ PlacementService                   calls about placement; runs its driver
  *       │ └ PlacementCalls, PlacementView    its calls to nodes; the dry run
  *       ├ LevelService                       raises the feature level
+ *       ├ SiteService                        records other clusters
  *       ├ EvacuateCall                       moves shards out of lost groups
  *       ├ DuplicateNodeCheck                 detects two nodes with one id
  *       ├ Watchers                           long polls for a newer map

@@ -97,6 +97,11 @@ public final class ControllerMachine {
       return shards.assignAll(all);
     } else if (command instanceof CtrlCommand.RaiseEpochs raise) {
       return shards.raiseEpochs(raise.epoch());
+    } else if (command instanceof CtrlCommand.NoteSite site) {
+      return state.sites().note(site.note()) ? shards.changed() : new Refused(OtherSites.FULL);
+    } else if (command instanceof CtrlCommand.ForgetSite site) {
+      state.sites().forget(site.cluster());
+      return shards.changed();
     } else if (command instanceof CtrlCommand.Rebalance) {
       return shards.rebalance();
     } else if (command instanceof CtrlCommand.Pin pin) {

@@ -53,6 +53,7 @@ public final class ControllerState {
   long epochFloor;
 
   private final PlacementState placement = new PlacementState();
+  private final OtherSites sites = new OtherSites();
   private final MapVersions history;
   private final MapDraft draft;
   private final TreeMap<Long, Move> moves = new TreeMap<>();
@@ -136,6 +137,11 @@ public final class ControllerState {
   /** The users and their rights. */
   public UserTable users() {
     return users;
+  }
+
+  /** The standbys and the unfenced predecessors. */
+  public OtherSites sites() {
+    return sites;
   }
 
   /** The state of automatic placement. */

@@ -5,7 +5,10 @@ import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.OrdersReport;
 import java.util.List;
 
-/** Carries automatic placement, pins and drains from a lost controller to the rebuilt one. Pure. */
+/**
+ * Carries automatic placement, pins, drains and other sites from a lost controller to the rebuilt
+ * one. Pure.
+ */
 public final class StandingOrders {
   private StandingOrders() {}
 
@@ -17,6 +20,7 @@ public final class StandingOrders {
         .setMapVersion(state.map().version())
         .setPlacement(blob.getPlacementBuilder().clearHosts().clearSiblings().clearSuccessors())
         .addAllPinned(state.pinned())
+        .setSites(state.sites().encode())
         .addAllDrained(state.replacements.drained)
         .build();
   }
@@ -43,6 +47,7 @@ public final class StandingOrders {
     if (state.placement().isEnabled) {
       state.placement().replicas = PlacementRules.replicasWanted(state);
     }
+    state.sites().restore(orders.getSites());
     state.pinned.addAll(orders.getPinnedList());
     orders.getDrainedList().stream()
         .filter(state.nodes::containsKey)

@@ -24,7 +24,9 @@ final class StateCodec {
     state.incarnations.forEach(
         (gid, incarnation) ->
             blob.addIncarnationsBuilder().setGid(gid).setIncarnation(incarnation));
-    blob.setNextMove(state.nextMove()).setEpochFloor(state.epochFloor);
+    blob.setNextMove(state.nextMove())
+        .setEpochFloor(state.epochFloor)
+        .setSites(state.sites().encode());
     state.moves().forEach(move -> blob.addMoves(move(move)));
     state.finished().forEach(move -> blob.addFinished(move(move)));
     blob.setNextBlock(state.blocks.next())
@@ -87,6 +89,7 @@ final class StateCodec {
     state.users = UserTable.decode(blob.getUsers());
     PlacementCodec.restore(blob.getPlacement(), state.placement());
     state.epochFloor = blob.getEpochFloor();
+    state.sites().restore(blob.getSites());
     state.restoreLevel(FeatureLevel.of(blob.getFeatureLevel()), blob.getOutdatedList());
     if (blob.hasController()) {
       state.restore(new Seats(blob.getSeatsVersion(), Messages.members(blob.getController())));

@@ -14,6 +14,7 @@
  * ├ Move, MoveTally                            a move and its cost
  * ├ Replacements, Replacement, Seats           changes of replicas; the controller's own
  * ├ PlacementState, FailureDomain              what placement remembers; zone and host
+ * ├ OtherSites                                 standbys and unfenced predecessors
  * └ SessionBlocks                              leased session ids
  * CommandCodec, StateCodec, PlacementCodec     log entries and checkpoints as bytes
  * Messages                                     the state as wire messages

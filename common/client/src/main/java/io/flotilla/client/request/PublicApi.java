@@ -34,6 +34,7 @@ import io.flotilla.v1.FeedResponse;
 import io.flotilla.v1.FinishUpgradeRequest;
 import io.flotilla.v1.FinishUpgradeResponse;
 import io.flotilla.v1.ForgetNodeRequest;
+import io.flotilla.v1.ForgetSiteRequest;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.IncrementRequest;
@@ -48,6 +49,7 @@ import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodesRequest;
 import io.flotilla.v1.NodesResponse;
+import io.flotilla.v1.NoteSiteResponse;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.OpenViewRequest;
@@ -73,6 +75,9 @@ import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.SetPlacementRequest;
+import io.flotilla.v1.SiteList;
+import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SitesRequest;
 import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
 import io.flotilla.v1.TouchRequest;
@@ -158,6 +163,13 @@ public final class PublicApi {
             FinishUpgradeRequest.parser(),
             FinishUpgradeResponse.parser(),
             ADMIN);
+    Method<SiteNote, NoteSiteResponse> NOTE_SITE =
+        repeatable("Controller/NoteSite", SiteNote.parser(), NoteSiteResponse.parser(), BACKUP);
+    Method<SitesRequest, SiteList> SITES =
+        repeatable("Controller/Sites", SitesRequest.parser(), SiteList.parser(), BACKUP);
+    Method<ForgetSiteRequest, ChangeResponse> FORGET_SITE =
+        repeatable(
+            "Controller/ForgetSite", ForgetSiteRequest.parser(), ChangeResponse.parser(), ADMIN);
   }
 
   /** Reads and writes keys. Batches check the rights for each of their operations. */

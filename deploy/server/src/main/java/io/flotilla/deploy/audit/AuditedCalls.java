@@ -38,6 +38,9 @@ public final class AuditedCalls {
           Controller.NODES,
           Controller.STATUS,
           Controller.PLACEMENT,
+          Controller.SITES,
+          // A mirror repeats its note every few seconds, which would push all else out of the log.
+          Controller.NOTE_SITE,
           Users.LIST,
           Users.SELF);
 
