@@ -5,12 +5,14 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ReservationRequest;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.RoleRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Reads the role of one cluster, with a client that stays there. Owned by the loop. */
 final class Scout {
@@ -46,19 +48,41 @@ final class Scout {
           role = found;
           then.run();
         };
-    Operation.Builder request = Operation.newBuilder().setRole(RoleRequest.getDefaultInstance());
-    Futures.continueOn(
-        core.seams.loop(),
-        core.keys.call(options, 0, () -> request, Outcome::getRole),
-        found -> report.accept(Optional.of(found)),
-        failure -> report.accept(roleAfter(failure)));
+    ask(
+        Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()),
+        Outcome::getRole,
+        report,
+        () -> askOldRelease(report));
   }
 
-  /** A release that does not know the call counts as a primary without a past. */
-  private static Optional<ReservationResponse> roleAfter(FlotillaException failure) {
-    return failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.PERMISSION_DENIED
-        ? Optional.of(ReservationResponse.getDefaultInstance())
-        : Optional.empty();
+  /**
+   * Release 0.4.0 shows a standby only in its reservation, and only to an admin. A cluster that
+   * refuses this too counts as a primary without a past.
+   */
+  private void askOldRelease(Consumer<Optional<ReservationResponse>> report) {
+    ask(
+        Operation.newBuilder().setReservation(ReservationRequest.getDefaultInstance()),
+        Outcome::getReservation,
+        report,
+        () -> report.accept(Optional.of(ReservationResponse.getDefaultInstance())));
+  }
+
+  private void ask(
+      Operation.Builder request,
+      Function<Outcome, ReservationResponse> answer,
+      Consumer<Optional<ReservationResponse>> report,
+      Runnable ifUnknown) {
+    Futures.continueOn(
+        core.seams.loop(),
+        core.keys.call(options, 0, () -> request, answer::apply),
+        found -> report.accept(Optional.of(found)),
+        failure -> {
+          if (failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.PERMISSION_DENIED) {
+            ifUnknown.run();
+          } else {
+            report.accept(Optional.empty());
+          }
+        });
   }
 
   /** The result of the last read. If it is present, so is the map. */

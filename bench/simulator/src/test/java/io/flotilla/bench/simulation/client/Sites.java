@@ -14,12 +14,15 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.Lineage;
+import io.flotilla.v1.Operation;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import java.util.ArrayList;
@@ -45,6 +48,9 @@ final class Sites {
 
   /** The nodes that the clients have asked for a session, in order. */
   final List<String> issuers = new ArrayList<>();
+
+  /** Whether the nodes lack the call for the role, as those of release 0.4.0 do. */
+  boolean lacksRoleCall;
 
   private boolean dropsAnswers;
   private long floor;
@@ -184,29 +190,55 @@ final class Sites {
 
     @Override
     public RpcStream open(String address, String method, RpcStream.Listener listener) {
-      return rpc.open(
-          redirects.getOrDefault(address, address),
-          method,
-          new RpcStream.Listener() {
-            @Override
-            public void onFrame(ByteString frame, Runnable taken) {
-              if (dropsAnswers) {
-                taken.run();
-              } else {
-                listener.onFrame(frame, taken);
-              }
-            }
+      return asOldRelease(
+          rpc.open(
+              redirects.getOrDefault(address, address),
+              method,
+              new RpcStream.Listener() {
+                @Override
+                public void onFrame(ByteString frame, Runnable taken) {
+                  if (dropsAnswers) {
+                    taken.run();
+                  } else {
+                    listener.onFrame(frame, taken);
+                  }
+                }
 
-            @Override
-            public void onReady() {
-              listener.onReady();
-            }
+                @Override
+                public void onReady() {
+                  listener.onReady();
+                }
 
-            @Override
-            public void onClosed(RpcFailure reason) {
-              listener.onClosed(reason);
-            }
-          });
+                @Override
+                public void onClosed(RpcFailure reason) {
+                  listener.onClosed(reason);
+                }
+              }));
+    }
+
+    private RpcStream asOldRelease(RpcStream stream) {
+      return new RpcStream() {
+        @Override
+        public boolean isReady() {
+          return stream.isReady();
+        }
+
+        @Override
+        public void send(ByteString frame) {
+          stream.send(lacksRoleCall ? withoutRoleCalls(frame) : frame);
+        }
+
+        @Override
+        public void close() {
+          stream.close();
+        }
+      };
+    }
+
+    private static ByteString withoutRoleCalls(ByteString frame) {
+      BatchRequest.Builder batch = PublicApi.Kv.BATCH.requestIn(frame).orElseThrow().toBuilder();
+      batch.getOperationsBuilderList().forEach(Operation.Builder::clearRole);
+      return batch.build().toByteString();
     }
   }
 }
