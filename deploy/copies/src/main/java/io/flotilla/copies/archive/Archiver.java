@@ -32,6 +32,9 @@ public final class Archiver {
   private static final Duration IDLE_MAX = Duration.ofHours(1);
   private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
 
+  private static final String LEAP =
+      "the cluster has changed its role, or was restored or recovered by force, which no size of its history bridges";
+
   private final Source source;
   private final Place series;
   private final Pieces pieces;
@@ -59,6 +62,11 @@ public final class Archiver {
 
     /** The changes after a cut. */
     Feed feed(Cut from);
+
+    /**
+     * Whether a shard's versions have leapt since this cut, further than changes could take them.
+     */
+    boolean hasLeaptSince(Cut cut);
 
     /** The users, if they can be read now. */
     Optional<UserList> users();
@@ -100,7 +108,7 @@ public final class Archiver {
             "the archive has a gap after "
                 + from.time()
                 + " ("
-                + Reasons.of(failure)
+                + (source.hasLeaptSince(from) ? LEAP : Reasons.of(failure))
                 + "); taking a new backup");
         // SAFETY a-gap-needs-a-backup: no later piece can be restored without one
         from = source.backUp();

@@ -2,11 +2,13 @@ package io.flotilla.copies.backup;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
+import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.reserve.Standing;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.Gaps;
@@ -14,11 +16,13 @@ import io.flotilla.copies.archive.Archiver;
 import io.flotilla.copies.archive.CutOrder;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.copies.storage.StoreFailure;
+import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Runs the archiver on a cluster and its series of backups. One thread. */
 public final class ArchiveJob implements Archiver.Source {
@@ -142,6 +146,23 @@ public final class ArchiveJob implements Archiver.Source {
               + " archive; set feed.history-size");
     }
     return feed;
+  }
+
+  @Override
+  public boolean hasLeaptSince(Cut cut) {
+    List<ReservationResponse> shards =
+        seams
+            .awaitAtMost(
+                job.client()
+                    .reservations()
+                    .look()
+                    .thenApply(Standing::shards)
+                    .exceptionally(unknown -> List.of()),
+                CONTROLLER_WAIT)
+            .orElse(List.of());
+    return IntStream.range(0, Math.min(shards.size(), cut.shardCount()))
+        .anyMatch(
+            shard -> shards.get(shard).getCounter() - cut.position(shard) >= Epochs.CHANGES / 2);
   }
 
   @Override

@@ -135,6 +135,11 @@ final class FakeCluster implements Archiver.Source {
   }
 
   @Override
+  public boolean hasLeaptSince(Cut cut) {
+    return false;
+  }
+
+  @Override
   public long highestEpoch() {
     return ticks;
   }

@@ -7,6 +7,7 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
@@ -67,6 +68,32 @@ final class StandbyCopiesTest {
   void archiverReportsThatMomentAndWarnsOnce() {
     scene.backUp();
     List<Instant> reported = new ArrayList<>();
+    SimProcess archiver = startArchiver(reported);
+    scene.until("three reports", () -> reported.size() == 3);
+    archiver.kill();
+
+    assertThat(reported).containsOnly(moment);
+    assertThat(archiver.printed()).filteredOn(line -> line.contains("check its mirror")).hasSize(1);
+  }
+
+  @Test
+  void theGapOfAChangeOfRoleNamesItsCause() {
+    scene.backUp();
+    scene.await(mirror.release(VersionFloor.above(0, 0, scene.cluster.trueMillis())));
+    scene.put("k", "v");
+    List<Instant> reported = new ArrayList<>();
+    SimProcess archiver = startArchiver(reported);
+    scene.until("a report", () -> !reported.isEmpty());
+    archiver.kill();
+
+    assertThat(archiver.printed())
+        .filteredOn(line -> line.contains("has a gap"))
+        .singleElement()
+        .asString()
+        .contains("changed its role");
+  }
+
+  private SimProcess startArchiver(List<Instant> reported) {
     ArchiveJob.Listener listener =
         new ArchiveJob.Listener() {
           @Override
@@ -77,15 +104,8 @@ final class StandbyCopiesTest {
             reported.add(cut.time());
           }
         };
-    SimProcess archiver =
-        scene.start(
-            (job, series) ->
-                new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), listener)
-                    .run());
-    scene.until("three reports", () -> reported.size() == 3);
-    archiver.kill();
-
-    assertThat(reported).containsOnly(moment);
-    assertThat(archiver.printed()).filteredOn(line -> line.contains("check its mirror")).hasSize(1);
+    return scene.start(
+        (job, series) ->
+            new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), listener).run());
   }
 }
