@@ -48,7 +48,13 @@ public final class Reservations {
 
   /** The purpose and the lineage of shard 0. It is open to every user. */
   public CompletableFuture<ReservationResponse> role() {
-    return send(0, 1, Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()))
+    return roleAt(0);
+  }
+
+  /** The same for the shard of any slot. */
+  public CompletableFuture<ReservationResponse> roleAt(int slot) {
+    return sender
+        .send(slot, Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()))
         .thenApply(Outcome::getRole);
   }
 

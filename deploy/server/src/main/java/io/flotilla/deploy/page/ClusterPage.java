@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
@@ -52,6 +54,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   private final Executor threads;
   private final GrpcRpc rpc;
   private final Map<ApiQuery, ResponseCache<byte[]>> answers = new ConcurrentHashMap<>();
+  private final ResponseCache<String> objection = new ResponseCache<>();
   private Optional<FlotillaClient> client = Optional.empty();
   private boolean isClosed;
 
@@ -92,6 +95,15 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     } else {
       answer(exchange, query.get());
     }
+  }
+
+  /** Why this node's cluster is not the primary; empty if it is. It never fails. */
+  public CompletionStage<String> notPrimary() {
+    return objection.get(
+        () ->
+            client()
+                .map(PrimaryCheck::ask)
+                .orElseGet(() -> CompletableFuture.completedFuture("this node is stopping")));
   }
 
   /** Closes the client. Pending requests get an error response. */

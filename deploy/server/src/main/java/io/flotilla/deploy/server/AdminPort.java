@@ -92,7 +92,10 @@ final class AdminPort implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /** Probes wait for no thread. They and Prometheus may come by any host name. */
+  /**
+   * The probes of this node wait for no thread. All probes and Prometheus may come by any host
+   * name.
+   */
   private void route(Exchange exchange) {
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
     exchange.getResponseHeaders().set("X-Frame-Options", "DENY");
@@ -101,6 +104,8 @@ final class AdminPort implements AutoCloseable {
       serve(exchange, status(health.alive().get()));
     } else if (path.equals("/readyz")) {
       serve(exchange, status(health.ready().get()));
+    } else if (path.equals("/primary")) {
+      serveLater(exchange, same -> answerPrimary(exchange));
     } else if (path.startsWith("/metrics")) {
       serveLater(exchange, afterLogin(exchange, AdminLogin.Audience.USERS, metrics));
     } else {
@@ -110,6 +115,15 @@ final class AdminPort implements AutoCloseable {
               AdminLogin.Audience.ADMINS,
               HealthRoutes.PATHS.contains(path) ? routes : page);
       serveLater(exchange, new Filter.Chain(List.of(hostCheck), handler)::doFilter);
+    }
+  }
+
+  private void answerPrimary(Exchange exchange) {
+    String notReady = health.ready().get();
+    if (notReady.isEmpty()) {
+      page.notPrimary().thenAccept(problem -> serveLater(exchange, status(problem)));
+    } else {
+      serve(exchange, status(notReady));
     }
   }
 

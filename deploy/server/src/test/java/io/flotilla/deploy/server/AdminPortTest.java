@@ -117,6 +117,7 @@ final class AdminPortTest {
         .startsWith("HTTP/1.1 403")
         .contains("advertise.admin-hosts");
     assertThat(ask("GET /livez", host)).startsWith("HTTP/1.1 200");
+    assertThat(ask("GET /primary", host)).startsWith("HTTP/1.1 503").endsWith("catching up\n");
     assertThat(ask("GET /metrics", host)).startsWith("HTTP/1.1 200");
   }
 

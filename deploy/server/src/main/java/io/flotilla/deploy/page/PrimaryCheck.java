@@ -1,0 +1,61 @@
+package io.flotilla.deploy.page;
+
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.v1.ReservationResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds out whether a cluster takes writes as the primary. The answer comes from a leader that its
+ * quorum has confirmed, so a node that is cut off gets none. Any thread.
+ */
+public final class PrimaryCheck {
+  /** For each of the two rounds. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private static final int OTHER_SLOTS = 16;
+
+  /** This odd step spreads the slots over the groups, however the shards are dealt out. */
+  private static final int SLOT_STEP = (int) (KeySlot.SLOTS * 0.618) | 1;
+
+  private static final String SILENT = "no group says whether this cluster is the primary";
+
+  private PrimaryCheck() {}
+
+  /** Why the cluster is not the primary; empty if it is. Anyone may read the text. Never fails. */
+  public static CompletableFuture<String> ask(FlotillaClient client) {
+    Reservations shards = client.withDeadline(PATIENCE).reservations();
+    // Shard 0 is reserved first and released last, so it alone speaks for all shards.
+    return shards
+        .role()
+        .thenApply(PrimaryCheck::objection)
+        .exceptionallyCompose(silent -> askOthers(shards));
+  }
+
+  /** The loss of one group must not take the whole primary out of a load balancer. */
+  private static CompletableFuture<String> askOthers(Reservations shards) {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    CompletableFuture<?>[] calls = new CompletableFuture<?>[OTHER_SLOTS];
+    for (int i = 0; i < calls.length; i++) {
+      calls[i] =
+          shards
+              .roleAt((i + 1) * SLOT_STEP % KeySlot.SLOTS)
+              .thenApply(role -> first.complete(objection(role)));
+    }
+    var unused =
+        CompletableFuture.allOf(calls).whenComplete((all, silent) -> first.complete(SILENT));
+    return first;
+  }
+
+  private static String objection(ReservationResponse role) {
+    return switch (role.getPurpose()) {
+      case PURPOSE_UNSPECIFIED -> "";
+      case STANDBY -> "this cluster is a standby";
+      case DEMOTED -> "this cluster is demoted";
+      case RESTORE -> "this cluster is being restored";
+      case UNRECOGNIZED -> "this cluster is reserved";
+    };
+  }
+}
