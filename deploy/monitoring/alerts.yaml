@@ -249,6 +249,23 @@ groups:
         annotations:
           summary: "The standby is more than a minute behind its primary"
           description: Run flotilla ctl status on the standby, and read the output of flotilla mirror.
+      # The primary's own view, which needs no monitoring at the other site. Only a primary has standbys.
+      - alert: FlotillaStandbyNotFollowing
+        expr: |
+          time() - max by (job, namespace) (flotilla_cluster_standby_timestamp_seconds >= 0) > 60
+          unless on (job, namespace) (flotilla_standby_timestamp_seconds >= 0 or flotilla_cluster_demoted > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A standby of this cluster is more than a minute behind"
+          description: Run flotilla ctl health, and check that flotilla mirror runs.
+      - alert: FlotillaPredecessorNotFenced
+        expr: max by (job, namespace) (flotilla_cluster_unfenced_predecessors > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A former primary is not fenced, so both sites may take writes"
+          description: Run flotilla ctl health, which names it.
       - alert: FlotillaDemoted
         expr: max by (job, namespace) (flotilla_cluster_demoted) > 0
         for: 5m

@@ -595,6 +595,38 @@ tests:
             exp_annotations:
               summary: The standby is more than a minute behind its primary
               description: Run flotilla ctl status on the standby, and read the output of flotilla mirror.
+  - name: FlotillaStandbyNotFollowing, when the mirror has stopped, but not at a former primary
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_standby_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 0+60x10 600x10
+      - series: 'flotilla_cluster_standby_timestamp_seconds{job="former",instance="b"}'
+        values: 60x20
+      - series: 'flotilla_standby_timestamp_seconds{job="former",instance="c"}'
+        values: 0+60x20
+    alert_rule_test:
+      - {alertname: FlotillaStandbyNotFollowing, eval_time: 14m, exp_alerts: []}
+      - alertname: FlotillaStandbyNotFollowing
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: A standby of this cluster is more than a minute behind
+              description: Run flotilla ctl health, and check that flotilla mirror runs.
+  - name: FlotillaPredecessorNotFenced, but not while a promotion fences it
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_unfenced_predecessors{job="flotilla",instance="a"}'
+        values: 0 1 0x8 1x10
+    alert_rule_test:
+      - {alertname: FlotillaPredecessorNotFenced, eval_time: 1m, exp_alerts: []}
+      - alertname: FlotillaPredecessorNotFenced
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: A former primary is not fenced, so both sites may take writes
+              description: Run flotilla ctl health, which names it.
   - name: FlotillaDemoted, but not during a switch-over
     interval: 1m
     input_series:

@@ -146,7 +146,7 @@ final class ControllerService implements Backend {
     this.placement = placement;
     this.levels = levels;
     this.users = new UserService(loop, cluster, machine::state, log, levels);
-    this.sites = new SiteService(cluster, machine::state, log);
+    this.sites = new SiteService(loop, cluster, machine::state, log);
     this.watchers = new Watchers(loop, new MapFeed(cluster, state().map()));
   }
 
@@ -284,7 +284,7 @@ final class ControllerService implements Backend {
   private StatusResponse statusOf(SortedMap<Integer, ReplicasResponse> replicas, DownLinks links) {
     return Views.status(cluster, log.leader(), state(), replicas).toBuilder()
         .addAllControllers(voting())
-        .addAllSites(state().sites().all())
+        .addAllSites(sites.known())
         .addAllLinksDown(links.all())
         .addAllWarnings(Loads.diskWarnings(replicas))
         .addAllWarnings(placement.warnings(replicas, links))

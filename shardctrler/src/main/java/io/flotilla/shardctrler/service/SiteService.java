@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.v1.ChangeResponse;
@@ -11,7 +12,9 @@ import io.flotilla.v1.SiteList;
 import io.flotilla.v1.SiteNote;
 import io.flotilla.v1.SiteNote.Relation;
 import io.flotilla.v1.SitesRequest;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -22,11 +25,26 @@ final class SiteService {
   private static final int ENDPOINTS_MAX = 16;
   private static final int NOTE_BYTES_MAX = 8 << 10;
 
+  private static final int HEARD_MAX = 32;
+
+  /** A mirror repeats its note many times in this span. */
+  private static final long HEARD_NANOS = 300_000_000_000L;
+
+  private final EventLoop loop;
   private final String cluster;
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
 
-  SiteService(String cluster, Supplier<ControllerState> state, ControllerLog log) {
+  /**
+   * The standbys whose notes this leader had to refuse below level 6. The upgrade to that level
+   * must know of them too.
+   */
+  private final TreeMap<String, Heard> heard = new TreeMap<>();
+
+  private record Heard(SiteNote note, long nanos) {}
+
+  SiteService(EventLoop loop, String cluster, Supplier<ControllerState> state, ControllerLog log) {
+    this.loop = loop;
     this.cluster = cluster;
     this.state = state;
     this.log = log;
@@ -44,6 +62,14 @@ final class SiteService {
             () -> log.read(reply, () -> record(note, reply)));
   }
 
+  /** What a status shows: the record, or below level 6 the standbys that have reported of late. */
+  List<SiteNote> known() {
+    dropSilent();
+    return state.get().featureLevel() >= FeatureLevel.SIXTH
+        ? state.get().sites().all()
+        : heard.values().stream().map(Heard::note).toList();
+  }
+
   void list(SitesRequest request, Reply<SiteList> reply) {
     log.read(
         reply,
@@ -54,6 +80,7 @@ final class SiteService {
     log.read(
         reply,
         () -> {
+          heard.remove(request.getCluster());
           // A cluster below level 6 has no note, so its log never gets the command.
           if (state.get().sites().find(request.getCluster()).isPresent()) {
             new Changes(log).change(new CtrlCommand.ForgetSite(request.getCluster()), reply);
@@ -79,9 +106,22 @@ final class SiteService {
         : Optional.empty();
   }
 
+  private void hear(SiteNote note) {
+    dropSilent();
+    heard.remove(note.getCluster());
+    if (note.getRelation() == Relation.STANDBY && heard.size() < HEARD_MAX) {
+      heard.put(note.getCluster(), new Heard(note, loop.nanoTime()));
+    }
+  }
+
+  private void dropSilent() {
+    heard.values().removeIf(each -> loop.nanoTime() - each.nanos() > HEARD_NANOS);
+  }
+
   private void record(SiteNote note, Reply<NoteSiteResponse> reply) {
     NoteSiteResponse done = NoteSiteResponse.getDefaultInstance();
     if (state.get().featureLevel() < FeatureLevel.SIXTH) {
+      hear(note);
       reply.answer(NoteSiteResponse.newBuilder().setUnsupported(true).build());
     } else if (state.get().sites().find(note.getCluster()).equals(Optional.of(note))) {
       reply.answer(done);

@@ -51,7 +51,8 @@ public final class OtherSites {
     notes.remove(cluster);
   }
 
-  ByteString encode() {
+  /** All notes as bytes. */
+  public ByteString encode() {
     return SiteList.newBuilder().addAllSites(notes.values()).build().toByteString();
   }
 

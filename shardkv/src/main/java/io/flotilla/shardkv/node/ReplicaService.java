@@ -90,7 +90,7 @@ final class ReplicaService {
             .setStalled(host.space().stall(group.raft().id()).orElse(""))
             .addAllDiverged(chains.diverged(group.raft().id()));
     for (int shard : machine.servedShards()) {
-      status.addServing(shard);
+      status.addServing(shard).addCounters(machine.shard(shard).tally().counter());
     }
     return status;
   }

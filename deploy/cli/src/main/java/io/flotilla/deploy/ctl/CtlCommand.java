@@ -55,6 +55,7 @@ public final class CtlCommand extends FlotillaCommand {
             new BackupCommand(shell),
             new VerifyBackupCommand(shell),
             new RestoreCommand(shell),
+            SitesCommand.line(shell),
             new SwitchOverCommand(shell),
             new PromoteCommand(shell),
             new DemoteCommand(shell),

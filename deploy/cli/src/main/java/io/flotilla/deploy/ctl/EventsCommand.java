@@ -13,13 +13,17 @@ import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.shardkv.journal.JournalEntry;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -59,7 +63,9 @@ final class EventsCommand extends ListingCommand {
                         event.text()));
         print(table);
       } else {
-        print(entries(reports, Await.end(monitor.journals(reports))));
+        Map<Integer, JournalContent> journals = Await.end(monitor.journals(reports));
+        print(entries(reports, journals));
+        noteOtherSites(reports, journals.values());
       }
     }
     return Exit.DONE;
@@ -85,6 +91,25 @@ final class EventsCommand extends ListingCommand {
     return JournalEntry.of(parts, journals::containsKey).stream()
         .filter(entry -> !entry.isHarmless())
         .toList();
+  }
+
+  /**
+   * A mirror copies a range delete as single deletes, so only the primary of that time lists it.
+   */
+  private void noteOtherSites(NodeReports reports, Collection<JournalContent> journals) {
+    if (journals.stream()
+        .flatMap(list -> list.getPartsList().stream())
+        .noneMatch(part -> part.getAction() == JournalPart.Action.BECOME_STANDBY)) {
+      return;
+    }
+    shell().out().flush();
+    shell()
+        .say(
+            "note: what was done while this cluster was a standby is listed only at the primary of that time, whose backups can undo it");
+    for (SiteStatus site :
+        SiteStatus.of(reports.sites().orElse(List.of()), Optional.empty(), Instant.now())) {
+      shell().say("  see: flotilla ctl events --endpoints %s", site.endpoints());
+    }
   }
 
   private void print(List<JournalEntry> entries) throws IOException {

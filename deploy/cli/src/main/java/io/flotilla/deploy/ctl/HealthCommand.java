@@ -4,6 +4,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.text.Printable;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -13,12 +14,15 @@ import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.Problem;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -29,7 +33,7 @@ import picocli.CommandLine.Command;
     header = "Show what needs attention, and how to mend it.",
     description =
         "One line on the cluster, then its problems in the order of urgency, each with its remedy."
-            + " It covers nodes, groups, space, certificates, backups, the archive, a standby,"
+            + " It covers nodes, groups, space, certificates, backups, the archive, other sites,"
             + " placement and upgrades. The exit code is 0 if there are only notes, 1 if something"
             + " needs attention, and 3 if the cluster does not serve.")
 final class HealthCommand extends ListingCommand {
@@ -68,11 +72,29 @@ final class HealthCommand extends ListingCommand {
         health.hasController() ? askController(client) : Optional.empty();
     boolean hasNoRoles =
         controller.filter(got -> got.status().getFeatureLevel() < FeatureLevel.FOURTH).isPresent();
-    return new Checkup(
-        reports,
-        controller,
-        hasNoRoles ? Optional.of(ReservationResponse.getDefaultInstance()) : answerOf(role),
-        Instant.now());
+    Optional<ReservationResponse> own =
+        hasNoRoles ? Optional.of(ReservationResponse.getDefaultInstance()) : answerOf(role);
+    return new Checkup(reports, controller, own, own.flatMap(this::askPrimary), Instant.now());
+  }
+
+  /** Only the primary knows that a switch-over has demoted it. It may not accept this login. */
+  private Optional<ReservationResponse> askPrimary(ReservationResponse own) {
+    List<String> primary =
+        ReservedStatus.of(own, Instant.now())
+            .flatMap(ReservedStatus::standby)
+            .<List<String>>map(StandbyState::getPrimaryEndpointsList)
+            .orElse(List.of());
+    if (primary.isEmpty()) {
+      return Optional.empty();
+    }
+    ClientConfig config =
+        ClientConfig.of(primary)
+            .withTls(tls())
+            .withDeadline(MonitorClient.TIMEOUT)
+            .withoutFollowing();
+    try (FlotillaClient client = FlotillaClient.connect(config)) {
+      return answerOf(client.reservations().role());
+    }
   }
 
   private Optional<Checkup.Controller> askController(FlotillaClient client) {

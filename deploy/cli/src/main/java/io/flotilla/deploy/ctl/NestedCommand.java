@@ -21,6 +21,9 @@ abstract class NestedCommand extends ClientCommand {
 
   abstract void change(AdminClient admin);
 
+  /** Throws if the change should not be made. */
+  void check(FlotillaClient client) {}
+
   @Override
   protected final int run(FlotillaClient client) {
     // The listing would take an earlier --endpoints, and the change would go to another cluster.
@@ -30,6 +33,7 @@ abstract class NestedCommand extends ClientCommand {
           "%s stands before '%s'; write options after it",
           misplaced.get(0).longestName(), spec.name());
     }
+    check(client);
     change(client.admin());
     return Exit.DONE;
   }

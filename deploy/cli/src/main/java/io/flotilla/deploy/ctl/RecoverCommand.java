@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Inspects and recovers groups that have lost their majority. */
@@ -42,7 +43,7 @@ import picocli.CommandLine.Option;
     description =
         "Show each group's reachable replicas, its most advanced log, and the risk of"
             + " data loss or split brain if it continued without the others; exit code 1 if"
-            + " one has no majority. Changes nothing without --force.")
+            + " one has no majority. It compares the surviving replicas with each standby, which may have more. Changes nothing without --force.")
 final class RecoverCommand extends ListingCommand {
   private static final String ALL = "all";
 
@@ -74,6 +75,8 @@ final class RecoverCommand extends ListingCommand {
               + " empty, and the records in files that are missing.")
   private boolean nothingLeft;
 
+  @Mixin private final StandbyAdvice standbys = new StandbyAdvice();
+
   RecoverCommand(Shell shell) {
     super(shell);
   }
@@ -81,6 +84,8 @@ final class RecoverCommand extends ListingCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     RecoveryOrder order = order();
+    // This comes first, because it needs no controller, and before anything is changed.
+    standbys.ask(config()).forEach(line -> shell().say("%s", line));
     Thread command = Thread.currentThread();
     try (NetworkLoop loop =
             new NetworkLoop("flotilla-recovery", failure -> abort(command, failure));

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Rebuilds a controller that has lost its majority. */
@@ -61,12 +62,15 @@ final class RecoverControllerCommand extends EndpointsCommand {
       description = "The nodes for the new controller (default: three, spread over zones).")
   private List<Integer> holders = new ArrayList<>();
 
+  @Mixin private final StandbyAdvice standbys = new StandbyAdvice();
+
   RecoverControllerCommand(Shell shell) {
     super(shell);
   }
 
   @Override
   public Integer call() throws IOException {
+    standbys.ask(config()).forEach(line -> shell().say("%s", line));
     Optional<RebuildPlan> found = execute();
     PrintStream out = shell().out();
     if (found.isEmpty()) {

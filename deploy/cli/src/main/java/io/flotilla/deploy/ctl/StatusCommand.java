@@ -8,6 +8,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.deploy.view.StatusJson;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.DownLink;
@@ -15,6 +16,7 @@ import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -49,6 +51,8 @@ final class StatusCommand extends ListingCommand {
             status.getMapVersion(),
             status.getLiveMoves());
     reserved.ifPresent(found -> shell().out().println(found.line()));
+    SiteStatus.of(status.getSitesList(), reserved, Instant.now())
+        .forEach(site -> shell().out().println(site.line()));
     Table table =
         new Table(
             "group", "leader", "term", "commit", "applied", "shards", "ops_min", "bytes", "nodes");

@@ -7,10 +7,18 @@ import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.FinishUpgradeResponse;
+import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.StatusResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Shows how far an upgrade is, and finishes it. */
 @Command(
@@ -30,7 +38,8 @@ final class UpgradeCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     UpgradeCheck check = new UpgradeCheck(await(client.admin().nodes()));
-    int level = FeatureLevel.of(await(client.admin().status()).getFeatureLevel());
+    StatusResponse status = await(client.admin().status());
+    int level = FeatureLevel.of(status.getFeatureLevel());
     if (level >= check.target()) {
       shell().out().println(finished(level));
       return Exit.DONE;
@@ -47,7 +56,30 @@ final class UpgradeCommand extends ClientCommand {
                     + check.target()
                     + "; 'ctl upgrade finish' raises it for good"
                 : check.obstacle());
+    await(standbysBelow(check.target(), client, status)).forEach(shell().out()::println);
     return Exit.DONE;
+  }
+
+  /** One line for each standby that does not use {@code level} yet. */
+  private static CompletableFuture<List<String>> standbysBelow(
+      int level, FlotillaClient client, StatusResponse status) {
+    List<SiteNote> below =
+        status.getSitesList().stream().filter(note -> note.getFeatureLevel() < level).toList();
+    if (below.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    return ReservedStatus.ask(client, status)
+        .thenApply(
+            reserved ->
+                SiteStatus.of(below, reserved, Instant.now()).stream()
+                    .filter(SiteStatus::isStandby)
+                    .map(
+                        site ->
+                            site.name()
+                                + " does not use feature level "
+                                + level
+                                + " yet; finish its upgrade first")
+                    .toList());
   }
 
   private static String finished(int level) {
@@ -59,10 +91,30 @@ final class UpgradeCommand extends ClientCommand {
       header = "Turn on the features of the new release, for good.",
       description =
           "Turn on the features of the new release. After this, no node can go back to the old one."
-              + " Exit code 1 if a node is in the way.")
+              + " Exit code 1 if a node is in the way, or a standby whose own upgrade is not finished.")
   static final class Finish extends NestedCommand {
+    @Option(
+        names = "--before-standbys",
+        description = "Finish it although a standby uses a lower feature level.")
+    private boolean beforeStandbys;
+
     Finish(Shell shell) {
       super(shell);
+    }
+
+    @Override
+    void check(FlotillaClient client) {
+      StatusResponse status = await(client.admin().status());
+      int target = new UpgradeCheck(await(client.admin().nodes())).target();
+      List<String> below = await(standbysBelow(target, client, status));
+      if (beforeStandbys || status.getFeatureLevel() >= target) {
+        below.forEach(shell()::warn);
+      } else if (!below.isEmpty()) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "the upgrade cannot be finished: %s, and let its mirror report that; or give --before-standbys",
+            String.join("; ", below));
+      }
     }
 
     @Override

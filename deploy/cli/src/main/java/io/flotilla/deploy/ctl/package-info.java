@@ -14,6 +14,7 @@
  * ├ HealthCommand, EventsCommand              ask the nodes, and need no leader
  * ├ BundleCommand, Bundle                     collect diagnostics
  * └ RecoverCommand, RecoverControllerCommand  after a lost majority
+ *   └ StandbyAdvice                           what a standby has that they would lose
  * ShardNumber                                 a shard as an argument
  * </pre>
  */

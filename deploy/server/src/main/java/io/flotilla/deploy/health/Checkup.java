@@ -5,12 +5,13 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.SiteNote;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * All that needs an operator, in the order of urgency: the faults of {@link ClusterHealth}, and
@@ -38,6 +40,7 @@ public final class Checkup implements JsonText {
   private final NodeReports reports;
   private final ClusterHealth health;
   private final Optional<ReservedStatus> reserved;
+  private final List<SiteStatus> sites;
   private final Instant now;
   private final List<Problem> problems = new ArrayList<>();
 
@@ -49,18 +52,25 @@ public final class Checkup implements JsonText {
    * Judges what the nodes and the controller have answered.
    *
    * @param role the reservation of shard 0; empty if its group does not say
+   * @param ofPrimary the role of the primary, if this is a standby whose primary has answered
    */
   public Checkup(
       NodeReports reports,
       Optional<Controller> controller,
       Optional<ReservationResponse> role,
+      Optional<ReservationResponse> ofPrimary,
       Instant now) {
     this.reports = reports;
     this.health = new ClusterHealth(reports);
     this.reserved = role.flatMap(first -> ReservedStatus.of(first, now));
+    List<SiteNote> notes =
+        controller.map(known -> known.status().getSitesList()).or(reports::sites).orElse(List.of());
+    this.sites = SiteStatus.of(notes, reserved, now);
     this.now = now;
     problems.addAll(health.remedies());
-    reserved.ifPresent(this::checkRole);
+    SiteCheck siteCheck = new SiteCheck(reports, reserved, ofPrimary);
+    siteCheck.ofRole().ifPresent(problems::add);
+    sites.forEach(site -> siteCheck.of(site, health).ifPresent(problems::add));
     reports.byNode().values().forEach(this::checkSpace);
     reports.byNode().values().forEach(this::checkEarlierDamage);
     checkBackups();
@@ -92,7 +102,7 @@ public final class Checkup implements JsonText {
     int groups = health.groups().size() - 1;
     return String.format(
         Locale.ROOT,
-        "%s: %d of %d nodes answer, %d of %d groups serve, %s%s%s",
+        "%s: %d of %d nodes answer, %d of %d groups serve, %s%s%s%s",
         status().label(),
         reports.addresses().size() - health.nodesDown(),
         reports.addresses().size(),
@@ -100,7 +110,8 @@ public final class Checkup implements JsonText {
         groups,
         backup().map(cut -> "the last backup is " + age(cut) + " old").orElse("no backup"),
         archive().map(cut -> ", the archive is " + age(cut) + " behind").orElse(""),
-        reserved.map(found -> "; " + found.line()).orElse(""));
+        reserved.map(found -> "; " + found.line()).orElse(""),
+        sites.stream().map(site -> "; " + site.line()).collect(Collectors.joining()));
   }
 
   @Override
@@ -117,6 +128,8 @@ public final class Checkup implements JsonText {
       json.writeEndObject();
     }
     json.writeEndArray();
+    json.writeFieldName("sites");
+    SiteStatus.table(sites).write(json);
     if (backup().isPresent()) {
       json.writeStringField("backup", backup().get().toString());
     }
@@ -134,20 +147,6 @@ public final class Checkup implements JsonText {
   private void unchecked(String text) {
     boolean isExplained = health.status() == ClusterHealth.Status.UNAVAILABLE;
     add(isExplained ? Urgency.NOTE : Urgency.WARNING, text, "repeat: flotilla ctl health");
-  }
-
-  private void checkRole(ReservedStatus role) {
-    if (role.first().getPurpose() == Purpose.DEMOTED) {
-      add(
-          Urgency.WARNING,
-          role.line(),
-          "make it the standby of its successor with flotilla mirror; without a successor:"
-              + " flotilla ctl promote --if-demoted");
-    } else if (role.first().getPurpose() != Purpose.STANDBY) {
-      add(Urgency.WARNING, role.line(), "if it was interrupted, repeat: flotilla ctl restore");
-    } else if (role.isBehind()) {
-      add(Urgency.WARNING, role.line(), "read the output of flotilla mirror, or start it");
-    }
   }
 
   private void checkSpace(NodeHealth node) {
@@ -210,6 +209,7 @@ public final class Checkup implements JsonText {
   /** An upgrade has begun once any node supports more than the cluster uses. */
   private void checkUpgrade(Controller controller) {
     int used = FeatureLevel.of(controller.status().getFeatureLevel());
+    sites.forEach(site -> SiteCheck.ofLevel(site, used).ifPresent(problems::add));
     if (controller.nodes().getNodesList().stream()
         .anyMatch(node -> node.getFeatureLevel() > used)) {
       String obstacle = new UpgradeCheck(controller.nodes()).obstacle();

@@ -137,6 +137,11 @@ public final class ClusterHealth implements JsonText {
     return groups.stream().anyMatch(group -> group.gid() == 0 && group.isAvailable());
   }
 
+  /** Whether a data group has no majority. */
+  public boolean hasLostGroup() {
+    return groups.stream().anyMatch(group -> group.gid() != 0 && !group.hasMajority());
+  }
+
   List<GroupHealth> groups() {
     return groups;
   }

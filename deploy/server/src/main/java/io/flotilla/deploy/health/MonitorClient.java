@@ -6,6 +6,7 @@ import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi.Journal;
 import io.flotilla.base.rpc.InternalApi.Monitor;
+import io.flotilla.base.rpc.InternalApi.Node;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -20,6 +21,8 @@ import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.ListJournalRequest;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicasRequest;
+import io.flotilla.internal.v1.ReplicasResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -61,6 +64,11 @@ public final class MonitorClient {
   /** The copies of the journal, by the nodes that have one and gave a report. Never fails. */
   public CompletableFuture<Map<Integer, JournalContent>> journals(NodeReports reports) {
     return askEach(reports, Journal.LIST, ListJournalRequest.getDefaultInstance());
+  }
+
+  /** The replicas with their shards, by the data nodes that gave a report. Never fails. */
+  public CompletableFuture<Map<Integer, ReplicasResponse>> replicas(NodeReports reports) {
+    return askEach(reports, Node.REPLICAS, ReplicasRequest.getDefaultInstance());
   }
 
   /** Reports a drastic operation. The result is the failure, if the node has not noted it. */

@@ -2,9 +2,12 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.Topology;
+import io.flotilla.shardctrler.state.OtherSites;
+import io.flotilla.v1.SiteNote;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,19 +19,49 @@ import java.util.TreeMap;
  * @param outdated addresses of nodes that are up, but run a release without health reports
  */
 public record NodeReports(Map<String, NodeHealth> byAddress, Set<String> outdated) {
+  private static final Comparator<Topology> AGE =
+      Comparator.comparingLong(Topology::getMapVersion)
+          .thenComparingLong(Topology::getControllerIndex);
+
   /** The newest topology that any node knows. Only controller replicas know every node. */
   Topology topology() {
     List<Topology> known = byAddress.values().stream().map(NodeHealth::getTopology).toList();
-    Comparator<Topology> age =
-        Comparator.comparingLong(Topology::getMapVersion)
-            .thenComparingLong(Topology::getControllerIndex);
-    Topology newest = known.stream().max(age).orElse(Topology.getDefaultInstance());
+
+    Topology newest = known.stream().max(AGE).orElse(Topology.getDefaultInstance());
     Topology ofController =
-        known.stream().filter(each -> each.getControllerIndex() > 0).max(age).orElse(newest);
+        known.stream().filter(each -> each.getControllerIndex() > 0).max(AGE).orElse(newest);
     return newest.toBuilder()
         .putAllNodes(ofController.getNodesMap())
         .putAllNodes(newest.getNodesMap())
         .build();
+  }
+
+  /**
+   * The other sites in the newest replica of the controller that answers. It is empty if none does,
+   * and below feature level 6.
+   */
+  public Optional<List<SiteNote>> sites() {
+    return byAddress.values().stream()
+        .map(NodeHealth::getTopology)
+        .filter(Topology::hasSites)
+        .max(AGE)
+        .map(newest -> OtherSites.decode(newest.getSites()));
+  }
+
+  /** The id of the cluster; empty if no node has joined one. */
+  public String cluster() {
+    return byAddress.values().stream()
+        .map(NodeHealth::getCluster)
+        .filter(id -> !id.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** How many shards the cluster has. */
+  int shardCount() {
+    Topology topology = topology();
+    return topology.getShardsWithoutOwner()
+        + topology.getGroupsList().stream().mapToInt(Topology.Group::getShards).sum();
   }
 
   /** The client address of every known node; of a node that answered, the one that worked. */

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.monitor;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -101,6 +102,9 @@ record HealthReporter(
                 // A drained node without replicas may be switched off.
                 .filter(each -> !known.replacements().drained().contains(each.node()))
                 .forEach(each -> add(topology, each)));
+    state
+        .filter(known -> known.featureLevel() >= FeatureLevel.SIXTH)
+        .ifPresent(known -> topology.setSites(known.sites().encode()));
     node.host()
         .status(controller.group())
         .ifPresent(status -> topology.setControllerIndex(status.applied().index()));

@@ -219,6 +219,9 @@ public final class NodeMonitor {
     }
     int queued = data.map(running -> running.operations().room().queued()).orElse(0);
     meter.gauge("flotilla_shard_operations_waiting", "SLOT", queued);
+    SiteGauges.export(
+        meter,
+        controller.state().filter(any -> controller.leads()).map(state -> state.sites().all()));
     meter.gauge("flotilla_controller_leader", controller.leads() ? 1 : 0);
     meter.gauge(
         "flotilla_controller_moves",

@@ -1,15 +1,20 @@
 package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.Standing;
+import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +28,10 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   /** The status matters most when a group is down, so it does not wait long for shard 0. */
   private static final Duration LOOK_MAX = Duration.ofSeconds(2);
 
-  private static final Duration LAG_MAX = Duration.ofMinutes(1);
+  static final Duration LAG_MAX = Duration.ofMinutes(1);
+
+  /** Tells the memo of a standby from that of a restore. */
+  private static final ByteString STANDBY_MARK = ByteString.copyFromUtf8("standby:");
 
   /** Empty if the cluster takes all writes, or does not say. The future never fails. */
   public static CompletableFuture<Optional<ReservedStatus>> ask(
@@ -53,11 +61,37 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
     return isStandby() && moment().plus(LAG_MAX).isBefore(now);
   }
 
+  /** What a mirror has recorded at this cluster; empty if it is no standby. */
+  public Optional<StandbyState> standby() {
+    if (!isStandby() || !first.getMemo().startsWith(STANDBY_MARK)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(StandbyState.parseFrom(first.getMemo().substring(STANDBY_MARK.size())));
+    } catch (InvalidProtocolBufferException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether its promotion is recorded, and has not opened all shards yet. */
+  public boolean isBeingPromoted() {
+    return standby().filter(state -> state.getPhase() == StandbyState.Phase.PROMOTED).isPresent();
+  }
+
+  /** Whether a command has taken this standby from its mirror, and has not given it back. */
+  public boolean isHeldByCommand() {
+    return new Standing(List.of(first)).hasBriefWriter()
+        && standby().filter(state -> state.getFinishedWriter() != first.getWriter()).isPresent();
+  }
+
   /** One line for an operator. */
   public String line() {
+    String role =
+        role()
+            + (isHeldByCommand() && !isBeingPromoted() ? ", in an UNFINISHED change of roles" : "");
     return successor().isEmpty()
-        ? role()
-        : role()
+        ? role
+        : role
             + "; its successor is cluster "
             + Printable.of(successor())
             + " at "
@@ -71,6 +105,9 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
     if (!isStandby()) {
       return "this cluster is being restored, and refuses other writes";
     }
+    if (isBeingPromoted()) {
+      return "this cluster is in an UNFINISHED promotion, and refuses some or all writes";
+    }
     return first.getMomentMs() == 0
         ? "this cluster is a STANDBY in the middle of a full copy, and cannot be promoted yet"
         : String.format(
@@ -80,6 +117,9 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   void write(JsonGenerator json) throws IOException {
     json.writeObjectFieldStart("reserved");
     json.writeStringField("for", first.getPurpose().name().toLowerCase(Locale.ROOT));
+    if (isBeingPromoted() || isHeldByCommand()) {
+      json.writeBooleanField("changing_role", true);
+    }
     if (!successor().isEmpty()) {
       json.writeStringField("successor", successor());
       json.writeArrayFieldStart("successor_endpoints");

@@ -8,6 +8,7 @@ import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,6 +36,8 @@ public final class StatusJson {
     if (reserved.isPresent()) {
       reserved.get().write(json);
     }
+    json.writeFieldName("sites");
+    SiteStatus.table(SiteStatus.of(status.getSitesList(), reserved, Instant.now())).write(json);
     json.writeNumberField("controller_leader", status.getControllerLeader());
     json.writeNumberField("map_version", status.getMapVersion());
     json.writeNumberField("feature_level", FeatureLevel.of(status.getFeatureLevel()));

@@ -18,7 +18,7 @@ public final class Table {
     this.names = List.of(names);
   }
 
-  /** Adds a row: numbers, texts, booleans, or lists of numbers. */
+  /** Adds a row: numbers, texts, booleans, or lists of numbers or texts. */
   public void row(Object... values) {
     rows.add(List.of(values));
   }
@@ -95,7 +95,7 @@ public final class Table {
       return String.format(Locale.ROOT, "%.1f", number);
     }
     if (value instanceof List<?> list) {
-      return String.join(",", list.stream().map(Object::toString).toList());
+      return Printable.of(String.join(",", list.stream().map(Object::toString).toList()));
     }
     return Printable.of(value.toString());
   }

@@ -94,6 +94,7 @@ function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
   isServing = status === 'ok' || status === 'degraded';
   if (lastSeen) {
     showRole(lastSeen);
+    showSites(lastSeen);
     showReplicas(lastSeen);
   }
 }
@@ -113,9 +114,20 @@ function showRole({status: {reserved}}) {
     const age = lag === undefined ? 'in a full copy' : `${duration(lag)} behind`;
     const role = {standby: `standby, ${age}`, restore: 'being restored', demoted: 'demoted'}[reserved.for];
     const successor = reserved.successor ? `; successor at ${reserved.successor_endpoints.join(', ')}` : '';
-    at('role').textContent = role + successor;
-    at('role').className = `pill ${lag > LAG_SECONDS_MAX || reserved.for === 'demoted' ? 'bad' : 'open'}`;
+    at('role').textContent = role + (reserved.changing_role ? '; a change of roles is not finished' : '') + successor;
+    at('role').className = `pill ${lag > LAG_SECONDS_MAX || reserved.changing_role || reserved.for === 'demoted' ? 'bad' : 'open'}`;
   }
+}
+
+/** The standbys of this cluster, and the former primaries that may still take writes. */
+function showSites({status: {sites = []}}) {
+  const words = ({cluster, relation, moment, lag_seconds: lag}) => relation === 'standby'
+    ? `standby ${cluster} is ${moment ? `${duration(lag)} behind` : 'in a full copy'}`
+    : `former primary ${cluster} is not fenced, so both may take writes`;
+  const isBad = site => site.relation !== 'standby' || site.lag_seconds > LAG_SECONDS_MAX;
+  at('sites').hidden = sites.length === 0;
+  at('sites').textContent = sites.map(words).join('; ');
+  at('sites').className = `pill ${sites.some(isBad) ? 'bad' : 'open'}`;
 }
 
 let shownEvents = '';

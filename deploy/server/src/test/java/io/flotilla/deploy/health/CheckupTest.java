@@ -2,12 +2,15 @@ package io.flotilla.deploy.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.deploy.health.ClusterHealth.Status;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.SiteNote;
 import io.flotilla.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +33,7 @@ final class CheckupTest {
   private final PlacementResponse.Builder placement =
       PlacementResponse.newBuilder().setEnabled(true);
   private final ReservationResponse.Builder role = ReservationResponse.newBuilder();
+  private final StatusResponse.Builder status = StatusResponse.newBuilder();
   private int level = 5;
 
   CheckupTest() {
@@ -103,6 +107,49 @@ final class CheckupTest {
   }
 
   @Test
+  void aStandbyNamesAnInterruptedCommandEvenIfItsPrimaryIsSilent() {
+    long briefWriter = 3L << 31;
+    StandbyState.Builder state = StandbyState.newBuilder().addPrimaryEndpoints("east:1");
+    role.setPurpose(Purpose.STANDBY)
+        .setMomentMs(ago(Duration.ofMinutes(5)))
+        .setWriter(briefWriter)
+        .setMemo(memo(state));
+    assertThat(checkup().problems().get(0).remedy())
+        .contains(
+            "ctl switch-over --from east:1 --endpoints n1", "--if-demoted --endpoints east:1");
+
+    role.setMemo(memo(state.setFinishedWriter(briefWriter)));
+    assertThat(checkup().problems().get(0).remedy()).contains("flotilla mirror");
+
+    role.setMemo(memo(state.setPhase(StandbyState.Phase.PROMOTED)));
+    assertThat(checkup().problems().get(0))
+        .asString()
+        .contains("CRITICAL", "UNFINISHED promotion", "ctl promote --endpoints n1");
+  }
+
+  @Test
+  void theLagOfAStandbyGrowsWithoutNewNotesButCountsOnlyAtAPrimary() {
+    SiteNote.Builder west =
+        status
+            .addSitesBuilder()
+            .setCluster("west")
+            .setRelation(SiteNote.Relation.STANDBY)
+            .setFeatureLevel(level);
+    west.setMomentMs(ago(Duration.ofSeconds(15)));
+    assertThat(checkup().line()).startsWith("ok").contains("standby west", "15.0 s behind");
+    west.setMomentMs(ago(Duration.ofSeconds(61)));
+    assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
+
+    role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
+    assertThat(checkup().problems()).isEmpty();
+    west.setRelation(SiteNote.Relation.PREDECESSOR);
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("both sites may take writes");
+  }
+
+  @Test
   void aDeadNodeIsToBeDrainedOnlyWhileEveryGroupHasAMajority() {
     node.getTopologyBuilder().putNodes(2, "n2");
     assertThat(checkup().problems()).anyMatch(each -> each.remedy().endsWith("ctl drain 2"));
@@ -114,19 +161,27 @@ final class CheckupTest {
 
   @Test
   void silenceDoesNotPassForHealth() {
-    assertThat(new Checkup(reports(), Optional.empty(), Optional.empty(), NOW).status())
+    assertThat(
+            new Checkup(reports(), Optional.empty(), Optional.empty(), Optional.empty(), NOW)
+                .status())
         .isEqualTo(Status.DEGRADED);
   }
 
   private Checkup checkup() {
     NodesResponse.Builder nodes = NodesResponse.newBuilder();
     nodes.addNodesBuilder().setController(true).setReachable(true).setFeatureLevel(5);
-    StatusResponse status = StatusResponse.newBuilder().setFeatureLevel(level).build();
+    status.setFeatureLevel(level);
     return new Checkup(
         reports(),
-        Optional.of(new Checkup.Controller(status, nodes.build(), placement.build())),
+        Optional.of(
+            new Checkup.Controller(status.clone().build(), nodes.build(), placement.build())),
         Optional.of(role.build()),
+        Optional.empty(),
         NOW);
+  }
+
+  private static ByteString memo(StandbyState.Builder state) {
+    return ByteString.copyFromUtf8("standby:").concat(state.build().toByteString());
   }
 
   private NodeReports reports() {

@@ -60,6 +60,23 @@ final class PageScriptTest {
             "node 3, does not answer|\u2715|\u2715");
   }
 
+  @Test
+  void thePageShowsStandbysAndAnUnfencedPredecessor(@TempDir Path dir) throws Exception {
+    String page = Resources.toString(Resources.getResource(ClusterPage.class, "page.js"), UTF_8);
+    String sites =
+        """
+      showSites({status: {sites: [
+        {cluster: 'west', relation: 'standby', moment: '', lag_seconds: -1},
+        {cluster: 'north', relation: 'predecessor', moment: '', lag_seconds: -1},
+      ]}});
+      console.log(byId.sites.className, byId.sites.textContent);
+      """;
+    Process node = start(Files.writeString(dir.resolve("page.js"), DOCUMENT + page + sites));
+
+    assertThat(new String(node.getInputStream().readAllBytes(), UTF_8))
+        .startsWith("pill bad standby west is in a full copy; former primary north is not fenced");
+  }
+
   private static Process start(Path script) {
     try {
       return new ProcessBuilder("node", script.toString()).redirectErrorStream(true).start();

@@ -63,8 +63,18 @@ final class OtherSitesTest {
   void aClusterBelowLevelSixRefusesANote() {
     AdminClient admin = start(FeatureLevel.FIFTH);
     assertFails(admin.noteSite(standby("west", 1)), Code.UNSUPPORTED);
-    await(admin.forgetSite("west"));
     assertThat(await(admin.sites())).isEmpty();
+    await(admin.forgetSite("west"));
+    assertThat(await(admin.status()).getSitesList()).isEmpty();
+  }
+
+  @Test
+  void belowLevelSixTheStatusShowsAStandbyAsLongAsItsMirrorReports() {
+    AdminClient admin = start(FeatureLevel.FIFTH);
+    assertFails(admin.noteSite(standby("west", 1)), Code.UNSUPPORTED);
+    assertThat(await(admin.status()).getSitesList()).containsExactly(standby("west", 1));
+    simulation.runFor(301 * SECOND);
+    assertThat(await(admin.status()).getSitesList()).isEmpty();
   }
 
   private AdminClient start(int level) {

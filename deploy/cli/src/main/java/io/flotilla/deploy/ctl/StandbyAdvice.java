@@ -1,0 +1,110 @@
+package io.flotilla.deploy.ctl;
+
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.base.tls.TlsFileException;
+import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.health.ClusterHealth;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.health.StandbyComparison;
+import io.flotilla.deploy.view.SiteStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/**
+ * Tells the operator of a recovery what the standbys have. It asks the nodes and the standbys, so
+ * it needs no controller, and it changes nothing.
+ */
+final class StandbyAdvice {
+  @Option(
+      names = "--standby",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Compare the surviving replicas with this standby; else with those that the cluster knows.")
+  private List<String> named = new ArrayList<>();
+
+  @Option(
+      names = "--standby-tls",
+      split = ",",
+      paramLabel = "FILE",
+      description =
+          "The standby's CA, and your certificate and key for it, with commas; else the login is the same as for this cluster.")
+  private List<Path> files = new ArrayList<>();
+
+  /**
+   * The sentences for the cluster at {@code own}; none while all its data groups have a majority.
+   */
+  List<String> ask(ClientConfig own) {
+    Tls tls = tls(own);
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, own.tls())) {
+      MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
+      NodeReports reports = Await.end(monitor.reports(own.endpoints()));
+      if (!new ClusterHealth(reports).hasLostGroup()) {
+        return List.of();
+      }
+      if (named.isEmpty() && reports.sites().isEmpty()) {
+        return List.of(
+            "no node that answers has a record of standbys; if there is one, it may be ahead of the surviving replicas, and --standby compares both");
+      }
+      StandbyComparison comparison =
+          new StandbyComparison(reports, Await.end(monitor.replicas(reports)).values());
+      if (!named.isEmpty()) {
+        return compare(comparison, named, tls, own.deadline());
+      }
+      List<String> lines = new ArrayList<>();
+      for (SiteStatus site :
+          SiteStatus.of(reports.sites().orElseThrow(), Optional.empty(), Instant.now())) {
+        if (site.isStandby()) {
+          lines.add(site.name() + " may have writes that the surviving replicas lack");
+          lines.addAll(compare(comparison, site.note().getEndpointsList(), tls, own.deadline()));
+        }
+      }
+      return lines;
+    }
+  }
+
+  private static List<String> compare(
+      StandbyComparison comparison, List<String> endpoints, Tls tls, Duration deadline) {
+    String where = Printable.of(String.join(",", endpoints));
+    try (FlotillaClient client =
+        FlotillaClient.connect(
+            ClientConfig.of(endpoints).withTls(tls).withDeadline(deadline).withoutFollowing())) {
+      return comparison.with(where, Await.end(client.reservations().first()));
+    } catch (FlotillaException | IllegalArgumentException failure) {
+      return List.of(
+          "the standby at " + where + " cannot be compared (" + Reasons.of(failure) + ")",
+          "give --standby and --standby-tls, or see what it has with: flotilla ctl promote --dry-run --endpoints "
+              + where);
+    }
+  }
+
+  private Tls tls(ClientConfig own) {
+    if (files.isEmpty()) {
+      return own.tls();
+    }
+    if (files.size() != 3) {
+      throw CommandFailure.usage(
+          "--standby-tls takes three files, as in ca.crt,admin.crt,admin.key");
+    }
+    try {
+      return Tls.forClient(new TlsFiles(files.get(0), files.get(1), files.get(2)));
+    } catch (TlsFileException unusable) {
+      throw CommandFailure.usage("--standby-tls: %s", Reasons.of(unusable));
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.flotilla.deploy.health;
+
+import com.google.common.math.LongMath;
+import io.flotilla.base.shard.Epochs;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.internal.v1.ReplicasResponse;
+import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.ReservationResponse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Compares what a forced recovery would keep with what the promotion of a standby would. Every
+ * change raises the counter of its shard by one, and a standby records the counters of its last
+ * cut, so their differences count the changes that only one side has. Pure.
+ */
+public final class StandbyComparison {
+  private final String cluster;
+
+  /** The highest counter of each shard on any surviving replica; 0 if none has the shard. */
+  private final long[] counters;
+
+  private final BitSet survived = new BitSet();
+  private final boolean hasCounters;
+  private final long unapplied;
+
+  /** The side of the cluster that {@code reports} describe, from the replicas of its data nodes. */
+  public StandbyComparison(NodeReports reports, Collection<ReplicasResponse> nodes) {
+    List<ReplicaStatus> replicas =
+        nodes.stream().flatMap(node -> node.getReplicasList().stream()).toList();
+    this.cluster = reports.cluster();
+    this.counters = new long[reports.shardCount()];
+    this.hasCounters =
+        counters.length > 0
+            && replicas.stream()
+                .allMatch(each -> each.getCountersCount() == each.getServingCount());
+    this.unapplied = unapplied(replicas);
+    for (ReplicaStatus replica : hasCounters ? replicas : List.<ReplicaStatus>of()) {
+      for (int i = 0; i < replica.getServingCount(); i++) {
+        int shard = replica.getServing(i);
+        counters[shard] = Math.max(counters[shard], replica.getCounters(i));
+        survived.set(shard);
+      }
+    }
+  }
+
+  /**
+   * What an operator must know of the standby at {@code endpoints}, as sentences.
+   *
+   * @param first the reservation of its shard 0
+   */
+  public List<String> with(String endpoints, ReservationResponse first) {
+    String standby = "the standby at " + endpoints;
+    Optional<StandbyState> found =
+        ReservedStatus.of(first, Instant.EPOCH)
+            .flatMap(ReservedStatus::standby)
+            .filter(state -> state.getPrimary().equals(cluster));
+    if (found.isEmpty()) {
+      return List.of(
+          "the cluster at "
+              + endpoints
+              + " is no standby of this one; if it has been promoted, recover nothing here while applications can reach this cluster");
+    }
+    StandbyState state = found.get();
+    if (state.getToken().isEmpty()) {
+      return List.of(standby + " is in the middle of a full copy, so it cannot take over");
+    }
+    String reached = standby + " has reached " + Instant.ofEpochMilli(state.getCutMs());
+    String dryRun = "flotilla ctl promote --dry-run --endpoints " + endpoints;
+    if (!hasCounters) {
+      return List.of(
+          reached + ", and may be ahead of the surviving replicas",
+          "they cannot be compared while a node runs an older release; see " + dryRun);
+    }
+    long[] its = WatchToken.parse(state.getToken()).positions(cluster, 0, counters.length);
+    long onlyThere = surplus(its, counters);
+    long onlyHere = surplus(counters, its);
+    List<String> lines = new ArrayList<>(List.of(reached));
+    lines.add(
+        "a recovery would lose "
+            + (unapplied > 0 && onlyThere > 0 ? "up to " : "")
+            + count(onlyThere)
+            + " that the standby has; its promotion would lose "
+            + count(onlyHere)
+            + " that the surviving replicas have");
+    if (survived.cardinality() < counters.length) {
+      lines.add(
+          (counters.length - survived.cardinality())
+              + " shards have no open replica here, so all their changes count as lost");
+    }
+    if (unapplied > 0) {
+      lines.add(
+          "a recovery would also keep "
+              + unapplied
+              + " log entries that are not applied, and so not counted");
+    }
+    lines.add(advice(onlyThere, onlyHere, dryRun));
+    return lines;
+  }
+
+  private String advice(long onlyThere, long onlyHere, String dryRun) {
+    if (onlyThere == 0) {
+      return "RECOVER this cluster, which keeps all that the standby has";
+    }
+    if (onlyThere > onlyHere && onlyThere - onlyHere > unapplied) {
+      return "PROMOTE the standby instead, which keeps more; begin with: " + dryRun;
+    }
+    return "a recovery may keep more changes, but can tear transactions, which a promotion does not; see "
+        + dryRun;
+  }
+
+  /** A restore or a promotion raises the counters by far more than any number of changes. */
+  private static String count(long changes) {
+    return changes >= Epochs.CHANGES / 2 ? "an unknown number of changes" : changes + " changes";
+  }
+
+  private static long surplus(long[] of, long[] over) {
+    return IntStream.range(0, of.length)
+        .mapToLong(shard -> Math.max(0, of[shard] - over[shard]))
+        .reduce(0, LongMath::saturatedAdd);
+  }
+
+  /** A replica without a leader does not know how much of its log is committed. */
+  private static long unapplied(List<ReplicaStatus> replicas) {
+    long entries = 0;
+    for (List<ReplicaStatus> group :
+        replicas.stream().collect(Collectors.groupingBy(ReplicaStatus::getGid)).values()) {
+      if (group.stream().noneMatch(ReplicaStatus::getLeader)) {
+        entries +=
+            Math.max(
+                0,
+                highest(group, ReplicaStatus::getLastIndex)
+                    - highest(group, ReplicaStatus::getAppliedIndex));
+      }
+    }
+    return entries;
+  }
+
+  private static long highest(List<ReplicaStatus> group, ToLongFunction<ReplicaStatus> index) {
+    return group.stream().mapToLong(index).max().orElseThrow();
+  }
+}

@@ -1,0 +1,37 @@
+package io.flotilla.deploy.monitor;
+
+import io.flotilla.base.Meter;
+import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteNote.Relation;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Turns the record of other sites into gauges. */
+final class SiteGauges {
+  private SiteGauges() {}
+
+  /**
+   * Sets the gauges.
+   *
+   * @param sites empty unless this node leads the controller
+   */
+  static void export(Meter meter, Optional<List<SiteNote>> sites) {
+    meter.gauge("flotilla_cluster_standbys", count(sites, Relation.STANDBY));
+    meter.gauge("flotilla_cluster_unfenced_predecessors", count(sites, Relation.PREDECESSOR));
+    meter.gauge(
+        "flotilla_cluster_standby_timestamp_seconds",
+        with(sites, Relation.STANDBY)
+            .mapToDouble(note -> note.getMomentMs() / 1e3)
+            .min()
+            .orElse(Double.NaN));
+  }
+
+  private static double count(Optional<List<SiteNote>> sites, Relation relation) {
+    return sites.isPresent() ? (double) with(sites, relation).count() : Double.NaN;
+  }
+
+  private static Stream<SiteNote> with(Optional<List<SiteNote>> sites, Relation relation) {
+    return sites.orElse(List.of()).stream().filter(note -> note.getRelation() == relation);
+  }
+}
