@@ -30,6 +30,9 @@ import picocli.CommandLine.Option;
  * it needs no controller, and it changes nothing.
  */
 final class StandbyAdvice {
+  private static final String UNKNOWN =
+      "no node that answers knows of a standby; if there is one, it may be ahead of the surviving replicas, and --standby compares both";
+
   @Option(
       names = "--standby",
       split = ",",
@@ -54,12 +57,9 @@ final class StandbyAdvice {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, own.tls())) {
       MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
       NodeReports reports = Await.end(monitor.reports(own.endpoints()));
-      if (!new ClusterHealth(reports).hasLostGroup()) {
+      ClusterHealth health = new ClusterHealth(reports);
+      if (!health.hasLostGroup()) {
         return List.of();
-      }
-      if (named.isEmpty() && reports.sites().isEmpty()) {
-        return List.of(
-            "no node that answers has a record of standbys; if there is one, it may be ahead of the surviving replicas, and --standby compares both");
       }
       StandbyComparison comparison =
           new StandbyComparison(reports, Await.end(monitor.replicas(reports)).values());
@@ -68,13 +68,15 @@ final class StandbyAdvice {
       }
       List<String> lines = new ArrayList<>();
       for (SiteStatus site :
-          SiteStatus.of(reports.sites().orElseThrow(), Optional.empty(), Instant.now())) {
+          SiteStatus.of(reports.sites().orElse(List.of()), Optional.empty(), Instant.now())) {
         if (site.isStandby()) {
           lines.add(site.name() + " may have writes that the surviving replicas lack");
           lines.addAll(compare(comparison, site.note().getEndpointsList(), tls, own.deadline()));
         }
       }
-      return lines;
+      // A replica of a controller without a majority may have missed the note of a standby.
+      boolean isRecordCurrent = health.hasController() && reports.sites().isPresent();
+      return lines.isEmpty() && !isRecordCurrent ? List.of(UNKNOWN) : lines;
     }
   }
 
