@@ -49,7 +49,7 @@ public final class CommandGroups implements IHelpSectionRenderer {
         new Group(
             "ctl",
             "Backups and standby",
-            "backup verify-backup restore switch-over promote demote"),
+            "backup verify-backup restore sites switch-over promote demote"),
         new Group("ctl", "After a lost majority", "recover recover-controller"));
   }
 

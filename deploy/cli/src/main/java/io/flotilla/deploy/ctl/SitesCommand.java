@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the other clusters that a cluster knows, and forgets one. */
 @Command(
     name = "sites",
-    header = "List the standbys and unfenced former primaries, or forget one.",
+    header = "List the other sites, or forget one.",
     description =
         "List the standbys of this cluster with the moment that their mirrors have last reported, and the former primaries that may still take writes. The lag is -1 for a site without a moment.")
 final class SitesCommand extends ListingCommand {
@@ -42,7 +42,7 @@ final class SitesCommand extends ListingCommand {
 
   @Command(
       name = "forget",
-      header = "Stop the warnings about a site that is gone for good.",
+      header = "Forget a site that is gone for good.",
       description =
           "Remove this cluster's note of CLUSTER, so that health, alerts, recoveries and upgrades no longer heed it. The other cluster is not changed: a former primary that returns takes writes again, and a running mirror notes its standby again.")
   static final class Forget extends NestedCommand {
