@@ -70,21 +70,34 @@ public final class JsonLine {
 
   /** Writes a record or a deletion, without an end of line. */
   public static void write(OutputStream out, Change change) throws IOException {
+    writeObject(out, json -> fields(json, change));
+  }
+
+  /** Writes the fields of an object. */
+  interface Fields {
+    void writeTo(JsonGenerator json) throws IOException;
+  }
+
+  static void writeObject(OutputStream out, Fields fields) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try (JsonGenerator json = JSON.createGenerator(line)) {
       json.writeStartObject();
-      field(json, "key", change.key());
-      if (change.value().isPresent()) {
-        field(json, "value", change.value().get());
-      } else {
-        json.writeNullField("value");
-      }
-      if (change.expiresAt() != 0) {
-        json.writeNumberField(EXPIRES_AT, change.expiresAt());
-      }
+      fields.writeTo(json);
       json.writeEndObject();
     }
     out.write(ControlEscapes.of(line.toByteArray()));
+  }
+
+  static void fields(JsonGenerator json, Change change) throws IOException {
+    field(json, "key", change.key());
+    if (change.value().isPresent()) {
+      field(json, "value", change.value().get());
+    } else {
+      json.writeNullField("value");
+    }
+    if (change.expiresAt() != 0) {
+      json.writeNumberField(EXPIRES_AT, change.expiresAt());
+    }
   }
 
   /** Takes puts and deletions, and keeps the order of those of one key. */
@@ -94,7 +107,13 @@ public final class JsonLine {
 
   /** Reads one line; whatever is not exactly a record is refused. */
   public static Change readRecord(String line) throws BadRecord, IOException {
-    return parse(line, false);
+    Change change = parse(line, JsonLine::refuseField);
+    if (change.value().isEmpty()) {
+      throw new BadRecord(
+          "'value' is null, which is a delete in a file of lost writes; preview such a file with"
+              + " import --lost-writes --dry-run");
+    }
+    return change;
   }
 
   /** Reads a record or a deletion that {@link #write} has written. */
@@ -110,10 +129,22 @@ public final class JsonLine {
             Optional.of(ByteString.copyFromUtf8(line.substring(valueStart, valueEnd))));
       }
     }
-    return parse(line, true);
+    return parse(line, JsonLine::refuseField);
   }
 
-  private static Change parse(String line, boolean allowsDeletion) throws BadRecord, IOException {
+  /** Reads a field that a plain record does not have. The parser stands at its value. */
+  interface OtherField {
+    void read(String name, JsonParser json) throws BadRecord, IOException;
+  }
+
+  private static void refuseField(String name, JsonParser json) throws BadRecord {
+    throw new BadRecord(
+        "unknown field '"
+            + name
+            + "': key or key_b64, value or value_b64, and expires_at_ms are known");
+  }
+
+  static Change parse(String line, OtherField other) throws BadRecord, IOException {
     boolean isDeletion = false;
     long expiresAt = 0;
     Optional<ByteString> key = Optional.empty();
@@ -126,7 +157,7 @@ public final class JsonLine {
       while (json.nextToken() == JsonToken.FIELD_NAME) {
         String name = json.currentName();
         json.nextToken();
-        if (allowsDeletion && name.equals("value") && json.hasToken(JsonToken.VALUE_NULL)) {
+        if (name.equals("value") && json.hasToken(JsonToken.VALUE_NULL)) {
           isDeletion = true;
           continue;
         }
@@ -134,11 +165,7 @@ public final class JsonLine {
           case "key", "key_b64" -> key = once(key, "key", bytes(name, json));
           case "value", "value_b64" -> value = once(value, "value", bytes(name, json));
           case EXPIRES_AT -> expiresAt = time(json);
-          default ->
-              throw new BadRecord(
-                  "unknown field '"
-                      + name
-                      + "': key or key_b64, value or value_b64, and expires_at_ms are known");
+          default -> other.read(name, json);
         }
       }
       if (json.currentToken() != JsonToken.END_OBJECT) {
@@ -153,6 +180,9 @@ public final class JsonLine {
     }
     if (key.isEmpty() || (value.isEmpty() && !isDeletion)) {
       throw new BadRecord(key.isEmpty() ? "no key" : "no value");
+    }
+    if (isDeletion && value.isPresent()) {
+      throw new BadRecord("two fields for the value");
     }
     return new Change(key.get(), value, expiresAt);
   }
