@@ -12,6 +12,7 @@ import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.handoff.PendingWork;
+import io.flotilla.client.reserve.Uplink;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun;
@@ -40,6 +41,7 @@ final class ClientCore {
   final Watchers watchers;
   final Cuts cuts;
   final Views views;
+  final Uplink uplink;
   final Tasks coordination;
   final MapWatch watch;
   final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
@@ -89,6 +91,7 @@ final class ClientCore {
     Endpoints controllers = new Endpoints(config.endpoints(), seams.random());
     this.admin = new AdminClient(seams, controllers, maintenance, deadlineNanos);
     this.replicas = new ReplicaClient(seams, maintenance, deadlineNanos);
+    this.uplink = new Uplink(seams.loop(), maintenance);
     this.coordination = new Tasks(seams.loop(), () -> router.map().isPresent());
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
     endpoints.onDenied(denial -> deny(FlotillaException.denied(denial)));

@@ -387,7 +387,8 @@ public final class FlotillaClient implements KeyValueStore {
     return new Reservations(
         (slot, request) -> core.keys.call(parts, slot, () -> request, outcome -> outcome),
         core.admin,
-        core.seams);
+        core.seams,
+        core.uplink);
   }
 
   /**

@@ -7,6 +7,8 @@ import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.PatientRpc;
+import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -39,6 +41,8 @@ public final class ReplicaClient {
   /** Checkpointing a large group is slow. A dead node is detected without this timeout. */
   private static final long OPEN_NANOS = 600_000_000_000L;
 
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+
   /** Receives the progress of a verification, on the client's loop. */
   public interface Progress {
     /** Reports the rows read so far. All shards below {@code shard} are complete. */
@@ -47,6 +51,8 @@ public final class ReplicaClient {
 
   private final ClientSeams seams;
   private final Caller caller;
+  private final Caller pageCaller;
+  private final Portion pages = Portion.growingTo(PAGE_BYTES_MAX);
   private final PendingWork pending;
   private final long deadlineNanos;
 
@@ -56,6 +62,8 @@ public final class ReplicaClient {
   ReplicaClient(ClientSeams seams, PendingWork pending, long deadlineNanos) {
     this.seams = seams;
     this.caller = Caller.on(seams.loop(), seams.rpc()).whenConnected();
+    this.pageCaller =
+        Caller.on(seams.loop(), new PatientRpc(seams.loop(), seams.rpc())).whenConnected();
     this.pending = pending;
     this.deadlineNanos = deadlineNanos;
   }
@@ -142,18 +150,40 @@ public final class ReplicaClient {
                     page.hasMore()));
   }
 
-  /** The same keys as {@link #page}, with values only for rows above {@code sinceVersion}. */
+  /**
+   * Like {@link #page}, with values only for rows above {@code sinceVersion}. The size of a page
+   * suits the rate of the link, so the same call may end at another key.
+   */
   public CompletableFuture<ChangePage> changes(
       GroupBackup backup, int shard, ByteString after, long sinceVersion) {
-    BackupPageRequest request =
+    BackupPageRequest.Builder request =
         BackupPageRequest.newBuilder()
             .setBackup(backup.id())
             .setShard(shard)
             .setAfter(after)
-            .setSinceVersion(sinceVersion)
-            .build();
-    return ask(
-        backup.keeper(), InternalApi.Backup.PAGE, request, deadlineNanos, ReplicaClient::readPage);
+            .setSinceVersion(sinceVersion);
+    CompletableFuture<ChangePage> page = seams.loop().newFuture();
+    return pending.submit(page, () -> askForPage(backup.keeper(), request, page));
+  }
+
+  private void askForPage(
+      NodeAddress keeper, BackupPageRequest.Builder request, CompletableFuture<ChangePage> page) {
+    int bytes = pages.bytes();
+    long beganNanos = seams.loop().nanoTime();
+    Consumer<RpcFailure> fail = failing(keeper, page);
+    pageCaller.ask(
+        keeper.client(),
+        InternalApi.Backup.PAGE,
+        request.setLimitBytes(bytes).build(),
+        deadlineNanos,
+        response -> {
+          // A page without values is smaller than its limit, which must grow all the same.
+          pages.took(
+              response.getMore() ? bytes : response.getSerializedSize(),
+              seams.loop().nanoTime() - beganNanos);
+          readPage(response).ifPresentOrElse(page::complete, () -> fail.accept(Caller.MALFORMED));
+        },
+        fail);
   }
 
   /** Releases a backup. Its node also releases it after a minute without reads. */
@@ -183,12 +213,7 @@ public final class ReplicaClient {
       long nanos,
       Function<R, Optional<T>> reader) {
     CompletableFuture<T> result = seams.loop().newFuture();
-    Consumer<RpcFailure> fail =
-        failure ->
-            result.completeExceptionally(
-                failure.isDenial()
-                    ? FlotillaException.denied(failure)
-                    : gone(node, failure.message()));
+    Consumer<RpcFailure> fail = failing(node, result);
     Consumer<R> read =
         response ->
             reader
@@ -196,6 +221,12 @@ public final class ReplicaClient {
                 .ifPresentOrElse(result::complete, () -> fail.accept(Caller.MALFORMED));
     return pending.submit(
         result, () -> caller.ask(node.client(), method, request, nanos, read, fail));
+  }
+
+  private static Consumer<RpcFailure> failing(NodeAddress node, CompletableFuture<?> result) {
+    return failure ->
+        result.completeExceptionally(
+            failure.isDenial() ? FlotillaException.denied(failure) : gone(node, failure.message()));
   }
 
   private static FlotillaException gone(NodeAddress node, String why) {

@@ -130,7 +130,8 @@ final class SimCall {
               + network.delayNanos(request.size())
               + network.longDelayNanos()
               + network.callJitterNanos();
-      network.carry(callerLife, arrival, "ask", request, this::arrived);
+      network.carry(
+          callerLife, network.wayTo(caller, address), arrival, "ask", request, this::arrived);
     }
   }
 
@@ -143,7 +144,7 @@ final class SimCall {
   }
 
   private void checkAlive() {
-    if (answering.filter(Answering::isAtWork).isPresent()) {
+    if (answering.filter(Answering::isAtWork).isPresent() || network.holds(caller, address)) {
       keepAlive();
     } else {
       settleSoon(noAnswer("keepalive failed"));
@@ -191,6 +192,7 @@ final class SimCall {
         simulation.now() + network.delayNanos(response.size()) + network.longDelayNanos();
     network.carry(
         fromLife,
+        new SimNetwork.Way(from, caller),
         arrival,
         "answer",
         response,

@@ -4,11 +4,14 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.Wire;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -26,6 +29,7 @@ public final class SimNetwork {
   private final SimLinks links = new SimLinks();
   private final Map<String, SimRpcServer> servers = new TreeMap<>();
   private final Map<String, SimWire> wires = new TreeMap<>();
+  private final List<ThinLink> thinLinks = new ArrayList<>();
   private NetworkTiming timing = NetworkTiming.RACK;
   private long callJitterNanosMax;
 
@@ -58,6 +62,17 @@ public final class SimNetwork {
   /** Sets the network delays. */
   public void timing(NetworkTiming changed) {
     timing = changed;
+  }
+
+  /** Puts a link with a rate between two sets of machines, which may grow later. */
+  public ThinLink thinLink(
+      Predicate<SimNode> some,
+      Predicate<SimNode> others,
+      long bytesPerSecond,
+      long roundTripNanos) {
+    ThinLink link = new ThinLink(simulation, some, others, bytesPerSecond, roundTripNanos);
+    thinLinks.add(link);
+    return link;
   }
 
   /**
@@ -209,8 +224,46 @@ public final class SimNetwork {
     return lost;
   }
 
-  /** Lets {@code arrival} happen at {@code timeNanos}, unless the sender was dead at departure. */
-  void carry(ProcessRun from, long timeNanos, String label, ByteString bytes, Runnable arrival) {
+  /** Whether a message between {@code node} and the server at {@code address} is on a thin link. */
+  boolean holds(SimNode node, String address) {
+    return isOnThinLink(node, address, (link, server) -> link.holds(node, server));
+  }
+
+  /** See {@link Rpc#isCarrying}. */
+  boolean isCarrying(SimNode node, String address) {
+    return isOnThinLink(node, address, (link, server) -> link.isCarrying(node, server));
+  }
+
+  private boolean isOnThinLink(SimNode node, String address, BiPredicate<ThinLink, SimNode> test) {
+    return serverAt(address)
+        .map(SimRpcServer::node)
+        .flatMap(server -> thinLink(node, server).filter(link -> test.test(link, server)))
+        .isPresent();
+  }
+
+  private Optional<ThinLink> thinLink(SimNode from, SimNode to) {
+    for (ThinLink link : thinLinks) {
+      if (link.joins(from, to)) {
+        return Optional.of(link);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The machines at the two ends of a message. */
+  record Way(SimNode from, SimNode to) {}
+
+  /** The way to a server. One to an unknown address leads back to the sender. */
+  Way wayTo(SimNode from, String address) {
+    return new Way(from, serverAt(address).map(SimRpcServer::node).orElse(from));
+  }
+
+  /**
+   * Lets {@code arrival} happen at {@code timeNanos}, unless the sender was dead at departure. A
+   * thin link adds its time to that.
+   */
+  void carry(
+      ProcessRun from, Way way, long timeNanos, String label, ByteString bytes, Runnable arrival) {
     long departure = simulation.now();
     simulation.schedule(
         timeNanos,
@@ -218,7 +271,9 @@ public final class SimNetwork {
         bytes.hashCode(),
         () -> {
           if (from.livedAt(departure)) {
-            arrival.run();
+            thinLink(way.from, way.to)
+                .ifPresentOrElse(
+                    link -> link.carry(way.from, way.to, bytes.size(), arrival), arrival);
           }
         });
   }

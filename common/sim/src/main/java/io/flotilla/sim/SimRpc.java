@@ -26,6 +26,11 @@ final class SimRpc implements Rpc {
   }
 
   @Override
+  public boolean isCarrying(String address) {
+    return network.isCarrying(node, address);
+  }
+
+  @Override
   public RpcStream open(String address, String method, RpcStream.Listener listener) {
     SimStream stream = new SimStream(network, node, listener, address);
     if (life.isAlive()) {

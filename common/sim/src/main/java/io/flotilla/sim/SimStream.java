@@ -124,7 +124,9 @@ final class SimStream {
       long delay =
           network.delayNanos(bytes.size()) + network.stallNanos() + network.callJitterNanos();
       lastArrivalNanos = Math.max(lastArrivalNanos, simulation.now() + delay);
-      network.carry(life, lastArrivalNanos, label, bytes, arrival);
+      SimNetwork.Way way =
+          peer == this ? network.wayTo(node, address) : new SimNetwork.Way(node, peer.node);
+      network.carry(life, way, lastArrivalNanos, label, bytes, arrival);
     }
 
     private void arrivedAtPeer(ByteString frame) {

@@ -83,7 +83,9 @@ final class SimWire implements Wire {
         lastArrivalNanos = arrival;
       }
       underway++;
-      network.carry(life, arrival, "frame", frame, () -> arrived(frame));
+      SimNode to = network.wireAt(address).map(target -> target.node).orElse(node);
+      network.carry(
+          life, new SimNetwork.Way(node, to), arrival, "frame", frame, () -> arrived(frame));
     }
 
     private void arrived(ByteString frame) {

@@ -11,11 +11,23 @@ import io.flotilla.raft.core.message.Message;
  * the transfer can resume and is paced by the follower's disk. Owned by the group's loop.
  */
 public final class OutgoingSnapshot {
-  private static final int CHUNK_BYTES = 256 << 10;
-  private static final int TICKS_BEFORE_RESEND = 10;
+  /** Chunks start small, because a large one may take longer on a thin link than silence may. */
+  private static final int FIRST_CHUNK_BYTES = 32 << 10;
 
-  /** Resends before a silent follower counts as dead; 5.5 s with the default heartbeat. */
-  private static final int RESENDS_UNANSWERED_MAX = 10;
+  private static final int CHUNK_BYTES_MIN = 4 << 10;
+  private static final int CHUNK_BYTES_MAX = 256 << 10;
+
+  /** A chunk that takes less than this is doubled, and one that takes twice as long is halved. */
+  private static final int TRIP_TICKS = 10;
+
+  /** A chunk is resent after so many times the last trip, so that a slow one is not doubled. */
+  private static final int TRIPS_BEFORE_RESEND = 3;
+
+  private static final int TICKS_BEFORE_RESEND_MIN = 10;
+  private static final int TICKS_BEFORE_RESEND_MAX = 50;
+
+  /** A follower that is silent for so long counts as dead; 5.5 s with the default heartbeat. */
+  private static final int SILENT_TICKS_MAX = 110;
 
   /**
    * Resends to a follower that replies but makes no progress; half an hour with the default
@@ -39,7 +51,10 @@ public final class OutgoingSnapshot {
   private final Port port;
   private long offset;
   private int quietTicks;
-  private int resendsUnanswered;
+  private int tripTicks;
+  private int silentTicks;
+  private int ticksBeforeResend = TICKS_BEFORE_RESEND_MIN;
+  private int chunkBytes = FIRST_CHUNK_BYTES;
   private int resendsInPlace;
   private boolean isReading;
   private boolean isOver;
@@ -61,23 +76,40 @@ public final class OutgoingSnapshot {
       close();
       return;
     }
-    resendsUnanswered = 0;
+    silentTicks = 0;
     long next = Math.max(0, Math.min(reply.nextOffset(), source.length()));
     if (next != offset) {
       // Only for a new offset: a duplicate reply must not duplicate the transfer.
       resendsInPlace = 0;
+      adaptToTrip();
       sendFrom(next);
     }
   }
 
+  private void adaptToTrip() {
+    if (tripTicks < TRIP_TICKS) {
+      chunkBytes = Math.min(CHUNK_BYTES_MAX, 2 * chunkBytes);
+    } else if (tripTicks > 2 * TRIP_TICKS) {
+      chunkBytes = Math.max(CHUNK_BYTES_MIN, chunkBytes / 2);
+    }
+    ticksBeforeResend =
+        Math.min(
+            TICKS_BEFORE_RESEND_MAX,
+            Math.max(TICKS_BEFORE_RESEND_MIN, TRIPS_BEFORE_RESEND * tripTicks));
+    tripTicks = 0;
+  }
+
   /** Resends the last chunk after a timeout, because chunks and replies may be lost. */
   public void tick() {
-    if (isOver || isReading || ++quietTicks < TICKS_BEFORE_RESEND) {
+    if (isOver || isReading) {
       return;
     }
-    resendsUnanswered++;
-    resendsInPlace++;
-    if (resendsUnanswered > RESENDS_UNANSWERED_MAX || resendsInPlace > RESENDS_IN_PLACE_MAX) {
+    tripTicks++;
+    silentTicks++;
+    if (++quietTicks < ticksBeforeResend) {
+      return;
+    }
+    if (silentTicks >= SILENT_TICKS_MAX || ++resendsInPlace > RESENDS_IN_PLACE_MAX) {
       fail();
     } else {
       sendFrom(offset);
@@ -108,12 +140,13 @@ public final class OutgoingSnapshot {
     offset = from;
     quietTicks = 0;
     isReading = true;
-    loops.files().execute(() -> read(from));
+    int bytesMax = chunkBytes;
+    loops.files().execute(() -> read(from, bytesMax));
   }
 
-  private void read(long from) {
+  private void read(long from, int bytesMax) {
     try {
-      ByteString bytes = source.read(from, CHUNK_BYTES);
+      ByteString bytes = source.read(from, bytesMax);
       loops.loop().execute(() -> send(from, bytes));
     } catch (DiskException unreadable) {
       loops.loop().execute(this::fail);

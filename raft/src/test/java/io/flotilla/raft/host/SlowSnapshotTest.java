@@ -10,10 +10,13 @@ import io.flotilla.sim.DiskTiming;
 import io.flotilla.sim.NetworkTiming;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
+import io.flotilla.sim.ThinLink;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Snapshots that take longer to send, or to install, than their leader takes to write the next
@@ -65,6 +68,24 @@ class SlowSnapshotTest {
     load(20 * SECOND, 25);
     assertThat(behind()).isLessThan(100);
     assertThat(installed()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {250_000, 25_000})
+  void aSnapshotCrossesAThinLinkAboutOnce(long bytesPerSecond) {
+    ThinLink link =
+        simulation
+            .network()
+            .thinLink(
+                late.process()::equals,
+                any -> !late.process().equals(any),
+                bytesPerSecond,
+                80_000_000);
+
+    simulation.runUntil(() -> installed() == 1, 2L * STATE_BYTES / bytesPerSecond * SECOND);
+
+    assertThat(installed()).isEqualTo(1);
+    assertThat(link.bytes()).isBetween((long) STATE_BYTES, STATE_BYTES * 13L / 10);
   }
 
   @Test

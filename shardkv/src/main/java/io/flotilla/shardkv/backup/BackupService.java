@@ -350,7 +350,7 @@ public final class BackupService {
 
   private static BackupPageResponse readPage(PinnedGroup group, BackupPageRequest request)
       throws StoreDamage {
-    ScanPage page = group.page(request.getShard(), request.getAfter());
+    ScanPage page = group.page(request.getShard(), request.getAfter(), request.getLimitBytes());
     BackupPageResponse.Builder response =
         BackupPageResponse.newBuilder()
             .setMore(page.more())

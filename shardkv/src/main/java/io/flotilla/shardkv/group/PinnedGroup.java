@@ -187,7 +187,9 @@ public final class PinnedGroup implements AutoCloseable {
    * Rows of a {@link #complete} shard by ascending key, those after {@code after}, which is empty
    * for all; about {@link Limits#SCAN_BYTES_MAX} bytes.
    */
-  public ScanPage page(int shard, ByteString after) throws StoreDamage {
+  public ScanPage page(int shard, ByteString after, int limitBytes) throws StoreDamage {
+    long bytesMax =
+        limitBytes > 0 ? Math.min(limitBytes, Limits.SCAN_BYTES_MAX) : Limits.SCAN_BYTES_MAX;
     List<PageRow> page = new ArrayList<>();
     RowCursor cursor = rows.scan(states.get(shard).namespace(shard), RowKind.DATA, after);
     long bytes = 0;
@@ -195,7 +197,7 @@ public final class PinnedGroup implements AutoCloseable {
       if (!cursor.key().equals(after) && !cursor.row().isTombstone()) {
         page.add(new PageRow(cursor.key(), withDeadline(shard, cursor.row()), 0));
         bytes += ROW_OVERHEAD_BYTES + cursor.key().size() + cursor.row().value().size();
-        if (bytes >= Limits.SCAN_BYTES_MAX) {
+        if (bytes >= bytesMax) {
           return new ScanPage(page, true, List.of(shard));
         }
       }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.base.shard.GroupMembers;
@@ -48,6 +49,9 @@ final class Exporter {
 
   private static final int TRIPS_AVERAGED = 8;
 
+  /** Pieces shrink above this time, which is a quarter of what {@link GroupCalls} waits at most. */
+  private static final long TRIP_NANOS_MAX = 2_000_000_000L;
+
   /** A freeze waits for cuts, but for at most a second, because attempts may never end. */
   private static final long POSTPONE_NANOS = 10_000_000;
 
@@ -61,6 +65,7 @@ final class Exporter {
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
   private final TokenBucket pace = new TokenBucket();
+  private final Portion portion = new Portion(Integer.MAX_VALUE, TRIP_NANOS_MAX);
   private final TreeMap<ShardPlace, ShardExport> driven = new TreeMap<>();
 
   /** A moving average over the answered pieces of all shards. */
@@ -191,12 +196,14 @@ final class Exporter {
   }
 
   private CopyPlan.Stride stride(ShardExport export, OpenGroup group, PieceCursor at) {
-    return CopyPlan.stride(
-        group.machine().shard(export.place.shard()),
-        at,
-        group.machine().sizes(),
-        export.tripNanos,
-        operations.traffic().isActive());
+    CopyPlan.Stride planned =
+        CopyPlan.stride(
+            group.machine().shard(export.place.shard()),
+            at,
+            group.machine().sizes(),
+            export.tripNanos,
+            operations.traffic().isActive());
+    return new CopyPlan.Stride(Math.min(planned.bytes(), portion.bytes()), planned.restNanos());
   }
 
   private static Optional<KvCommand.Piece> cut(
@@ -283,6 +290,10 @@ final class Exporter {
           export.tripNanos = export.heardAtNanos - sentNanos;
           if (answer.isPresent()) {
             usualTripNanos += (export.tripNanos - usualTripNanos) / TRIPS_AVERAGED;
+          }
+          if (!piece.getTo().isEmpty()
+              && (answer.isPresent() || export.tripNanos > TRIP_NANOS_MAX)) {
+            portion.took(piece.getSerializedSize(), export.tripNanos);
           }
           answered(export, move, piece, answer);
         };

@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.rpc.Trickle;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /** One frame. It is sent as the number of its kind, the length of its body, and the body. */
 record Frame(Kind kind, ByteString body) {
@@ -81,5 +84,20 @@ record Frame(Kind kind, ByteString body) {
   @SuppressWarnings("EnumOrdinal")
   private static byte numberOf(Kind kind) {
     return (byte) kind.ordinal();
+  }
+
+  /** An {@code ALIVE} which says that a message is arriving slowly. */
+  static Frame stillReading(long patienceNanos) {
+    byte seconds = (byte) TimeUnit.NANOSECONDS.toSeconds(patienceNanos);
+    return new Frame(Kind.ALIVE, ByteString.copyFrom(new byte[] {seconds}));
+  }
+
+  /** For how long such an {@code ALIVE} asks the sender of the message to wait. */
+  OptionalLong patienceNanos() {
+    if (body.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    long nanos = TimeUnit.SECONDS.toNanos(Byte.toUnsignedInt(body.byteAt(0)));
+    return OptionalLong.of(Math.min(nanos, Trickle.PATIENCE_NANOS_MAX));
   }
 }

@@ -31,6 +31,11 @@ final class FrameReader {
     return greeted == greeting.size();
   }
 
+  /** Whether a part of a frame has arrived. */
+  boolean isInFrame() {
+    return headerBytes > 0;
+  }
+
   /** The memory of the incomplete frame. */
   int heldBytes() {
     return body.length;

@@ -34,6 +34,7 @@ public final class FramedRpc implements ForwardingRpc {
   private final Predicate<String> isFramed;
   private final String authorization;
   private final TreeMap<String, Lesson> lessons = new TreeMap<>();
+  private final TreeMap<String, Long> carryingUntilNanos = new TreeMap<>();
 
   /**
    * @param isFramed says which methods may use frames
@@ -74,6 +75,19 @@ public final class FramedRpc implements ForwardingRpc {
       lesson.refusal().ifPresentOrElse(opening::refuse, opening::fallBack);
     }
     return opening;
+  }
+
+  @Override
+  public boolean isCarrying(String address) {
+    long now = loop.nanoTime();
+    return carryingUntilNanos.getOrDefault(address, now) - now > 0 || grpc.isCarrying(address);
+  }
+
+  /** A message of a framed stream is arriving slowly. */
+  void carries(String address, long patienceNanos) {
+    long now = loop.nanoTime();
+    carryingUntilNanos.values().removeIf(until -> now - until >= 0);
+    carryingUntilNanos.put(address, now + patienceNanos);
   }
 
   /** A stream has become ready over gRPC. */

@@ -51,6 +51,13 @@ public final class FramedServer implements ByteStream.Acceptor {
     }
 
     @Override
+    void readsSlowly(long patienceNanos) {
+      if (isReady()) {
+        write(Frame.stillReading(patienceNanos));
+      }
+    }
+
+    @Override
     void greeted() {
       connection.write(Frame.WELCOME);
     }

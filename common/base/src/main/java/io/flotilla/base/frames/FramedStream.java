@@ -8,6 +8,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.rpc.Trickle;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import java.net.ProtocolException;
@@ -46,6 +47,7 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
   private final EventLoop loop;
   private final FrameLimits limits;
   private final FrameReader reader;
+  private final Trickle trickle = new Trickle(this::readsSlowly);
   private State state = State.OPENING;
   private Optional<Listener> listener = Optional.empty();
   private Timeout tick;
@@ -77,6 +79,12 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
 
   /** Takes an {@code OPEN} or {@code ACCEPT}. Returns whether the handshake expected it. */
   abstract boolean shakeHands(Frame frame);
+
+  /** A message of the other side is arriving slowly. See {@link Trickle}. */
+  abstract void readsSlowly(long patienceNanos);
+
+  /** The other side has said the same of a message of this side. */
+  void writesSlowly(long patienceNanos) {}
 
   /** Sets the listener, which also hears of a failed handshake. */
   final void listen(Listener given) {
@@ -193,8 +201,14 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
         Optional<Frame> frame =
             reader.next(bytes, state == State.OPENING ? 0 : limits.messageBytesMax());
         if (frame.isPresent()) {
+          if (trickle.hasBegun()) {
+            trickle.ended(loop.nanoTime());
+          }
           take(frame.get());
         }
+      }
+      if (state == State.OPEN && reader.isInFrame()) {
+        trickle.moved(loop.nanoTime());
       }
     } catch (ProtocolException malformed) {
       String reason = String.valueOf(malformed.getMessage());
@@ -216,9 +230,9 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
       end(frame.reason());
     } else if (frame.kind() == Kind.MESSAGE && state == State.OPEN) {
       deliver(frame.body());
-    } else if (frame.kind() != Kind.ALIVE
-        && state != State.CLOSING
-        && !(state == State.OPENING && shakeHands(frame))) {
+    } else if (frame.kind() == Kind.ALIVE) {
+      frame.patienceNanos().ifPresent(this::writesSlowly);
+    } else if (state != State.CLOSING && !(state == State.OPENING && shakeHands(frame))) {
       throw new ProtocolException("an unexpected frame: " + frame.kind());
     }
   }

@@ -89,7 +89,13 @@ final class Opening implements RpcStream {
 
   private ByteStream.Listener connected(ByteStream socket, Frame request) {
     OpenedStream opened =
-        new OpenedStream(socket, rpc.loop, rpc.limits, request, () -> awaitsWelcome = false);
+        new OpenedStream(
+            socket,
+            rpc.loop,
+            rpc.limits,
+            request,
+            () -> awaitsWelcome = false,
+            nanos -> rpc.carries(address, nanos));
     opened.listen(new Events());
     stream = Optional.of(opened);
     if (isOver) {

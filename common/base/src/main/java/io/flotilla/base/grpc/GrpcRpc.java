@@ -14,6 +14,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -27,10 +28,13 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final String HEALTH = "grpc.health.v1.Health/Check";
+
   private final RpcLimits limits;
   private final Connections connections;
   private final Optional<String> authorization;
   private final ByteMethods methods = new ByteMethods();
+  private final SlowAnswers slowAnswers = new SlowAnswers(this::showLife);
 
   /** A client with no connection yet. */
   public GrpcRpc(RpcLimits limits) {
@@ -82,7 +86,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
       reply.fail(notConnected(address));
       return;
     }
-    SentMark mark = new SentMark();
+    SentMark mark = new SentMark(slowAnswers.from(address));
     CallOptions options =
         CallOptions.DEFAULT
             .withDeadlineAfter(
@@ -125,7 +129,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
       listener.onClosed(notConnected(address));
       return ClosedStream.INSTANCE;
     }
-    SentMark mark = new SentMark();
+    SentMark mark = new SentMark(slowAnswers.from(address));
     CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(mark);
     ClientStream stream =
         new ClientStream(
@@ -135,6 +139,18 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
             (status, trailers) -> failure(address, connection.get(), status, trailers, mark));
     stream.start(headers());
     return stream;
+  }
+
+  @Override
+  public boolean isCarrying(String address) {
+    return slowAnswers.isArriving(address);
+  }
+
+  private void showLife(String address) {
+    RpcReply ignored = RpcReply.of(answer -> {}, failure -> {});
+    // The transport is in the middle of a read, and must not be entered from there.
+    CompletableFuture.delayedExecutor(0, TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(() -> ask(address, HEALTH, ByteString.EMPTY, limits.keepAliveNanos(), ignored));
   }
 
   /**

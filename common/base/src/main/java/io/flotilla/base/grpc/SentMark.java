@@ -1,17 +1,23 @@
 package io.flotilla.base.grpc;
 
+import io.flotilla.base.rpc.Trickle;
 import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
 /**
- * Records whether a call ever reached a live connection.
+ * Records whether a call ever reached a live connection, and follows the bytes of its answers.
  *
  * <p>gRPC creates the stream only on a ready transport, so a call that failed earlier never left
  * the process. Any other call may have been received, however it failed.
  */
 final class SentMark extends ClientStreamTracer.Factory {
+  private final Trickle answers;
   private volatile boolean sent;
+
+  SentMark(Trickle answers) {
+    this.answers = answers;
+  }
 
   boolean isSent() {
     return sent;
@@ -24,6 +30,16 @@ final class SentMark extends ClientStreamTracer.Factory {
       @Override
       public void streamCreated(Attributes transportAttributes, Metadata sentHeaders) {
         sent = true;
+      }
+
+      @Override
+      public void inboundWireSize(long bytes) {
+        answers.moved(System.nanoTime());
+      }
+
+      @Override
+      public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+        answers.ended(System.nanoTime());
       }
     };
   }

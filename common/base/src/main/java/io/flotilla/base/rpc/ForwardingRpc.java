@@ -7,6 +7,11 @@ public interface ForwardingRpc extends Rpc {
   Rpc inner();
 
   @Override
+  default boolean isCarrying(String address) {
+    return inner().isCarrying(address);
+  }
+
+  @Override
   default void ask(
       String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
     inner().ask(address, method, request, timeoutNanos, reply);

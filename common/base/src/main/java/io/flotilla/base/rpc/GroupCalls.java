@@ -22,13 +22,25 @@ public final class GroupCalls {
   /** A slow leader gets at most this many timeouts for one answer. */
   private static final int TIMEOUTS_MAX = 8;
 
+  private static final int SMALL_REQUEST_BYTES = 4 << 10;
+
   private final EventLoop loop;
   private final Caller caller;
   private final long timeoutNanos;
   private final Leaders leaders = new Leaders();
 
-  /** By gid, the longer timeout of a group whose leader is overloaded. */
-  private final TreeMap<Integer, Long> extended = new TreeMap<>();
+  /** By gid, the longer timeout of a group whose leader is overloaded or far away. */
+  private final TreeMap<Integer, Extension> extended = new TreeMap<>();
+
+  /**
+   * A longer timeout, and the size of the request that needed it. The quick answer to a much
+   * smaller request does not end it, because a thin link delays only the large ones.
+   */
+  private record Extension(long nanos, int requestBytes) {
+    boolean covers(MessageLite request) {
+      return 2L * request.getSerializedSize() + SMALL_REQUEST_BYTES >= requestBytes;
+    }
+  }
 
   /**
    * @param timeoutNanos how long one member may take to answer; a slow leader gets longer
@@ -144,8 +156,12 @@ public final class GroupCalls {
       this.then = then;
       this.untried = new ArrayDeque<>(group.nodes());
       this.first = leaders.guess(group).node();
-      this.allowedNanos = extended.getOrDefault(group.gid(), timeoutNanos);
+      this.allowedNanos = extension().map(Extension::nanos).orElse(timeoutNanos);
       prefer(first);
+    }
+
+    private Optional<Extension> extension() {
+      return Optional.ofNullable(extended.get(group.gid())).filter(known -> known.covers(request));
     }
 
     void next() {
@@ -173,7 +189,8 @@ public final class GroupCalls {
     /** With a fixed timeout, no answer of an overloaded leader would ever count. */
     private void extendIfLate(int leader) {
       if (late.contains(leader)) {
-        extended.put(group.gid(), Math.min(2 * allowedNanos, TIMEOUTS_MAX * timeoutNanos));
+        long nanos = Math.min(2 * allowedNanos, TIMEOUTS_MAX * timeoutNanos);
+        extended.put(group.gid(), new Extension(nanos, request.getSerializedSize()));
       }
     }
 
@@ -181,7 +198,7 @@ public final class GroupCalls {
       Heard<T> heard = reader.apply(response);
       if (heard.answer().isPresent()) {
         leaders.led(group, asked);
-        if (loop.nanoTime() - askedNanos < timeoutNanos / 2) {
+        if (loop.nanoTime() - askedNanos < timeoutNanos / 2 && extension().isPresent()) {
           extended.remove(group.gid());
         }
         then.accept(heard.answer());

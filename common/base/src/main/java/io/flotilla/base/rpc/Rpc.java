@@ -34,4 +34,13 @@ public interface Rpc {
 
   /** Opens a stream of frames; it lives until either side closes it or the link breaks. */
   RpcStream open(String address, String method, RpcStream.Listener listener);
+
+  /**
+   * Whether a message to or from {@code address} is arriving slowly, or has just done so. Silence
+   * then says nothing about the node, and a repeated request would only queue behind that message.
+   * On the loop that uses the streams.
+   */
+  default boolean isCarrying(String address) {
+    return false;
+  }
 }

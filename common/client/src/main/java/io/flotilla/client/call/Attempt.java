@@ -54,10 +54,14 @@ final class Attempt extends DueHeap.Entry {
     lane.answered(sentNanos, nowNanos);
   }
 
-  /** Whether the node is merely busy and is expected to reach this attempt. */
+  /** Whether the node or its link is merely busy, and is expected to reach this attempt. */
   boolean isProgressing(long nowNanos) {
-    return stream.isResponsive(nowNanos)
-        && (isQueued() ? lane.isMoving(nowNanos) : lane.isStillQueued(sentNanos, nowNanos));
+    if (stream.isCarrying()) {
+      return true;
+    }
+    boolean isInLine =
+        isQueued() ? lane.isMoving(nowNanos) : lane.isStillQueued(sentNanos, nowNanos);
+    return stream.isResponsive(nowNanos) && (isInLine || (call.isBulk() && stream.isBehind(this)));
   }
 
   void withdrawn() {

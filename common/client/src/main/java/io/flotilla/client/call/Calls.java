@@ -370,7 +370,12 @@ public final class Calls {
   private void sweep() {
     long now = loop.nanoTime();
     while (!pending.isEmpty() && pending.first().isDue(now)) {
-      fail(pending.first(), timedOut(pending.first()));
+      PendingCall late = pending.first();
+      if (late.isArriving()) {
+        pending.postpone(late, now + ATTEMPT_NANOS);
+      } else {
+        fail(late, timedOut(late));
+      }
     }
     while (!awaited.isEmpty() && awaited.first().isDue(now)) {
       Attempt late = awaited.first();

@@ -48,6 +48,7 @@ final class NodeStream {
   private final EventLoop loop;
   private final Reachability reachability;
   private final Listener listener;
+  private final Rpc rpc;
   private final RpcStream stream;
   private final ArrayDeque<Attempt> queue = new ArrayDeque<>();
   private final AttemptTable sent = new AttemptTable();
@@ -62,6 +63,7 @@ final class NodeStream {
   private String cluster;
 
   private long receivedNanos;
+  private long highestAnswered;
   private int withdrawn;
   private boolean isFlushQueued;
   private boolean isAlarmSet;
@@ -78,6 +80,7 @@ final class NodeStream {
     this.cluster = cluster;
     this.reachability = reachability;
     this.loop = loop;
+    this.rpc = rpc;
     this.listener = listener;
     this.receivedNanos = loop.nanoTime();
     this.stream =
@@ -99,6 +102,16 @@ final class NodeStream {
   /** Whether a frame was received recently. */
   boolean isResponsive(long nowNanos) {
     return nowNanos - receivedNanos < SILENCE_NANOS_MAX;
+  }
+
+  /** Whether a thin link is busy with a message to or from this node. */
+  boolean isCarrying() {
+    return !isOver && rpc.isCarrying(address);
+  }
+
+  /** Whether the node has answered earlier attempts, but none that is as late as this one. */
+  boolean isBehind(Attempt attempt) {
+    return highestAnswered > 0 && highestAnswered < attempt.id;
   }
 
   /** The lane of a call. Each group has one for mutations, one for scans and one for gets. */
@@ -224,6 +237,7 @@ final class NodeStream {
     try {
       for (Outcome outcome : BatchResponse.parseFrom(frame).getOutcomesList()) {
         pace.answered(outcome.getCall());
+        highestAnswered = Math.max(highestAnswered, outcome.getCall());
         sent.remove(outcome.getCall()).ifPresent(attempt -> answered(attempt, outcome, now));
       }
       if (!queue.isEmpty() && !isFlushQueued) {

@@ -132,6 +132,16 @@ public final class PendingCall extends DueHeap.Entry {
     return request.hasScan();
   }
 
+  /** Whether it is a step of a copy, which may be large and would be repeated if it failed. */
+  boolean isBulk() {
+    return isScan() || request.hasReservedStep() || request.hasReservation();
+  }
+
+  /** Whether it outlives its deadline, because its request or its answer may be arriving. */
+  boolean isArriving() {
+    return isBulk() && open.stream().anyMatch(attempt -> attempt.stream.isCarrying());
+  }
+
   /** Computes the call's shard from the shard count. */
   public void place(int count) {
     shardCount = count;

@@ -31,11 +31,14 @@ public final class Reservations {
     CompletableFuture<Outcome> send(int slot, Operation.Builder request);
   }
 
+  final Uplink uplink;
+
   private final Sender sender;
   private final AdminClient admin;
   private final ClientSeams seams;
 
-  public Reservations(Sender sender, AdminClient admin, ClientSeams seams) {
+  public Reservations(Sender sender, AdminClient admin, ClientSeams seams, Uplink uplink) {
+    this.uplink = uplink;
     this.sender = sender;
     this.admin = admin;
     this.seams = seams;

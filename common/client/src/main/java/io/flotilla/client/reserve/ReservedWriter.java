@@ -156,25 +156,34 @@ public final class ReservedWriter {
           .add(row);
     }
     List<CompletableFuture<Void>> shards = new ArrayList<>();
-    byShard.forEach((shard, its) -> shards.add(write(shard, its, 0)));
+    byShard.forEach(
+        (shard, its) -> shards.add(reservations.uplink.send(id, new ShardRows(shard, its))));
     return Futures.all(shards).thenAccept(done -> {});
   }
 
-  private CompletableFuture<Void> write(int shard, List<ReservedRow> rows, int from) {
-    int to = from + 1;
-    long bytes = rows.get(from).getSerializedSize();
-    while (to < rows.size() && to - from < BATCH_ROWS_MAX) {
-      bytes += rows.get(to).getSerializedSize();
-      if (bytes > BATCH_BYTES_MAX) {
-        break;
-      }
-      to++;
+  private final class ShardRows implements Uplink.Batches {
+    private final int shard;
+    private final List<ReservedRow> rows;
+    private int next;
+
+    ShardRows(int shard, List<ReservedRow> rows) {
+      this.shard = shard;
+      this.rows = rows;
     }
-    ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
-    step.setPastQuota(isPastQuota).getWriteBuilder().addAllRows(rows.subList(from, to));
-    int next = to;
-    CompletableFuture<Void> batch = take(shard, step);
-    return next == rows.size() ? batch : batch.thenCompose(done -> write(shard, rows, next));
+
+    @Override
+    public Uplink.Sent sendNext(int bytesMax) {
+      int from = next;
+      long bytes = rows.get(next++).getSerializedSize();
+      while (next < rows.size()
+          && next - from < BATCH_ROWS_MAX
+          && bytes + rows.get(next).getSerializedSize() <= Math.min(bytesMax, BATCH_BYTES_MAX)) {
+        bytes += rows.get(next++).getSerializedSize();
+      }
+      ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
+      step.setPastQuota(isPastQuota).getWriteBuilder().addAllRows(rows.subList(from, next));
+      return new Uplink.Sent(bytes, next == rows.size(), take(shard, step));
+    }
   }
 
   /**

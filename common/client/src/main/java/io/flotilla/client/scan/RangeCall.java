@@ -33,11 +33,12 @@ public abstract class RangeCall implements PendingWork.Work {
   public record Context(ClientSeams seams, Owners owners, Consumer<RangeCall> onOver) {}
 
   private final Context client;
-  private final long deadlineNanos;
+  private final long timeoutNanos;
   private final CompletableFuture<?> result;
   private final Backoff backoff;
   private final List<Owners.Asked> asked = new ArrayList<>();
   private Optional<CallTrace> trace = Optional.empty();
+  private long deadlineNanos;
   private int retries;
   private int round;
   private boolean isOver;
@@ -45,6 +46,7 @@ public abstract class RangeCall implements PendingWork.Work {
   RangeCall(Context client, long deadlineNanos, CompletableFuture<?> result) {
     this.client = client;
     this.deadlineNanos = deadlineNanos;
+    this.timeoutNanos = deadlineNanos - client.seams().loop().nanoTime();
     this.result = result;
     this.backoff = new Backoff(client.seams().random());
   }
@@ -109,6 +111,10 @@ public abstract class RangeCall implements PendingWork.Work {
   final void end() {
     isOver = true;
     client.onOver().accept(this);
+  }
+
+  final long nowNanos() {
+    return client.seams().loop().nanoTime();
   }
 
   final int shardCount() {
@@ -182,6 +188,10 @@ public abstract class RangeCall implements PendingWork.Work {
                 FlotillaException.Code.UNSUPPORTED,
                 "a node's release cannot scan backward or from a lower bound"));
       } else if (!isOver) {
+        // Only an answer that was arriving slowly comes after the deadline. It must not be in vain.
+        if (nowNanos() - deadlineNanos >= 0) {
+          deadlineNanos = nowNanos() + timeoutNanos;
+        }
         then.accept(outcome.getScan());
       }
     }

@@ -47,8 +47,11 @@ public final class ScanRows {
     this.order = request.getReverse() ? KeyOrder.UNSIGNED.reversed() : KeyOrder.UNSIGNED;
     this.rows = new TreeMap<>(order);
     this.fullShares = new TreeMap<>(order);
-    this.bytesMax =
-        request.getLimitBytes() > 0 ? Math.min(request.getLimitBytes(), BYTES_MAX) : BYTES_MAX;
+    this.bytesMax = bytesMaxOf(request);
+  }
+
+  static int bytesMaxOf(ScanRequest request) {
+    return request.getLimitBytes() > 0 ? Math.min(request.getLimitBytes(), BYTES_MAX) : BYTES_MAX;
   }
 
   /** The last key that the page covers; empty if it covers all remaining keys. */

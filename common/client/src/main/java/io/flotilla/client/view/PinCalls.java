@@ -2,6 +2,7 @@ package io.flotilla.client.view;
 
 import io.flotilla.base.rpc.Endpoints;
 import io.flotilla.base.rpc.Method;
+import io.flotilla.base.rpc.PatientRpc;
 import io.flotilla.base.rpc.Retry;
 import io.flotilla.base.rpc.Retry.Next;
 import io.flotilla.base.rpc.Retry.Time;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * they may use its state, and no application may get them.
  */
 final class PinCalls {
-  /** A silent way to a node is left after this time. */
+  /** A silent way to a node is left after this time, unless an answer is arriving on it. */
   private static final long ATTEMPT_NANOS = 2_000_000_000L;
 
   private final EventLoop loop;
@@ -34,7 +35,7 @@ final class PinCalls {
 
   PinCalls(ClientSeams seams) {
     this.loop = seams.loop();
-    this.retry = new Retry(loop, seams.rpc(), seams.random());
+    this.retry = new Retry(loop, new PatientRpc(loop, seams.rpc()), seams.random());
     this.pending = new PendingWork(loop);
   }
 

@@ -15,8 +15,10 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.client.scan.Count;
 import io.flotilla.client.scan.Owners;
 import io.flotilla.client.scan.RangeCall;
+import io.flotilla.client.scan.ReadAhead;
 import io.flotilla.client.scan.Scan;
 import io.flotilla.client.scan.ScanRows;
+import io.flotilla.client.scan.ViewScan;
 import io.flotilla.internal.v1.PinRequest;
 import io.flotilla.internal.v1.PinResponse;
 import io.flotilla.internal.v1.ViewToken;
@@ -29,6 +31,7 @@ import io.flotilla.v1.ScanResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,6 +54,8 @@ public final class PinnedView {
   /** For each shard, the index of its part in the token. */
   private final int[] parts;
 
+  private final Optional<ReadAhead> ahead;
+
   private final AtomicBoolean isDropped = new AtomicBoolean();
 
   /** Completes in a task of the loop, at the end of {@link #drop}. */
@@ -59,8 +64,15 @@ public final class PinnedView {
   /**
    * @param token has each shard once
    * @param keepers by node id
+   * @param ahead empty if this object serves only one read
    */
-  PinnedView(Views views, String cluster, ViewToken token, Map<Integer, PinCalls.Keeper> keepers) {
+  PinnedView(
+      Views views,
+      String cluster,
+      ViewToken token,
+      Map<Integer, PinCalls.Keeper> keepers,
+      Optional<ReadAhead> ahead) {
+    this.ahead = ahead;
     this.views = views;
     this.cluster = cluster;
     this.token = token;
@@ -92,8 +104,12 @@ public final class PinnedView {
     Requests.checkScan(request);
     CompletableFuture<ScanResponse> page = views.seams.loop().newFuture();
     Consumer<ScanRows> onRows = rows -> page.complete(rows.response(cluster, parts.length));
+    RangeCall.Context context = context(timeoutNanos);
     views.start(
-        new Scan(context(timeoutNanos), deadline(timeoutNanos), request, page, onRows), page);
+        ahead.isPresent() && !isDropped() && ViewScan.suits(request)
+            ? new ViewScan(context, deadline(timeoutNanos), request, ahead.get(), page, onRows)
+            : new Scan(context, deadline(timeoutNanos), request, page, onRows),
+        page);
     return page;
   }
 

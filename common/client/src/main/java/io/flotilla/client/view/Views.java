@@ -18,6 +18,7 @@ import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.scan.RangeCall;
+import io.flotilla.client.scan.ReadAhead;
 import io.flotilla.internal.v1.ViewToken;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -109,7 +110,7 @@ public final class Views {
                     keepers.put(
                         part.getNode(),
                         new PinCalls.Keeper(part.getNode(), new Endpoints(configured))));
-        return new PinnedView(this, cluster, token, keepers);
+        return new PinnedView(this, cluster, token, keepers, Optional.empty());
       }
     } catch (InvalidProtocolBufferException malformed) {
       // It gets the same answer as a token with the wrong shards.
@@ -194,7 +195,8 @@ public final class Views {
           Stream.concat(Stream.of(group.address()), configured.stream()).distinct().toList();
       keepers.put(group.node(), new PinCalls.Keeper(group.node(), new Endpoints(addresses)));
     }
-    return new PinnedView(this, cut.cut().cluster(), token.build(), keepers);
+    return new PinnedView(
+        this, cut.cut().cluster(), token.build(), keepers, Optional.of(new ReadAhead()));
   }
 
   private static SortedMap<Integer, GroupBackup> groups(PinnedCut cut, Map<Integer, Long> rows) {

@@ -3,6 +3,7 @@ package io.flotilla.client.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.LoopListener;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -24,7 +25,10 @@ final class PollLink {
   /** Silence is counted in ticks, so that a pause of this process does not end the stream. */
   private static final int SILENT_TICKS = 3;
 
-  /** One large frame on a slow link looks like silence, so the next stream waits longer. */
+  /**
+   * Behind a proxy that buffers, one large frame looks like silence, so the next stream waits
+   * longer.
+   */
   private static final int SILENT_TICKS_AFTER_STALL = 30;
 
   /** So many frames in a row without a delay show that the link is fast again. */
@@ -36,6 +40,7 @@ final class PollLink {
   private final EventLoop loop;
   private final String address;
   private final PollLinks links;
+  private final Rpc rpc;
   private final RpcStream stream;
   private final TreeMap<Long, Consumer<PollResponse>> callers = new TreeMap<>();
   private final TreeMap<Long, PollRequest> unsent = new TreeMap<>();
@@ -54,6 +59,7 @@ final class PollLink {
     this.loop = seams.loop();
     this.address = address;
     this.links = links;
+    this.rpc = seams.rpc();
     RpcStream.Listener listener =
         new LoopListener(
             loop,
@@ -136,6 +142,9 @@ final class PollLink {
 
   private void tick() {
     unusedTicks = callers.isEmpty() ? unusedTicks + 1 : 0;
+    if (rpc.isCarrying(address)) {
+      silentTicks = 0;
+    }
     // A paused node keeps its connections open.
     if (++silentTicks >= (followsStall && isReached ? SILENT_TICKS_AFTER_STALL : SILENT_TICKS)
         || unusedTicks >= UNUSED_TICKS_MAX) {

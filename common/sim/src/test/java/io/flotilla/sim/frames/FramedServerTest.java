@@ -148,6 +148,19 @@ final class FramedServerTest {
   }
 
   @Test
+  void theSenderOfASlowMessageHearsThatItIsArriving() {
+    Socket socket = opened();
+    socket.feed(header(MESSAGE, 3));
+    socket.feed(text("a"));
+    simulation.runFor(SECOND);
+    assertThat(socket.written).as("a message that only stops is not slow").isEmpty();
+
+    socket.feed(text("b"));
+
+    assertThat(socket.written).isEqualTo(frame(ALIVE, ByteString.copyFrom(new byte[] {3})));
+  }
+
+  @Test
   void aPauseOfTheServerIsNotBlamedOnItsCaller() {
     Socket socket = opened();
 

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
@@ -29,12 +30,13 @@ import java.util.function.LongConsumer;
  */
 public final class Importer {
   private static final int IN_FLIGHT_MAX = 512;
-  private static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
+  private static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
 
   private final FlotillaClient client;
   private final String file;
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
   private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Portion portion = Portion.growingTo(IN_FLIGHT_BYTES_MAX);
   private long bytesInFlight;
   private long expired;
   private final AtomicLong imported = new AtomicLong();
@@ -95,12 +97,13 @@ public final class Importer {
     while (before != null && keys.get(found.key()) == before) {
       takeOldest();
     }
-    while (inFlight.size() >= IN_FLIGHT_MAX || bytesInFlight > IN_FLIGHT_BYTES_MAX) {
+    while (inFlight.size() >= IN_FLIGHT_MAX || bytesInFlight > portion.bytes()) {
       takeOldest();
     }
     CompletableFuture<?> call = found.putInto(client);
-    inFlight.add(new Sent(line, found.key(), found.value().size(), call));
-    bytesInFlight += found.value().size();
+    int bytes = found.key().size() + found.value().size();
+    bytesInFlight += bytes;
+    inFlight.add(new Sent(line, found.key(), bytes, call, bytesInFlight, System.nanoTime()));
     keys.put(found.key(), call);
   }
 
@@ -118,6 +121,7 @@ public final class Importer {
     } catch (CompletionException failure) {
       throw failed(oldest.line(), failure);
     }
+    portion.took(oldest.carried(), System.nanoTime() - oldest.sentNanos());
     keys.remove(oldest.key(), oldest.call());
     imported.incrementAndGet();
   }
@@ -153,5 +157,14 @@ public final class Importer {
     return cause instanceof FlotillaException known ? Exit.of(known.code()) : Exit.UNKNOWN;
   }
 
-  private record Sent(long line, ByteString key, int bytes, CompletableFuture<?> call) {}
+  /**
+   * @param carried the bytes that were in flight with it
+   */
+  private record Sent(
+      long line,
+      ByteString key,
+      int bytes,
+      CompletableFuture<?> call,
+      long carried,
+      long sentNanos) {}
 }

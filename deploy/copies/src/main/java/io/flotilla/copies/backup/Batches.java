@@ -1,6 +1,7 @@
 package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Portion;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import java.util.LinkedHashMap;
@@ -23,11 +24,13 @@ final class Batches {
   private final Destination destination;
   private final Tally stored;
   private final int rowsMax;
-  private final int bytesMax;
+  private final Portion portion;
   private Map<ByteString, JsonLine.Change> next = new LinkedHashMap<>();
   private long nextBytes;
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
   private int sentRows;
+  private long sentBytes;
+  private long sentNanos;
   private long storedRows;
 
   Batches(CopySeams seams, Destination destination, Tally stored) {
@@ -35,13 +38,13 @@ final class Batches {
     this.destination = destination;
     this.stored = stored;
     this.rowsMax = destination.isReserved() ? RESERVED_ROWS_MAX : ROWS_MAX;
-    this.bytesMax = destination.isReserved() ? RESERVED_BYTES_MAX : BYTES_MAX;
+    this.portion = Portion.growingTo(destination.isReserved() ? RESERVED_BYTES_MAX : BYTES_MAX);
   }
 
   void add(JsonLine.Change change) {
     next.put(change.key(), change);
     nextBytes += change.key().size() + change.value().map(ByteString::size).orElse(0);
-    if (next.size() >= rowsMax || nextBytes >= bytesMax) {
+    if (next.size() >= rowsMax || nextBytes >= portion.bytes()) {
       send();
     }
   }
@@ -58,6 +61,8 @@ final class Batches {
   private void send() {
     // SAFETY one-batch-at-a-time: a retry could reorder two changes of a key
     awaitSent();
+    sentNanos = seams.nanoTime();
+    sentBytes = nextBytes;
     sent = destination.write(next.values());
     sentRows = next.size();
     next = new LinkedHashMap<>();
@@ -66,6 +71,9 @@ final class Batches {
 
   private void awaitSent() {
     seams.await(sent);
+    if (sentRows > 0) {
+      portion.took(sentBytes, seams.nanoTime() - sentNanos);
+    }
     stored.add(sentRows);
     storedRows += sentRows;
     sentRows = 0;

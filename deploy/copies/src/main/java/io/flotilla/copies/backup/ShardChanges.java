@@ -6,6 +6,7 @@ import io.flotilla.client.ChangePage;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,7 @@ final class ShardChanges {
   }
 
   private void compare(ChangePage page, ByteString after) throws IOException {
-    List<ChangePage.Row> rows = page.rows();
+    List<ChangePage.Row> rows = new ArrayList<>(page.rows());
     for (int i = 0; i < rows.size(); i++) {
       ChangePage.Row row = rows.get(i);
       if (savedRecord(row.key())
@@ -76,12 +77,20 @@ final class ShardChanges {
                       && row.expiresAtMillis() == old.expiresAt())
           .isEmpty()) {
         if (row.value().isEmpty()) {
-          rows = seams.await(pages.read(after, 0)).rows();
+          fetchValues(rows.subList(i, rows.size()), i == 0 ? after : rows.get(i - 1).key());
         }
         sink.write(
             new JsonLine.Change(
                 row.key(), Optional.of(rows.get(i).value().orElseThrow()), row.expiresAtMillis()));
       }
+    }
+  }
+
+  /** Replaces the first rows with whole ones. The new page may be shorter or longer. */
+  private void fetchValues(List<ChangePage.Row> rows, ByteString after) {
+    List<ChangePage.Row> whole = seams.await(pages.read(after, 0)).rows();
+    for (int i = 0; i < Math.min(rows.size(), whole.size()); i++) {
+      rows.set(i, whole.get(i));
     }
   }
 
