@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param software the .deb or tar.gz for hosts that lack Flotilla
  * @param backup an absolute path on the first host, or a bucket
  * @param backupSecrets the text of the environment file with the bucket's credentials
+ * @param otherSite the folder of the cluster whose CA this one shares
  */
 record Cluster(
     String name,
@@ -24,7 +25,8 @@ record Cluster(
     int shards,
     Optional<Path> software,
     Optional<String> backup,
-    Optional<String> backupSecrets) {
+    Optional<String> backupSecrets,
+    Optional<Path> otherSite) {
   static final int CLIENT_PORT = 7101;
 
   /** A machine, by its name or IP address. Its zone may be empty. */

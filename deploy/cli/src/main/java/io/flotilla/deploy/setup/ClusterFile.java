@@ -34,7 +34,8 @@ final class ClusterFile {
   static final int HOSTS_MAX = ProcessConfig.ID_STEP - 1;
 
   private static final List<String> KEYS =
-      List.of("cluster", "hosts", "package", "backup", "backup-secrets", "replicas", "shards");
+      List.of(
+          "cluster", "hosts", "package", "backup", "backup-secrets", "replicas", "shards", "ca-of");
   private static final List<String> HOST_KEYS = List.of("name", "zone");
   private static final String NEEDED = "it needs 'cluster: NAME' and 'hosts: [db1, db2, db3]'";
   private static final int REPLICAS_DEFAULT = 3;
@@ -96,7 +97,19 @@ final class ClusterFile {
     if (software.filter(path -> !path.toString().matches(".*\\.(deb|tar\\.gz)")).isPresent()) {
       throw top.wrong("package", "must be Flotilla's .deb or tar.gz");
     }
-    return new Cluster(name, hosts, replicas, shards, software, backup(top), secrets(top));
+    return new Cluster(
+        name, hosts, replicas, shards, software, backup(top), secrets(top), otherSite(top));
+  }
+
+  private Optional<Path> otherSite(Section top) throws TextException {
+    Optional<Path> folder = top.text("ca-of").map(file::resolveSibling);
+    if (folder.filter(path -> !new ClusterFolder(path).canSign()).isPresent()) {
+      throw top.wrong(
+          "ca-of",
+          "must be the other site's folder, with certs/ca.crt and certs/ca.key; its path starts at the folder of "
+              + file);
+    }
+    return folder;
   }
 
   private List<Host> hosts(Node node) throws TextException {

@@ -94,6 +94,31 @@ final class ClusterFolder {
     return List.copyOf(members.values());
   }
 
+  /** Whether it has the certificate and the key of a CA. */
+  boolean canSign() {
+    return Files.isRegularFile(authority().cert()) && Files.isRegularFile(authority().key());
+  }
+
+  /** Takes the CA of another site, so that each user's certificate is valid at both. */
+  void shareAuthority(ClusterFolder other) throws IOException {
+    if (!Files.exists(authority().cert())) {
+      Files.createDirectories(certs, mode("rwx------"));
+      // The certificate comes last, because it shows that the copy is complete.
+      TextFiles.replace(
+          authority().key(), Files.readString(other.authority().key()), mode("rw-------"));
+      TextFiles.replace(
+          authority().cert(), Files.readString(other.authority().cert()), mode("rw-r--r--"));
+    } else if (Files.mismatch(authority().cert(), other.authority().cert()) >= 0) {
+      throw CommandFailure.usage(
+          "%s has another CA than %s, and setup replaces no key; remove 'ca-of', or replace the CA as the runbook says",
+          dir, other.dir);
+    }
+  }
+
+  private TlsFiles authority() {
+    return CertificateDirectory.files(certs, CA);
+  }
+
   /** Makes the CA and the admin's certificate if they are missing, and writes the login. */
   void prepare(List<Member> controllers) throws IOException {
     if (!issuer.has(CA)) {

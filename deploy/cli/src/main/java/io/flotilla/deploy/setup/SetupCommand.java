@@ -79,6 +79,9 @@ public final class SetupCommand extends FlotillaCommand {
     List<Member> controllers = cluster.controllers(members);
     boolean isNew = members.stream().noneMatch(each -> Files.exists(folder.of(each.host())));
     cluster.doubts().forEach(doubt -> shell().warn(file + ": " + doubt));
+    if (cluster.otherSite().isPresent()) {
+      folder.shareAuthority(new ClusterFolder(cluster.otherSite().get()));
+    }
     folder.prepare(controllers);
     List<String> steps = new ArrayList<>();
     for (Member member : members) {

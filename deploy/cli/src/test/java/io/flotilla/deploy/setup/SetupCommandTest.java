@@ -12,6 +12,7 @@ import io.flotilla.deploy.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -94,6 +95,29 @@ final class SetupCommandTest {
 
     assertThat(config("db2").zone()).isEqualTo("b");
     assertThat(host("db2").resolve("node.key")).hasContent(before.get("certs/node2.key"));
+  }
+
+  @Test
+  void aSecondSiteTakesTheCaOfTheFirstButReplacesNone() throws Exception {
+    setup(THREE.replace("prod", "east")).succeeded();
+    setup(THREE + "ca-of: absent").refused("'ca-of' must be the other site's folder");
+    setup(THREE + "ca-of: east").succeeded();
+    setup(THREE + "ca-of: east").succeeded();
+
+    Path east = temp.resolve("east");
+    for (Path host : List.of(host("db1"), east.resolve("hosts/db1"))) {
+      X509Certificate trusted = Pem.certificates(host.resolve("ca.crt")).get(0);
+      for (Path site : List.of(east, temp.resolve("prod"))) {
+        Pem.certificates(site.resolve("certs/admin.crt")).get(0).verify(trusted.getPublicKey());
+        Pem.certificates(site.resolve("certs/node2.crt")).get(0).verify(trusted.getPublicKey());
+      }
+    }
+    assertThat(Pem.isOpenToAll(temp.resolve("prod/certs/ca.key"))).isFalse();
+
+    setup(THREE.replace("prod", "north")).succeeded();
+    Map<String, String> before = files();
+    setup(THREE + "ca-of: north").refused("has another CA");
+    assertThat(files()).isEqualTo(before);
   }
 
   @Test
