@@ -131,7 +131,9 @@ public final class DataNode {
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());
     this.localClients =
         () ->
-            FlotillaClient.over(new ClientSeams(seams.loop(), local, seams.random()), clientConfig);
+            FlotillaClient.over(
+                new ClientSeams(seams.loop(), local, seams.random()),
+                clientConfig.with(ClientConfig.OnSuccessor.FAIL));
     clocks.bind(server);
     bindServices(clientSeams, scans);
   }
@@ -201,7 +203,10 @@ public final class DataNode {
     return operations;
   }
 
-  /** A new client with this node's rights, on its loop. The caller closes it. */
+  /**
+   * A new client with this node's rights, on its loop. Its reads fail once the cluster has a
+   * successor. The caller closes it.
+   */
   public FlotillaClient openClient() {
     return localClients.get();
   }

@@ -403,7 +403,9 @@ class RedisCommandsTest {
       assertThat(redis.ask(each, "HELLO; ROLE; INFO replication"))
           .contains("role replica", "[slave ? 0 none -1]", "role:slave");
       assertThat(redis.ask(each, "SET a 1")).contains("READONLY");
-      assertThat(redis.ask(each, "EXISTS a b")).isEqualTo("0");
+      for (String read : List.of("GET a", "EXISTS a b", "MGET a b", "KEYS *", "DBSIZE")) {
+        assertThat(redis.ask(each, read)).as(read).contains("READONLY", "no longer the primary");
+      }
     }
 
     redis.scene.await(mirror.release(0));
@@ -413,6 +415,18 @@ class RedisCommandsTest {
       assertThat(redis.ask(each, "INFO replication; ROLE; HELLO"))
           .contains("role master", "[master 0 []]", "role:master");
     }
+  }
+
+  @Test
+  void standbyWithoutASuccessorServesReads() {
+    Reservations reservations = redis.library.reservations();
+    ReservedWriter mirror = redis.scene.await(reservations.look().thenCompose(reservations::next));
+    redis.scene.await(mirror.with(Lineage.getDefaultInstance()).reserve(Purpose.STANDBY, 0));
+
+    String reply = ask("EXISTS a b");
+
+    redis.scene.await(mirror.release(0));
+    assertThat(reply).isEqualTo("0");
   }
 
   private String ask(String commands) {
