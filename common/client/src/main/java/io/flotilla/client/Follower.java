@@ -162,6 +162,7 @@ final class Follower implements MapWatch.Guide {
     if (scope.isClosed()) {
       return;
     }
+    calls.addToCauses(survey.rejection());
     sendScouts();
     survey.scouts().forEach(scout -> scout.role().ifPresent(role -> learn(scout.cluster, role)));
     // SAFETY new-clients-hear-all-sites: the first to answer may be a standby or an old primary

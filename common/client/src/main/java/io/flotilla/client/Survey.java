@@ -1,7 +1,9 @@
 package io.flotilla.client;
 
 import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
 import java.util.Collection;
@@ -30,6 +32,7 @@ final class Survey {
   /** The configured endpoints and those of successors, with the cluster that last answered. */
   private final Map<String, String> clusterAt = new LinkedHashMap<>();
 
+  private final Map<String, RpcFailure> rejections = new TreeMap<>();
   private final Set<String> asking = new TreeSet<>();
   private final Set<String> unheard = new TreeSet<>();
   private final Map<String, Scout> scouts = new TreeMap<>();
@@ -52,6 +55,9 @@ final class Survey {
   /** Notes that {@code address} belongs to {@code cluster}, if it is one of the endpoints. */
   void found(String address, String cluster) {
     clusterAt.replace(address, cluster);
+    if (!cluster.equals(UNKNOWN)) {
+      rejections.remove(address);
+    }
     unheard.remove(address);
   }
 
@@ -110,7 +116,29 @@ final class Survey {
             query,
             QUERY_NANOS,
             response -> answered(address, response.getCluster(), 0),
-            failure -> answered(address, UNKNOWN, failure.isDenial() ? DENIED_NANOS : 0));
+            failure -> failed(address, failure));
+  }
+
+  private void failed(String address, RpcFailure failure) {
+    if (failure.isOfTls() || failure.isDenial()) {
+      rejections.put(address, failure);
+    } else if (failure.isDefinite()) {
+      rejections.remove(address);
+    }
+    answered(address, UNKNOWN, failure.isDenial() ? DENIED_NANOS : 0);
+  }
+
+  /** Why an endpoint that runs cannot be used, as the end of a message; empty if there is none. */
+  String rejection() {
+    return rejections.entrySet().stream()
+        .map(
+            each ->
+                each.getValue().isOfTls()
+                    ? "; the client cannot follow because of TLS: " + each.getValue().message()
+                    : "; " + each.getKey() + " refuses the login: " + each.getValue().message())
+        .map(Printable::of)
+        .findFirst()
+        .orElse("");
   }
 
   private void answered(String address, String cluster, long pauseNanos) {

@@ -28,6 +28,7 @@ public final class Endpoints {
   private int current;
   private int timeoutFactor = 1;
   private Optional<RpcFailure> failure = Optional.empty();
+  private String failedAddress = "";
 
   /** Starts at the first node. */
   public Endpoints(List<String> configured) {
@@ -99,9 +100,12 @@ public final class Endpoints {
     if (reason.code() == RpcFailure.Code.NO_ANSWER) {
       timeoutFactor = Math.min(TIMEOUT_FACTOR_MAX, timeoutFactor + 1);
     }
-    // An explicit refusal explains more than another node's timeout.
-    if (reason.isRefusal() || failure.filter(RpcFailure::isRefusal).isEmpty()) {
+    // An explicit refusal explains more than another node's timeout, and so does a certificate.
+    boolean isElsewhere = !failedAddress.equals(current());
+    if (reason.isRefusal()
+        || failure.filter(old -> old.isRefusal() || (old.isOfTls() && isElsewhere)).isEmpty()) {
       failure = Optional.of(reason);
+      failedAddress = current();
     }
   }
 

@@ -55,4 +55,9 @@ public record RpcFailure(Code code, String message) {
   public boolean isDefinite() {
     return code != Code.NO_ANSWER && code != Code.UNKNOWN_OUTCOME;
   }
+
+  /** Whether no connection was made because of TLS. Each such reason names TLS or a certificate. */
+  public boolean isOfTls() {
+    return code == Code.UNSENT && (message.contains("certificate") || message.contains("TLS"));
+  }
 }

@@ -54,6 +54,7 @@ public final class Calls {
   private List<PendingCall> waiting = new ArrayList<>();
   private Optional<Consumer<Lineage>> onSuccessor = Optional.empty();
   private String causeOfPause = "";
+  private String endOfCauses = "";
   private boolean readsCopies;
   private long lastAttempt;
   private boolean isClosed;
@@ -140,7 +141,12 @@ public final class Calls {
   }
 
   public String causeOfPause() {
-    return causeOfPause;
+    return causeOfPause + endOfCauses;
+  }
+
+  /** Sets the text that ends the cause of each timeout. */
+  public void addToCauses(String end) {
+    endOfCauses = end;
   }
 
   /** Whether a write may have taken effect, and has no answer yet. */
@@ -332,7 +338,7 @@ public final class Calls {
   }
 
   private FlotillaException timedOut(PendingCall call) {
-    return call.failure("deadline exceeded", causeOfTimeout(call));
+    return call.failure("deadline exceeded", causeOfTimeout(call) + endOfCauses);
   }
 
   private String causeOfTimeout(PendingCall call) {

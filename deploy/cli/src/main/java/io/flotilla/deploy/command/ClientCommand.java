@@ -26,6 +26,11 @@ public abstract class ClientCommand extends EndpointsCommand {
     return shared.isPresent();
   }
 
+  /** Opens a client that stays at its cluster. */
+  protected FlotillaClient connect() {
+    return FlotillaClient.connect(config());
+  }
+
   /** Does the work; the exit code is one of {@link Exit}. */
   protected abstract int run(FlotillaClient client) throws IOException;
 
@@ -34,7 +39,7 @@ public abstract class ClientCommand extends EndpointsCommand {
     if (shared.isPresent()) {
       return run(shared.get());
     }
-    try (FlotillaClient client = FlotillaClient.connect(config())) {
+    try (FlotillaClient client = connect()) {
       return run(client);
     }
   }

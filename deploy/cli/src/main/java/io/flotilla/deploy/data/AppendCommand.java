@@ -1,7 +1,7 @@
 package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "append",
     header = "Add to the end of a key's value.",
     description = "Add VALUE to the end of KEY's value; - reads it from standard input.")
-public final class AppendCommand extends ClientCommand {
+public final class AppendCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
 

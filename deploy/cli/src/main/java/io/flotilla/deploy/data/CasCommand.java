@@ -2,8 +2,8 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Set KEY to VALUE if its value is EXPECTED, or if it has none with --absent; exit code 1"
             + " if not. - reads the value from standard input.")
-public final class CasCommand extends ClientCommand {
+public final class CasCommand extends DataCommand {
   @Option(names = "--absent", description = "Expect that there is no such key.")
   private boolean absent;
 

@@ -2,7 +2,7 @@ package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
-import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import picocli.CommandLine.Command;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** Counts the keys of a range. */
 @Command(name = "count", description = "Print the number of keys.")
-public final class CountCommand extends ClientCommand {
+public final class CountCommand extends DataCommand {
   @Mixin private RangeOptions keys = new RangeOptions();
 
   @Option(names = "--consistent", description = "Count the keys as they were at one moment.")

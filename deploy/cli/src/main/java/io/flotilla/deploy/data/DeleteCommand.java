@@ -5,8 +5,8 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ByteEscapes;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.util.List;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     header = "Remove a key, or a range of keys.",
     description =
         "Remove KEY; exit code 1 if it was not there. Or remove a range, and print the count.")
-public final class DeleteCommand extends ClientCommand {
+public final class DeleteCommand extends DataCommand {
   @Parameters(paramLabel = "KEY", arity = "0..1")
   private Optional<String> key = Optional.empty();
 

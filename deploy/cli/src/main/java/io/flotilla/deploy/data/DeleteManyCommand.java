@@ -2,7 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "delete-many",
     header = "Remove several keys, not atomically.",
     description = "Remove the keys, not atomically, and print how many existed.")
-public final class DeleteManyCommand extends ClientCommand {
+public final class DeleteManyCommand extends DataCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY")
   private List<String> keys = new ArrayList<>();
 

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import picocli.CommandLine.Command;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
     name = "exists",
     header = "Tell by the exit code whether a key exists.",
     description = "Exit with 0 if KEY exists, and with 1 if not.")
-public final class ExistsCommand extends ClientCommand {
+public final class ExistsCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
 

@@ -5,8 +5,8 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.copies.line.JsonLine;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
     description =
         "Write every record of one moment as a line of JSON, sorted by the unsigned bytes of the"
             + " key; import reads this format.")
-public final class ExportCommand extends ClientCommand {
+public final class ExportCommand extends DataCommand {
   private static final int PAGE_ROWS = 1_000;
 
   @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")

@@ -10,9 +10,9 @@ import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     header = "Print all changes, with the cuts between them.",
     description =
         "Print all changes, and the cuts between them, as lines of JSON. Exits with 1 if the changes are no longer kept.")
-public final class FeedCommand extends ClientCommand {
+public final class FeedCommand extends DataCommand {
   @Option(names = "--prefix", paramLabel = "P", description = "Only the keys that start with P.")
   private String prefix = "";
 

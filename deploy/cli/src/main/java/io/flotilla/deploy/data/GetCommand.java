@@ -5,7 +5,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.ByteEscapes;
-import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FileFailures;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "get",
     header = "Print the value of a key.",
     description = "Write the value of KEY as it is; exit code 1 if there is none.")
-public final class GetCommand extends ClientCommand {
+public final class GetCommand extends DataCommand {
   @Parameters(paramLabel = "KEY")
   private String key = "";
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     name = "get-many",
     header = "Print the values of several keys.",
     description = "List the given keys as scan does; exit code 1 if one is absent.")
-public final class GetManyCommand extends ClientCommand {
+public final class GetManyCommand extends DataCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY")
   private List<String> keys = new ArrayList<>();
 

@@ -1,36 +1,58 @@
 package io.flotilla.deploy.data;
 
 import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
+import io.flotilla.deploy.data.LostReplay.OnConflict;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Puts every record of a file. */
+/** Puts every record of a file, or replays a file of lost writes. */
 @Command(
     name = "import",
     header = "Load keys from a TSV, CSV or JSON Lines file.",
     description =
         "Put every record of FILE (- is standard input). tsv and csv: key and value. jsonl:"
             + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"
-            + " UTF-8. The whole file is checked first: with a bad line nothing is stored.")
-public final class ImportCommand extends ClientCommand {
-  /** This is the year 1973 in milliseconds, and the year 5138 in seconds. */
-  private static final long DEADLINE_MILLIS_MIN = 100_000_000_000L;
+            + " UTF-8. The whole file is checked first: with a bad line nothing is stored."
+            + " A file of lost writes is replayed only if none of its keys has changed since.")
+public final class ImportCommand extends DataCommand {
 
   @Mixin private ImportOptions options = new ImportOptions();
+
+  @Option(
+      names = "--dry-run",
+      description = "Write nothing, and list each key that would change or that conflicts.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--lost-writes",
+      description = "Replay FILE as lost writes, although it lacks their first line.")
+  private boolean isLostWrites;
+
+  @Option(
+      names = "--skip-conflicts",
+      description = "Lost writes: leave the keys that have changed, and write the others.")
+  private boolean skipsConflicts;
+
+  @Option(
+      names = "--overwrite-conflicts",
+      description = "Lost writes: also write the keys that have changed.")
+  private boolean overwritesConflicts;
 
   @Parameters(paramLabel = "FILE")
   private String name = "";
@@ -43,42 +65,80 @@ public final class ImportCommand extends ClientCommand {
   protected int run(FlotillaClient client) throws IOException {
     InputFile file = new InputFile(name);
     options.check(file);
+    if (skipsConflicts && overwritesConflicts) {
+      throw CommandFailure.usage("give --skip-conflicts or --overwrite-conflicts, not both");
+    }
     try (RereadableInput input = new RereadableInput(file, shell())) {
-      long total = check(file, input);
+      Checked checked = check(file, input);
+      if (checked.lost.isPresent()) {
+        return replay(client, file, checked.lost.get());
+      }
       try (InputStream in = input.again()) {
-        store(client, file, options.reader(file, in, (warning, line) -> {}), total);
+        RecordReader records = options.reader(file, in, (warning, line) -> {});
+        if (isDryRun) {
+          new ImportPreview(shell()).ofRecords(client, records);
+        } else {
+          store(client, file, records, checked.records);
+        }
       }
     }
     return Exit.DONE;
   }
 
-  /** Reads the whole file and counts its records. Each kind of warning is given once. */
-  private long check(InputFile file, InputStream in) throws IOException {
-    Map<RowWarning, Long> firstLines = new LinkedHashMap<>();
-    long total = 0;
+  /** A file has either plain records or lost writes. */
+  private record Checked(long records, Optional<LostFile> lost) {}
+
+  /** Reads the whole file. Each kind of warning is given once. */
+  private Checked check(InputFile file, InputStream in) throws IOException {
     try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
       stop.arm();
-      RecordReader records = options.reader(file, in, firstLines::putIfAbsent);
-      for (var next = records.next(); next.isPresent(); next = records.next()) {
-        refuseSeconds(next.get().expiresAt(), records.line());
-        total++;
+      if (!options.isJson(file)) {
+        Map<RowWarning, Long> firstLines = new LinkedHashMap<>();
+        Checked checked = count(options.reader(file, in, firstLines::putIfAbsent));
+        firstLines.forEach(
+            (warning, line) -> shell().warn(file + ":" + line + ": " + warning.text()));
+        return checked;
       }
+      TextLines lines = options.lines(in);
+      Optional<String> first = lines.nextNonBlank();
+      Optional<LostFile> lost = LostFile.read(first, lines, isLostWrites);
+      return lost.isPresent() ? new Checked(0, lost) : count(new JsonLinesReader(lines, first));
     } catch (TextException bad) {
       throw CommandFailure.usage("%s:%d: %s; nothing was imported", file, bad.line(), bad.reason());
     }
-    firstLines.forEach((warning, line) -> shell().warn(file + ":" + line + ": " + warning.text()));
-    return total;
   }
 
-  /** Read as milliseconds, such a deadline has passed, so the record would delete its key. */
-  private static void refuseSeconds(long expiresAt, long line) throws TextException {
-    if (expiresAt != 0 && expiresAt < DEADLINE_MILLIS_MIN) {
-      throw new TextException(
-          line,
-          "'expires_at_ms' is "
-              + Instant.ofEpochMilli(expiresAt)
-              + "; it takes milliseconds since 1970, not seconds or a TTL");
+  private Checked count(RecordReader records) throws IOException {
+    if (isLostWrites || skipsConflicts || overwritesConflicts) {
+      throw CommandFailure.usage(
+          "these options are for JSON lines of lost writes; if their first line is missing, give --lost-writes");
     }
+    long total = 0;
+    for (var next = records.next(); next.isPresent(); next = records.next()) {
+      next.get().refuseSeconds(records.line());
+      total++;
+    }
+    return new Checked(total, Optional.empty());
+  }
+
+  private int replay(FlotillaClient client, InputFile file, LostFile lost) {
+    OnConflict others = overwritesConflicts ? OnConflict.OVERWRITE : OnConflict.REFUSE;
+    LostReplay replay = new LostReplay(client, lost, skipsConflicts ? OnConflict.SKIP : others);
+    shell().say("%s: %s", file, lost.origin());
+    replay.check();
+    if (isDryRun) {
+      new ImportPreview(shell()).ofReplay(replay.steps());
+      replay.refuseConflicts();
+      return Exit.DONE;
+    }
+    Runnable interrupted =
+        () -> shell().say("flotilla: %s: interrupted; import it again to complete it", file);
+    try (SignalStop stop = new SignalStop(shell(), interrupted, Exit.UNKNOWN)) {
+      stop.arm();
+      replay.write();
+    }
+    shell().say("%s", replay.summary());
+    return Exit.DONE;
   }
 
   private void store(FlotillaClient client, InputFile file, RecordReader records, long total)

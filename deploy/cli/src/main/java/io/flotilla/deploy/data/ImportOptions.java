@@ -71,10 +71,16 @@ final class ImportOptions {
     if (isRaw) {
       return new RowReader(TextLines.raw(in), layout(file), (warning, line) -> {});
     }
-    TextLines lines = TextLines.of(in, charset());
-    return format(file) == RecordFormat.JSONL
-        ? new JsonLinesReader(lines)
-        : new RowReader(lines, layout(file), warnings);
+    TextLines lines = lines(in);
+    return isJson(file) ? new JsonLinesReader(lines) : new RowReader(lines, layout(file), warnings);
+  }
+
+  TextLines lines(InputStream in) throws IOException {
+    return TextLines.of(in, charset());
+  }
+
+  boolean isJson(InputFile file) {
+    return format(file) == RecordFormat.JSONL;
   }
 
   private RowLayout layout(InputFile file) {

@@ -2,8 +2,8 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "incr",
     header = "Add a number to a counter.",
     description = "Add N to the decimal integer in KEY and print the sum; no key counts as 0.")
-public final class IncrCommand extends ClientCommand {
+public final class IncrCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
 

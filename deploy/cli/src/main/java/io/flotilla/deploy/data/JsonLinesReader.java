@@ -10,13 +10,22 @@ import java.util.Optional;
 public final class JsonLinesReader implements RecordReader {
   private final TextLines lines;
 
+  private Optional<String> taken;
+
   public JsonLinesReader(TextLines lines) {
+    this(lines, Optional.empty());
+  }
+
+  /** A reader whose first line, {@code taken}, has been read from {@code lines} already. */
+  JsonLinesReader(TextLines lines, Optional<String> taken) {
     this.lines = lines;
+    this.taken = taken;
   }
 
   @Override
   public Optional<ImportRecord> next() throws IOException {
-    Optional<String> line = lines.nextNonBlank();
+    Optional<String> line = taken.isPresent() ? taken : lines.nextNonBlank();
+    taken = Optional.empty();
     if (line.isEmpty()) {
       return Optional.empty();
     }

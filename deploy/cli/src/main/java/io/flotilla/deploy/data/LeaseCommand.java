@@ -2,9 +2,9 @@ package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
@@ -59,7 +59,7 @@ public final class LeaseCommand extends FlotillaCommand {
   }
 
   @Command(name = "grant", description = "Print a new lease for KEY and the keys with its {tag}.")
-  private static final class Grant extends ClientCommand {
+  private static final class Grant extends DataCommand {
     @Parameters(paramLabel = "KEY")
     private String key = "";
 
@@ -89,7 +89,7 @@ public final class LeaseCommand extends FlotillaCommand {
       name = "keep-alive",
       header = "Renew a lease.",
       description = "Start the TTL of LEASE again; exit code 1 if it is gone.")
-  private static final class KeepAlive extends ClientCommand {
+  private static final class KeepAlive extends DataCommand {
     @Parameters(paramLabel = "LEASE")
     private String name = "";
 
@@ -125,7 +125,7 @@ public final class LeaseCommand extends FlotillaCommand {
   }
 
   @Command(name = "revoke", description = "Remove LEASE and its keys; exit code 1 if it is gone.")
-  private static final class Revoke extends ClientCommand {
+  private static final class Revoke extends DataCommand {
     @Parameters(paramLabel = "LEASE")
     private String name = "";
 

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "put",
     header = "Set the value of a key.",
     description = "Set KEY to VALUE; - reads the value from standard input.")
-public final class PutCommand extends ClientCommand {
+public final class PutCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
 

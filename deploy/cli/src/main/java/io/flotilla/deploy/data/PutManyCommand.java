@@ -3,8 +3,8 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "put-many",
     header = "Set several keys, not atomically.",
     description = "Set each KEY to its VALUE, not atomically.")
-public final class PutManyCommand extends ClientCommand {
+public final class PutManyCommand extends DataCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY VALUE")
   private List<String> pairs = new ArrayList<>();
 

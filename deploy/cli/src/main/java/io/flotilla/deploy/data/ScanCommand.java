@@ -6,9 +6,9 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     description =
         "List keys and values in order of unsigned bytes, a tab between them; bytes that are not"
             + " printable are shown as \\xHH, and a backslash as \\\\.")
-public final class ScanCommand extends ClientCommand {
+public final class ScanCommand extends DataCommand {
   private static final int PAGE_ROWS = 1_000;
 
   @Mixin private RangeOptions keys = new RangeOptions();

@@ -2,8 +2,8 @@ package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "touch",
     header = "Give a key a new lifetime.",
     description = "Give KEY a new lifetime and version; exit code 1 if it is absent.")
-public final class TouchCommand extends ClientCommand {
+public final class TouchCommand extends DataCommand {
   @Parameters(paramLabel = "KEY")
   private String key = "";
 

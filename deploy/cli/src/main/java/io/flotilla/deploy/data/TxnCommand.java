@@ -10,8 +10,8 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.copies.line.JsonLine;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "A write may also be {\"increment\":\"n\",\"by\":5}.",
       "A put may have \"ttl\":\"90s\" or \"lease\":\"ID@KEY\"."
     })
-public final class TxnCommand extends ClientCommand {
+public final class TxnCommand extends DataCommand {
   @Parameters(paramLabel = "FILE", description = "A file, a pipe, or - for standard input.")
   private String name = "";
 

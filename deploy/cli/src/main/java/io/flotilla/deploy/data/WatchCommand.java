@@ -8,9 +8,9 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     header = "Print each change of a key or a prefix.",
     description =
         "Print each change of a key or a prefix as a line of JSON. Exits with 1 if the changes are no longer kept.")
-public final class WatchCommand extends ClientCommand {
+public final class WatchCommand extends DataCommand {
   @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key to watch.")
   private Optional<String> key = Optional.empty();
 

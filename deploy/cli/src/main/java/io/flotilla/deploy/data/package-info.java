@@ -22,7 +22,9 @@
  * │ │ ├ FirstRow                notices a header
  * │ │ └ RowLayout               their separator and quoting
  * │ └ ImportRecord              a valid record
- * └ Importer                    puts many records at a time
+ * ├ LostFile, LostReplay        a file of lost writes; its replay
+ * ├ ImportStep, ImportPreview   what a change would do to its key; --dry-run
+ * └ Importer                     puts many records at a time
  * ExportCommand, ChangeLine     export all records; a change of a watch or feed as JSON
  * </pre>
  */

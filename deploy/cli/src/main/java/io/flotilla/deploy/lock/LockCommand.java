@@ -6,9 +6,9 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "COMMAND gets the fencing token in FLOTILLA_LOCK_TOKEN, and its exit code is passed on. If"
           + " the lock is lost or a signal comes, COMMAND is ended and the exit code is 4."
     })
-public final class LockCommand extends ClientCommand {
+public final class LockCommand extends DataCommand {
   /** The holder learns of a loss a tenth of the TTL before the cluster passes the lock on. */
   private static final int GRACES_PER_TTL = 20;
 

@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Shell;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -13,12 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Runs lines as commands. They inherit the shell's options and share its client. One thread. */
-final class Interpreter {
+final class Interpreter implements AutoCloseable {
   static final List<String> EXITS = List.of("exit", "quit");
 
   private final Shell shell;
@@ -26,12 +28,21 @@ final class Interpreter {
   private final Commands commands;
   private final CommandSpec own;
   private final FlotillaClient client;
+  private final Supplier<FlotillaClient> openStaying;
+
+  /** The client of the commands that address one site, such as those of ctl. */
+  private Optional<FlotillaClient> staying = Optional.empty();
 
   /**
    * @param own the parsed command line of the shell itself
    */
   Interpreter(
-      Shell shell, Function<Shell, Commands> commands, CommandSpec own, FlotillaClient client) {
+      Shell shell,
+      Function<Shell, Commands> commands,
+      CommandSpec own,
+      FlotillaClient client,
+      Supplier<FlotillaClient> openStaying) {
+    this.openStaying = openStaying;
     this.shell = shell;
     this.output = new LineOutput(shell.out());
     this.own = own;
@@ -96,8 +107,18 @@ final class Interpreter {
         line.getParseResult().matchedOptions().stream()
             .anyMatch(option -> own.findOption(option.longestName()) != null);
     if (!overrides && line.getCommand() instanceof ClientCommand command) {
-      command.share(client);
+      command.share(command instanceof DataCommand ? client : staying());
     }
+  }
+
+  private FlotillaClient staying() {
+    staying = staying.or(() -> Optional.of(openStaying.get()));
+    return staying.orElseThrow();
+  }
+
+  @Override
+  public void close() {
+    staying.ifPresent(FlotillaClient::close);
   }
 
   /** A command that read standard input would consume the following lines. */

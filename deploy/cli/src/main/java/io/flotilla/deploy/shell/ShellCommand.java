@@ -5,9 +5,9 @@ import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ByteText;
-import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
+import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     header = "Type commands at a prompt, over one connection.",
     description =
         "Run client commands over one connection, with history and completion. Without a terminal, read them from standard input and stop at the first exit code above 1.")
-public final class ShellCommand extends ClientCommand {
+public final class ShellCommand extends DataCommand {
   @Option(
       names = "--history-file",
       paramLabel = "FILE",
@@ -46,7 +46,13 @@ public final class ShellCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    Interpreter interpreter = new Interpreter(shell(), commands, spec, client);
+    try (Interpreter interpreter =
+        new Interpreter(shell(), commands, spec, client, () -> FlotillaClient.connect(config()))) {
+      return run(interpreter);
+    }
+  }
+
+  private int run(Interpreter interpreter) throws IOException {
     // The start script sets this if input and output are terminals.
     if (!Boolean.getBoolean("flotilla.interactive")) {
       try {

@@ -61,7 +61,9 @@ final class MirrorCommandTest {
       assertNo(run(standby, "put c 3"), "is a standby");
       String switchOver = mirror.replace("mirror --interval 200ms", "ctl switch-over");
       assertThat(run(standby, switchOver).succeeded().err()).contains("writes paused for");
-      assertNo(run(primary, "put c 3"), "use its successor at " + standby.endpoints().get(0));
+      assertNo(
+          run(primary, "put c 3 --no-follow"),
+          "use its successor at " + standby.endpoints().get(0));
       run(standby, "put d 4").succeeded();
       awaitKey(primary, "d", running);
       String back = "ctl switch-over --from " + standby.endpoints().get(0) + login;
@@ -129,7 +131,7 @@ final class MirrorCommandTest {
   private static void awaitKey(RealCluster standby, String key, Future<CommandResult> mirror)
       throws Exception {
     Instant end = Instant.now().plusSeconds(120);
-    while (run(standby, "get " + key).exit() != 0) {
+    while (run(standby, "get --no-follow " + key).exit() != 0) {
       assertThat(mirror.isDone() ? mirror.get().err() : "").isEmpty();
       assertThat(Instant.now()).isBefore(end);
       Thread.sleep(200);

@@ -33,10 +33,16 @@ final class CommandReferenceTest {
   /** The classes whose options the page lists once, and the name of the list. */
   private static final Map<String, String> SHARED =
       Map.of(
-          "FlotillaCommand", "general",
-          "EndpointsCommand", "connection",
-          "TlsCommand", "login",
-          "LoginOptions", "login");
+          "FlotillaCommand",
+          "general",
+          "EndpointsCommand",
+          "connection",
+          "DataCommand",
+          "data",
+          "TlsCommand",
+          "login",
+          "LoginOptions",
+          "login");
 
   private final CommandSpec root = new CommandTree(Shell.real()).parser().getCommandSpec();
 

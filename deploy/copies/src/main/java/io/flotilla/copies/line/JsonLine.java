@@ -27,6 +27,7 @@ import java.util.Optional;
  */
 public final class JsonLine {
   public static final String EXPIRES_AT = "expires_at_ms";
+  private static final String PREVIEW = "; preview such a file with import --lost-writes --dry-run";
   private static final String BEFORE_KEY = "{\"key\":\"";
   private static final String BEFORE_VALUE = "\",\"value\":\"";
   private static final String AFTER_VALUE = "\"}";
@@ -109,9 +110,7 @@ public final class JsonLine {
   public static Change readRecord(String line) throws BadRecord, IOException {
     Change change = parse(line, JsonLine::refuseField);
     if (change.value().isEmpty()) {
-      throw new BadRecord(
-          "'value' is null, which is a delete in a file of lost writes; preview such a file with"
-              + " import --lost-writes --dry-run");
+      throw new BadRecord("'value' is null, which is a delete in a file of lost writes" + PREVIEW);
     }
     return change;
   }
@@ -138,6 +137,9 @@ public final class JsonLine {
   }
 
   private static void refuseField(String name, JsonParser json) throws BadRecord {
+    if (name.equals("expect")) {
+      throw new BadRecord("'expect' is a field of lost writes" + PREVIEW);
+    }
     throw new BadRecord(
         "unknown field '"
             + name

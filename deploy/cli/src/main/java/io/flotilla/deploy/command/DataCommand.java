@@ -1,0 +1,35 @@
+package io.flotilla.deploy.command;
+
+import io.flotilla.base.text.Printable;
+import io.flotilla.client.ClientConfig.OnSuccessor;
+import io.flotilla.client.FlotillaClient;
+import picocli.CommandLine.Option;
+
+/** A command on keys. It follows to the successor of its cluster, as an application does. */
+public abstract class DataCommand extends ClientCommand {
+  @Option(
+      names = "--no-follow",
+      description = "Stay at a cluster that is no longer the primary, and read its copy.")
+  private boolean stays;
+
+  protected DataCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected final FlotillaClient connect() {
+    if (stays) {
+      return super.connect();
+    }
+    FlotillaClient client = FlotillaClient.connect(config().with(OnSuccessor.FOLLOW));
+    client.onClusterChange(
+        (from, to, isSuccessor) ->
+            shell()
+                .say(
+                    "flotilla: went from the cluster %s to %s %s",
+                    Printable.of(from),
+                    isSuccessor ? "its successor" : "the unrelated cluster",
+                    Printable.of(to)));
+    return client;
+  }
+}

@@ -1,0 +1,66 @@
+package io.flotilla.deploy.data;
+
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.data.ImportStep.Kind;
+import io.flotilla.deploy.view.KeyText;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Prints what an import would do: a word and a key on each line, and then the sums. */
+final class ImportPreview {
+  private static final int RECORDS_AT_ONCE = 64;
+
+  private final Shell shell;
+  private final Multiset<Kind> counts = EnumMultiset.create(Kind.class);
+
+  ImportPreview(Shell shell) {
+    this.shell = shell;
+  }
+
+  /** Each record is compared with the cluster, and not with an earlier record of its key. */
+  void ofRecords(FlotillaClient client, RecordReader records) throws IOException {
+    List<JsonLine.Change> some = new ArrayList<>();
+    Optional<ImportRecord> next = records.next();
+    while (next.isPresent()) {
+      ImportRecord record = next.get();
+      some.add(new JsonLine.Change(record.key(), Optional.of(record.value()), record.expiresAt()));
+      next = records.next();
+      if (next.isEmpty() || some.size() == RECORDS_AT_ONCE) {
+        ImportStep.read(client, some, (key, value) -> true).forEach(this::print);
+        some.clear();
+      }
+    }
+    sum();
+  }
+
+  void ofReplay(List<ImportStep> steps) {
+    steps.forEach(this::print);
+    sum();
+  }
+
+  private void print(ImportStep step) {
+    counts.add(step.kind());
+    if (step.kind() != Kind.SAME) {
+      String word = step.kind().name().toLowerCase(Locale.ROOT);
+      shell.out().println(word + "\t" + KeyText.of(step.change().key()));
+    }
+  }
+
+  private void sum() {
+    shell.out().flush();
+    shell.say(
+        "dry run: %d to create, %d to replace, %d to delete, %d in conflict, %d the same",
+        counts.count(Kind.CREATE),
+        counts.count(Kind.REPLACE),
+        counts.count(Kind.DELETE),
+        counts.count(Kind.CONFLICT),
+        counts.count(Kind.SAME));
+  }
+}

@@ -1,0 +1,96 @@
+package io.flotilla.deploy.data;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.Transaction;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Write;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+
+/**
+ * What a change of a file would do to its key.
+ *
+ * @param change a delete if the file's record has expired
+ * @param version the key's version when it was read; 0 if it was absent
+ */
+record ImportStep(JsonLine.Change change, Kind kind, long version) {
+  private static final int READS_MAX = 64;
+
+  enum Kind {
+    /** The key has that state already. */
+    SAME,
+    CREATE,
+    REPLACE,
+    DELETE,
+    /** The key has neither that state nor the expected one. */
+    CONFLICT
+  }
+
+  /** Reads the keys, a few at a time. {@code isExpected} says whether one may be changed. */
+  static List<ImportStep> read(
+      FlotillaClient client,
+      List<JsonLine.Change> changes,
+      BiPredicate<ByteString, Optional<ByteString>> isExpected) {
+    List<ImportStep> steps = new ArrayList<>();
+    for (List<JsonLine.Change> some : Lists.partition(changes, READS_MAX)) {
+      List<CompletableFuture<GetResponse>> reads =
+          some.stream()
+              .map(each -> client.getResponse(each.key(), ReadLevel.LINEARIZABLE))
+              .toList();
+      for (int i = 0; i < some.size(); i++) {
+        steps.add(of(some.get(i), Await.end(reads.get(i)), isExpected));
+      }
+    }
+    return steps;
+  }
+
+  private static ImportStep of(
+      JsonLine.Change given,
+      GetResponse found,
+      BiPredicate<ByteString, Optional<ByteString>> isExpected) {
+    JsonLine.Change wanted =
+        given.isAlive(Instant.now()) ? given : new JsonLine.Change(given.key(), Optional.empty());
+    Optional<ByteString> value =
+        found.getFound() ? Optional.of(found.getValue()) : Optional.empty();
+    Kind kind;
+    if (wanted.equals(new JsonLine.Change(given.key(), value, found.getExpiresAtMs()))) {
+      kind = Kind.SAME;
+    } else if (!isExpected.test(given.key(), value)) {
+      kind = Kind.CONFLICT;
+    } else if (wanted.value().isEmpty()) {
+      kind = Kind.DELETE;
+    } else {
+      kind = value.isPresent() ? Kind.REPLACE : Kind.CREATE;
+    }
+    return new ImportStep(wanted, kind, found.getFound() ? found.getVersion() : 0);
+  }
+
+  /** The condition that the key is still as it was read. */
+  Compare unchanged() {
+    return version == 0
+        ? Transaction.absent(change.key())
+        : Transaction.version(change.key(), version);
+  }
+
+  Write write() {
+    if (change.value().isEmpty()) {
+      return Transaction.delete(change.key());
+    }
+    ByteString value = change.value().get();
+    return change.expiresAt() == 0
+        ? Transaction.put(change.key(), value)
+        : Transaction.put(
+            change.key(), value, PutOptions.expiresAt(Instant.ofEpochMilli(change.expiresAt())));
+  }
+}

@@ -1,0 +1,70 @@
+package io.flotilla.deploy.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.TextLines;
+import io.flotilla.copies.line.BadRecord;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A file of lost writes, with one write for each key: the last state that it has, and the state
+ * that it had before the first.
+ */
+record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
+  /**
+   * Reads the rest of a file; empty if it has other records.
+   *
+   * @param first its first line, which has been taken from {@code lines}
+   * @param isDeclared whether it has lost writes even without a header
+   */
+  static Optional<LostFile> read(Optional<String> first, TextLines lines, boolean isDeclared)
+      throws IOException {
+    try {
+      Optional<LostLine.Header> header = LostLine.readHeader(first.orElse(""));
+      if (header.isEmpty() && !isDeclared) {
+        return Optional.empty();
+      }
+      Map<ByteString, LostLine.Write> byKey = new LinkedHashMap<>();
+      Optional<String> line = header.isPresent() ? lines.nextNonBlank() : first;
+      for (; line.isPresent(); line = lines.nextNonBlank()) {
+        LostLine.Write write = LostLine.readWrite(line.get());
+        JsonLine.Change change = write.change();
+        ImportRecord record =
+            new ImportRecord(
+                change.key(), change.value().orElse(ByteString.EMPTY), change.expiresAt());
+        record.check();
+        record.refuseSeconds(lines.line());
+        byKey.merge(change.key(), write, LostFile::merged);
+      }
+      return Optional.of(new LostFile(header, List.copyOf(byKey.values())));
+    } catch (BadRecord bad) {
+      throw bad.at(lines.line());
+    }
+  }
+
+  private static LostLine.Write merged(LostLine.Write earlier, LostLine.Write later) {
+    return new LostLine.Write(later.change(), later.time(), earlier.expect(), later.isConflict());
+  }
+
+  /** Says where the writes come from. */
+  String origin() {
+    return header
+        .map(
+            known ->
+                Printable.of(
+                    "writes of the cluster "
+                        + known.cluster()
+                        + " after "
+                        + known.since()
+                        + ", which its successor "
+                        + known.successor()
+                        + " lacked"))
+        .orElse("lost writes without a first line; a key without 'expect' counts as a conflict");
+  }
+}

@@ -1,0 +1,169 @@
+package io.flotilla.deploy.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.data.ImportStep.Kind;
+import io.flotilla.deploy.view.KeyText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Replays lost writes. It reads all their keys first, and then writes them in transactions which
+ * require that the keys are still as they were read. A key that has its lost state is left alone,
+ * so an interrupted replay can be repeated. One thread.
+ */
+final class LostReplay {
+  /** What a compare and a write count towards a transaction's size, beside key and value. */
+  private static final int STEP_BYTES = 64;
+
+  /** A transaction is tried so often while others write its keys. */
+  private static final int TRIES_MAX = 10;
+
+  private static final String CHOICES = "give --skip-conflicts or --overwrite-conflicts";
+
+  enum OnConflict {
+    REFUSE,
+    SKIP,
+    OVERWRITE
+  }
+
+  private final FlotillaClient client;
+  private final LostFile file;
+  private final OnConflict onConflict;
+  private final Map<ByteString, LostLine.State> expected = new TreeMap<>(KeyOrder.UNSIGNED);
+  private List<ImportStep> steps = List.of();
+  private long written;
+  private long skipped;
+
+  LostReplay(FlotillaClient client, LostFile file, OnConflict onConflict) {
+    this.client = client;
+    this.file = file;
+    this.onConflict = onConflict;
+    for (LostLine.Write write : file.writes()) {
+      write.expect().ifPresent(state -> expected.put(write.change().key(), state));
+    }
+  }
+
+  /** Reads all keys. */
+  void check() {
+    steps = read(file.writes().stream().map(LostLine.Write::change).toList());
+  }
+
+  /** What the check has found. */
+  List<ImportStep> steps() {
+    return steps;
+  }
+
+  /** Ends the command if the check has found conflicts and no option says what to do. */
+  void refuseConflicts() {
+    refuseConflictsIn(steps);
+  }
+
+  /** Writes what the check has found. */
+  void write() {
+    refuseConflicts();
+    List<ImportStep> batch = new ArrayList<>();
+    long bytes = 0;
+    for (ImportStep step : due(steps)) {
+      long more = STEP_BYTES + 2L * step.change().key().size() + step.write().getPut().size();
+      if (batch.size() == TransactionLimits.KEYS_MAX
+          || bytes + more > TransactionLimits.BYTES_MAX) {
+        commit(batch);
+        batch.clear();
+        bytes = 0;
+      }
+      batch.add(step);
+      bytes += more;
+    }
+    commit(batch);
+  }
+
+  String summary() {
+    return String.format(
+        Locale.ROOT,
+        "replayed %d keys; %d had their lost state already, and %d conflicts were skipped",
+        written,
+        steps.size() - written - skipped,
+        skipped);
+  }
+
+  private List<ImportStep> read(List<JsonLine.Change> changes) {
+    return ImportStep.read(
+        client, changes, (key, value) -> new LostLine.State(value).equals(expected.get(key)));
+  }
+
+  private List<ImportStep> due(List<ImportStep> found) {
+    List<ImportStep> due = new ArrayList<>();
+    for (ImportStep step : found) {
+      if (step.kind() == Kind.CONFLICT && onConflict == OnConflict.SKIP) {
+        skipped++;
+      } else if (step.kind() != Kind.SAME) {
+        due.add(step);
+      }
+    }
+    return due;
+  }
+
+  private void commit(List<ImportStep> batch) {
+    List<ImportStep> left = batch;
+    try {
+      for (int tries = 1; !left.isEmpty() && !isCommitted(left); tries++) {
+        List<ImportStep> again = read(left.stream().map(ImportStep::change).toList());
+        refuseConflictsIn(again);
+        if (tries == TRIES_MAX) {
+          throw stopped(Exit.UNAVAILABLE, "others keep writing the keys of the file");
+        }
+        left = due(again);
+      }
+    } catch (FlotillaException failure) {
+      // The client's words are about one transaction, and would be read as being about the file.
+      throw stopped(
+          Exit.of(failure.code()), Reasons.of(failure).replace("; nothing was changed", ""));
+    }
+    written += left.size();
+  }
+
+  private boolean isCommitted(List<ImportStep> batch) {
+    Transaction guarded =
+        onConflict == OnConflict.OVERWRITE
+            ? Transaction.always()
+            : Transaction.when(batch.stream().map(ImportStep::unchanged).toList());
+    return Await.end(client.transact(guarded.then(batch.stream().map(ImportStep::write).toList())))
+        .succeeded();
+  }
+
+  private void refuseConflictsIn(List<ImportStep> found) {
+    List<ImportStep> conflicts =
+        found.stream().filter(step -> step.kind() == Kind.CONFLICT).toList();
+    if (onConflict == OnConflict.REFUSE && !conflicts.isEmpty()) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "%d of the keys conflict, such as %s; %s; --dry-run lists them; to go on, %s",
+          conflicts.size(),
+          KeyText.of(conflicts.get(0).change().key()),
+          written == 0 ? "nothing was written" : written + " keys were written before that",
+          CHOICES);
+    }
+  }
+
+  private CommandFailure stopped(int exit, String why) {
+    return CommandFailure.of(
+        written > 0 ? Exit.afterAnEffect(exit) : exit,
+        "%s; %d keys were written before that; import the file again to complete it",
+        why,
+        written);
+  }
+}

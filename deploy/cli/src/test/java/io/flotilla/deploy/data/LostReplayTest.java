@@ -1,0 +1,183 @@
+package io.flotilla.deploy.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.base.text.TextLines;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.data.LostReplay.OnConflict;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The replay of lost writes into a real node. */
+@Tag("process")
+final class LostReplayTest {
+  private static final String HEADER =
+      "{'lost_writes':{'cluster':'a','successor':'b','since':'2026-01-31T12:00:00Z'}}\n";
+  private static final String WRITES =
+      """
+      {'key':'ada','value':'90','expect':{'value':'100'}}
+      {'key':'bob','value':'130','expect':{'value':'100'},'conflict':true}
+      {'key':'ada','value':'70','expect':{'value':'100'},'time':'2026-01-31T12:00:05Z'}
+      {'key':'cart','value':null,'expect':{'value':'full'}}
+      {'key':'order','value':'paid','expect':null}
+      """;
+  private static final String BEFORE = "ada=100 bob=100 cart=full";
+  private static final String AFTER = "ada=70 bob=130 order=paid";
+
+  @TempDir static Path temp;
+  private static SingleNode node;
+  private static FlotillaClient client;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new SingleNode(temp);
+    client = FlotillaClient.connect(node.endpoint());
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    node.close();
+  }
+
+  @BeforeEach
+  void reset() {
+    Futures.all(
+            client
+                .scan(Range.all().keysOnly().pageSize(10_000).request())
+                .join()
+                .getRowsList()
+                .stream()
+                .map(row -> client.delete(row.getKey()))
+                .toList())
+        .join();
+    for (String row : BEFORE.split(" ", -1)) {
+      client.put(row.substring(0, row.indexOf('=')), row.substring(row.indexOf('=') + 1)).join();
+    }
+  }
+
+  @Test
+  void aPreviewWritesNothingAndAReplayWritesTheLastStates() throws IOException {
+    assertThat(run(HEADER + WRITES, "--dry-run").succeeded().out())
+        .isEqualTo("replace\tada\nreplace\tbob\ndelete\tcart\ncreate\torder\n");
+    assertThat(rows()).isEqualTo(BEFORE);
+
+    assertThat(run(HEADER + WRITES).succeeded().err()).contains("replayed 4 keys");
+    assertThat(rows()).isEqualTo(AFTER);
+  }
+
+  @Test
+  void oneConflictStopsAllUnlessAnOptionDecides() throws IOException {
+    client.put("bob", "5").join();
+
+    CommandResult preview = run(HEADER + WRITES, "--dry-run");
+    CommandResult refused = run(HEADER + WRITES);
+    assertThat(preview.out()).contains("conflict\tbob\n");
+    assertThat(List.of(preview.exit(), refused.exit())).containsOnly(1);
+    assertThat(refused.err()).contains("bob", "nothing was written");
+    assertThat(rows()).isEqualTo("ada=100 bob=5 cart=full");
+
+    run(HEADER + WRITES, "--skip-conflicts").succeeded();
+    assertThat(rows()).isEqualTo("ada=70 bob=5 order=paid");
+    run(HEADER + WRITES, "--overwrite-conflicts").succeeded();
+    assertThat(rows()).isEqualTo(AFTER);
+  }
+
+  @Test
+  void aReplayThatWasKilledCanBeRepeatedAndMayBeLarge() throws IOException {
+    StringBuilder file = new StringBuilder(HEADER + WRITES);
+    for (int i = 0; i < 1_500; i++) {
+      String value = "v".repeat(i == 1_200 ? 1 << 20 : 10);
+      file.append("{'key':'z" + i + "','value':'" + value + "','expect':null}\n");
+    }
+    client.put("ada", "70").join();
+    client.delete("cart").join();
+
+    assertThat(run(file.toString()).succeeded().err()).contains("replayed 1502 keys; 2 had");
+    assertThat(run(file.toString()).succeeded().err()).contains("replayed 0 keys");
+  }
+
+  @Test
+  void aKeyThatChangesAfterTheCheckIsNotOverwritten() throws IOException {
+    LostReplay refusing = checked(OnConflict.REFUSE);
+    LostReplay skipping = checked(OnConflict.SKIP);
+    client.put("order", "new").join();
+
+    assertThatThrownBy(refusing::write).hasMessageContaining("order; nothing was written");
+    assertThat(rows()).isEqualTo(BEFORE + " order=new");
+    skipping.write();
+    assertThat(rows()).isEqualTo("ada=70 bob=130 order=new");
+  }
+
+  @Test
+  void aChangedDeadlineIsReplayedAndAnExpiredRecordDeletes() throws IOException {
+    run(HEADER
+            + "{'key':'ada','value':'100','expires_at_ms':4000000000000,'expect':{'value':'100'}}\n"
+            + "{'key':'bob','value':'1','expires_at_ms':1000000000000,'expect':{'value':'100'}}")
+        .succeeded();
+
+    assertThat(node.run("export").out()).contains("4000000000000").doesNotContain("bob");
+  }
+
+  @Test
+  void aFileOfAnOldReleaseIsNotImportedBlindly() throws IOException {
+    String old = "{'key':'ada','value':'100'}\n{'key':'cart','value':null}\n";
+
+    run(old).refused(":2:", "a delete", "--lost-writes");
+    run(old, "--skip-conflicts").refused("--lost-writes");
+    assertThat(run(old, "--lost-writes", "--dry-run").out()).isEqualTo("conflict\tcart\n");
+    assertThat(run(old, "--lost-writes").exit()).isOne();
+    assertThat(rows()).isEqualTo(BEFORE);
+    run(old, "--lost-writes", "--overwrite-conflicts").succeeded();
+    assertThat(rows()).isEqualTo("ada=100 bob=100");
+  }
+
+  @Test
+  void aPlainFileHasAPreviewToo() throws IOException {
+    String file =
+        "{'key':'ada','value':'100'}\n{'key':'bob','value':'1'}\n{'key':'a\\nb','value':''}";
+
+    assertThat(run(file, "--dry-run").succeeded().out())
+        .isEqualTo("replace\tbob\ncreate\ta\\x0ab\n");
+    assertThat(rows()).isEqualTo(BEFORE);
+  }
+
+  private static LostReplay checked(OnConflict onConflict) throws IOException {
+    byte[] bytes = (HEADER + WRITES).replace('\'', '"').getBytes(UTF_8);
+    TextLines lines = TextLines.of(new ByteArrayInputStream(bytes));
+    LostFile file = LostFile.read(lines.nextNonBlank(), lines, false).orElseThrow();
+    LostReplay replay = new LostReplay(client, file, onConflict);
+    replay.check();
+    return replay;
+  }
+
+  private static CommandResult run(String text, String... options) throws IOException {
+    Path file = Files.writeString(temp.resolve("lost.jsonl"), text.replace('\'', '"'));
+    return node.run(
+        Stream.concat(Stream.of("import", file.toString()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private static String rows() {
+    return client.scan(Range.all().request()).join().getRowsList().stream()
+        .map(row -> row.getKey().toStringUtf8() + "=" + row.getValue().toStringUtf8())
+        .collect(Collectors.joining(" "));
+  }
+}
