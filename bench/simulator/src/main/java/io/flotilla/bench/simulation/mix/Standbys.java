@@ -12,6 +12,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.sim.SimNode;
+import io.flotilla.sim.ThinLink;
 import io.flotilla.v1.Grant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +34,15 @@ final class Standbys implements Activity {
   private static final HistoryLimits HISTORY = new HistoryLimits(1 << 20, Duration.ofDays(1));
   private static final String USER = "follower";
 
+  /** One pair in so many is joined by a link of 2 Mbit/s and 80 ms. */
+  private static final int THIN_SHARE = 4;
+
+  private static final long THIN_BYTES_PER_SECOND = 250_000;
+  private static final long THIN_TRIP_NANOS = 80_000_000;
+
   private final RandomGenerator random;
   private final UserGate gate = new UserGate(USER);
+  private Optional<ThinLink> link = Optional.empty();
   private Optional<SimCluster> standby = Optional.empty();
   private Optional<SitePair> sites = Optional.empty();
 
@@ -65,6 +73,20 @@ final class Standbys implements Activity {
     }
     standby = Optional.of(second);
     sites = Optional.of(new SitePair(run.cluster, pair, random));
+    if (random.nextInt(THIN_SHARE) == 0) {
+      link = Optional.of(thinLink(run));
+    }
+  }
+
+  /** The commands run at the second site, and their machines have its name too. */
+  private static ThinLink thinLink(Run run) {
+    return run.simulation
+        .network()
+        .thinLink(
+            machine -> machine.name().startsWith("standby-"),
+            run.cluster.machines()::contains,
+            THIN_BYTES_PER_SECOND,
+            THIN_TRIP_NANOS);
   }
 
   @Override
@@ -82,6 +104,7 @@ final class Standbys implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     run.reached("standby at a cut during the faults", sites.orElseThrow().judgedCuts());
+    run.reached("bytes on a thin link between the sites", link.map(ThinLink::bytes).orElse(0L));
   }
 
   @Override
