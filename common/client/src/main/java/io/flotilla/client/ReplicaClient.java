@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * Maintenance calls that go directly to the replicas of a group and need no controller.
@@ -150,12 +151,21 @@ public final class ReplicaClient {
                     page.hasMore()));
   }
 
-  /**
-   * Like {@link #page}, with values only for rows above {@code sinceVersion}. The size of a page
-   * suits the rate of the link, so the same call may end at another key.
-   */
+  /** The same keys as {@link #page}, with values only for rows above {@code sinceVersion}. */
   public CompletableFuture<ChangePage> changes(
       GroupBackup backup, int shard, ByteString after, long sinceVersion) {
+    return changes(backup, shard, after, sinceVersion, () -> PAGE_BYTES_MAX);
+  }
+
+  /** The same in a page whose size suits the link, so that a repetition may end at another key. */
+  @Internal
+  public CompletableFuture<ChangePage> pacedChanges(
+      GroupBackup backup, int shard, ByteString after, long sinceVersion) {
+    return changes(backup, shard, after, sinceVersion, pages::bytes);
+  }
+
+  private CompletableFuture<ChangePage> changes(
+      GroupBackup backup, int shard, ByteString after, long sinceVersion, IntSupplier bytes) {
     BackupPageRequest.Builder request =
         BackupPageRequest.newBuilder()
             .setBackup(backup.id())
@@ -163,12 +173,14 @@ public final class ReplicaClient {
             .setAfter(after)
             .setSinceVersion(sinceVersion);
     CompletableFuture<ChangePage> page = seams.loop().newFuture();
-    return pending.submit(page, () -> askForPage(backup.keeper(), request, page));
+    return pending.submit(page, () -> askForPage(backup.keeper(), request, bytes.getAsInt(), page));
   }
 
   private void askForPage(
-      NodeAddress keeper, BackupPageRequest.Builder request, CompletableFuture<ChangePage> page) {
-    int bytes = pages.bytes();
+      NodeAddress keeper,
+      BackupPageRequest.Builder request,
+      int bytes,
+      CompletableFuture<ChangePage> page) {
     long beganNanos = seams.loop().nanoTime();
     Consumer<RpcFailure> fail = failing(keeper, page);
     pageCaller.ask(

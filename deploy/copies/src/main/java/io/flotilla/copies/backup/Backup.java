@@ -113,7 +113,7 @@ final class Backup {
 
   private void copy(int shard, GroupBackup source) throws IOException {
     ShardChanges.Pages pages =
-        (after, since) -> client.replicas().changes(source, shard, after, since);
+        (after, since) -> client.replicas().pacedChanges(source, shard, after, since);
     try {
       copy(shard, writer.known(shard), pages);
     } catch (Damaged damage) {
