@@ -2,6 +2,7 @@ package io.flotilla.deploy.mirror;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.Demotion;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -21,8 +22,7 @@ public final class DemoteCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    StandbyRun.toEnd(
-        "demotion", "ctl demote", loop -> Demotion.run(client).thenApply(done -> true));
+    StandbyRun.toEnd("demotion", "ctl demote", () -> Demotion.run(client, new ShellSeams(shell())));
     shell().say("the cluster is demoted, and takes no writes until ctl promote --if-demoted");
     return Exit.DONE;
   }

@@ -5,6 +5,7 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.Mirror;
 import io.flotilla.copies.mirror.MirrorSetting;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
@@ -64,19 +65,16 @@ public final class MirrorCommand extends ClientCommand {
       if (!isShared()) {
         signals.armService();
       }
-      StandbyRun.of(
-          loop ->
-              new Mirror(
-                      new MirrorSetting(
-                          primary,
-                          standby,
-                          loop,
-                          System::currentTimeMillis,
-                          interval,
-                          pair.withUsers(),
-                          file.map(LostWrites.class::cast),
-                          new Lines()))
-                  .run());
+      MirrorSetting setting =
+          new MirrorSetting(
+              primary,
+              standby,
+              new ShellSeams(shell()),
+              interval,
+              pair.withUsers(),
+              file.map(LostWrites.class::cast),
+              new Lines());
+      StandbyRun.ends(new Mirror(setting)::run);
     } finally {
       file.ifPresent(LostWritesFile::close);
     }

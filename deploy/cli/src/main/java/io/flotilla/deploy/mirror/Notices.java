@@ -1,9 +1,7 @@
 package io.flotilla.deploy.mirror;
 
 import io.flotilla.base.text.Printable;
-import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.mirror.MirrorListener;
-import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 
 /** Prints the news and warnings of a command that works on a pair of clusters. */
@@ -25,11 +23,6 @@ class Notices implements MirrorListener {
         isAfterGap
             ? "the changes that the standby needs are no longer known; comparing all keys, and copying those that differ"
             : "copying all keys; the standby cannot be promoted until that is done");
-  }
-
-  @Override
-  public CopySeams.Display progress(String what) {
-    return new Progress(shell, what);
   }
 
   @Override

@@ -1,16 +1,15 @@
 package io.flotilla.deploy.mirror;
 
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.Promotion;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,7 +56,7 @@ public final class PromoteCommand extends ClientCommand {
 
   @Mixin private final PrimaryOptions login = new PrimaryOptions();
 
-  private volatile Optional<FlotillaClient> other = Optional.empty();
+  private Optional<FlotillaClient> other = Optional.empty();
 
   public PromoteCommand(Shell shell) {
     super(shell);
@@ -69,8 +68,7 @@ public final class PromoteCommand extends ClientCommand {
     other = from.map(named -> connect(named, timeout()));
     try {
       String command = ifDemoted ? "ctl promote --if-demoted" : "ctl promote";
-      StandbyRun.toEnd("promotion", command, loop -> promote(client, loop))
-          .ifPresent(moment -> shell().out().println(moment.time()));
+      StandbyRun.toEnd("promotion", command, () -> promote(client));
     } finally {
       other.ifPresent(FlotillaClient::close);
     }
@@ -78,18 +76,15 @@ public final class PromoteCommand extends ClientCommand {
     return Exit.DONE;
   }
 
-  private CompletableFuture<Optional<Promotion.Reached>> promote(
-      FlotillaClient client, EventLoop loop) {
+  private void promote(FlotillaClient client) {
     Promotion promotion =
         new Promotion(
-            client,
-            this::other,
-            loop,
-            System::currentTimeMillis,
-            force,
-            detach,
-            new Notices(shell()));
-    return ifDemoted ? promotion.runIfDemoted() : promotion.run();
+            client, this::other, new ShellSeams(shell()), force, detach, new Notices(shell()));
+    if (ifDemoted) {
+      promotion.runIfDemoted();
+    } else {
+      promotion.run().ifPresent(moment -> shell().out().println(moment.time()));
+    }
   }
 
   private FlotillaClient other(List<String> known) {

@@ -1,27 +1,21 @@
 package io.flotilla.deploy.mirror;
 
-import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.mirror.StandbyRefusal;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
 
-/** Runs a mirror or a change of roles on a loop of its own, and waits for its end. */
+/** Runs a mirror or a change of roles as a command. */
 final class StandbyRun {
   private StandbyRun() {}
 
   /** Runs a change of roles, which {@code command} continues if it fails. */
-  static <T> T toEnd(
-      String change, String command, Function<EventLoop, CompletableFuture<T>> work) {
+  static void toEnd(String change, String command, Runnable work) {
     try {
-      return of(work)
-          .orElseThrow(() -> CommandFailure.of(Exit.UNKNOWN, "interrupted; run %s again", command));
+      if (!ends(work)) {
+        throw CommandFailure.of(Exit.UNKNOWN, "interrupted; run %s again", command);
+      }
     } catch (FlotillaException failure) {
       if (Exit.of(failure.code()) == Exit.USAGE) {
         throw failure;
@@ -40,22 +34,18 @@ final class StandbyRun {
     return reason.replace("; nothing was changed", "");
   }
 
-  /** The result; empty if this thread was interrupted. */
-  static <T> Optional<T> of(Function<EventLoop, CompletableFuture<T>> work) {
-    CompletableFuture<T> broken = new CompletableFuture<>();
-    try (ThreadEventLoop loop =
-        new ThreadEventLoop("flotilla-mirror", broken::completeExceptionally)) {
-      return Optional.ofNullable(work.apply(loop).applyToEither(broken, result -> result).get());
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof StandbyRefusal refusal) {
-        throw CommandFailure.of(Exit.NO, "%s", ofOneCall(Reasons.of(refusal)));
+  /** Returns false if this thread was interrupted. */
+  static boolean ends(Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (StandbyRefusal refusal) {
+      throw CommandFailure.of(Exit.NO, "%s", ofOneCall(Reasons.of(refusal)));
+    } catch (CommandFailure failure) {
+      if (!Thread.currentThread().isInterrupted()) {
+        throw failure;
       }
-      throw failure.getCause() instanceof RuntimeException known
-          ? known
-          : new IllegalStateException(failure.getCause());
+      return false;
     }
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.MirrorSetting;
 import io.flotilla.copies.mirror.SwitchOver;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -32,28 +33,19 @@ public final class SwitchOverCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient standby) {
     try (FlotillaClient primary = pair.connect(shell(), timeout())) {
-      int exit =
-          StandbyRun.toEnd(
-              "switch-over",
-              "ctl switch-over",
-              loop -> {
-                MirrorSetting setting =
-                    new MirrorSetting(
-                        primary,
-                        standby,
-                        loop,
-                        System::currentTimeMillis,
-                        Duration.ZERO,
-                        pair.withUsers(),
-                        Optional.empty(),
-                        new Notices(shell()));
-                return new SwitchOver(setting).run().thenApply(done -> Exit.DONE);
-              });
-      if (exit == Exit.DONE) {
-        notice(standby, Action.SWITCH_OVER)
-            .send(ByteString.EMPTY, "this cluster is the primary now", OptionalLong.empty());
-      }
-      return exit;
+      MirrorSetting setting =
+          new MirrorSetting(
+              primary,
+              standby,
+              new ShellSeams(shell()),
+              Duration.ZERO,
+              pair.withUsers(),
+              Optional.empty(),
+              new Notices(shell()));
+      StandbyRun.toEnd("switch-over", "ctl switch-over", new SwitchOver(setting)::run);
+      notice(standby, Action.SWITCH_OVER)
+          .send(ByteString.EMPTY, "this cluster is the primary now", OptionalLong.empty());
+      return Exit.DONE;
     }
   }
 }

@@ -1,9 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.View;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.Rewrites;
@@ -20,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Walks the keys of a primary's view and those of its copy side by side. One step at a time. */
+/** Walks the keys of a primary's view and those of its copy side by side. */
 final class Differences {
   /** A key that one side lacks, or has with another value or deadline. */
   record Difference(ByteString key, Optional<KeyValue> original, Optional<KeyValue> copy) {
@@ -61,46 +59,32 @@ final class Differences {
   private final List<Difference> found = new ArrayList<>();
   private long foundBytes;
   private long keys;
-  private CompletableFuture<Void> taken = Steps.done();
 
-  Differences(View primary, FlotillaClient copy, CopySeams.Display progress) {
-    this.progress = progress;
-    this.originals = new Side(page -> Primary.ask(primary.scan(page)));
-    this.copies = new Side(copy::scan);
+  Differences(MirrorSetting setting, View primary) {
+    this.progress = setting.seams().progress("keys");
+    this.originals = new Side(setting.source(), primary::scan);
+    this.copies = new Side(setting.target(), setting.standby()::scan);
   }
 
-  /** Gives {@code sink} one batch at a time, and reads the next meanwhile. */
-  CompletableFuture<Void> walk(
-      EventLoop loop, Function<List<Difference>, CompletableFuture<Void>> sink) {
-    CompletableFuture<Void> read =
-        Steps.repeat(
-            loop,
-            () ->
-                CompletableFuture.allOf(originals.fill(), copies.fill())
-                    .thenCompose(filled -> step(sink)));
-    // Also after a failure, the caller must not go on while a batch is being stored.
-    return read.exceptionally(failure -> null)
-        .thenCompose(ended -> taken)
-        .thenCompose(done -> read)
-        .thenRun(() -> progress.end("read", keys));
+  boolean hasMore() {
+    return originals.hasMore || copies.hasMore;
   }
 
-  /** Compares the pages that have come. The result is whether more will come. */
-  private CompletableFuture<Boolean> step(
-      Function<List<Difference>, CompletableFuture<Void>> sink) {
-    compare();
-    progress.at(keys, 0);
-    boolean hasMore = originals.hasMore || copies.hasMore;
-    if (hasMore && foundBytes < BATCH_BYTES) {
-      return CompletableFuture.completedFuture(true);
+  /** Reads until it has a batch, or all keys. */
+  List<Difference> next() {
+    found.clear();
+    foundBytes = 0;
+    while (hasMore() && foundBytes < BATCH_BYTES) {
+      List<Side> empty = Stream.of(originals, copies).filter(Side::needsPage).toList();
+      empty.forEach(Side::ask);
+      empty.forEach(Side::receive);
+      compare();
+      progress.at(keys, 0);
     }
-    return taken.thenApply(
-        done -> {
-          taken = sink.apply(List.copyOf(found));
-          found.clear();
-          foundBytes = 0;
-          return hasMore;
-        });
+    if (!hasMore()) {
+      progress.end("read", keys);
+    }
+    return List.copyOf(found);
   }
 
   private void compare() {
@@ -127,13 +111,16 @@ final class Differences {
   }
 
   private static final class Side {
+    private final Link link;
     private final Function<ScanRequest, CompletableFuture<ScanResponse>> scan;
     private final ScanRequest.Builder next =
         ScanRequest.newBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).setWithLockKeys(true);
     private final ArrayDeque<KeyValue> rows = new ArrayDeque<>();
+    private CompletableFuture<ScanResponse> asked = new CompletableFuture<>();
     private boolean hasMore = true;
 
-    Side(Function<ScanRequest, CompletableFuture<ScanResponse>> scan) {
+    Side(Link link, Function<ScanRequest, CompletableFuture<ScanResponse>> scan) {
+      this.link = link;
       this.scan = scan;
     }
 
@@ -141,11 +128,12 @@ final class Differences {
       return rows.isEmpty() && hasMore;
     }
 
-    CompletableFuture<Void> fill() {
-      return needsPage() ? scan.apply(next.build()).thenAccept(this::add) : Steps.done();
+    void ask() {
+      asked = scan.apply(next.build());
     }
 
-    private void add(ScanResponse page) {
+    void receive() {
+      ScanResponse page = link.await(asked);
       rows.addAll(page.getRowsList());
       hasMore = page.getMore();
       if (!rows.isEmpty()) {

@@ -5,10 +5,10 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
-import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.Gaps;
 import io.flotilla.copies.Rewrites;
@@ -20,43 +20,40 @@ import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Brings a standby from one cut of its primary to the next, as one writer. One step at a time. */
+/** Brings a standby from one cut of its primary to the next, as one writer. */
 final class Following {
   private final MirrorSetting setting;
+  private final Link primary;
   private final Standby standby;
-
-  private Primary.Facts facts;
-  private CompletableFuture<Primary.Facts> newerFacts;
+  private Facts facts;
+  private Optional<Facts.Question> newerFacts = Optional.empty();
   private long changes;
 
-  Following(MirrorSetting setting, Standby standby, Primary.Facts facts) {
+  Following(MirrorSetting setting, Standby standby, Facts facts) {
     this.setting = setting;
+    this.primary = setting.source();
     this.standby = standby;
     this.facts = facts;
-    this.newerFacts = CompletableFuture.completedFuture(facts);
   }
 
   /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
-  CompletableFuture<Void> run() {
-    boolean isAtCut = standby.state().getPhase() == StandbyState.Phase.FOLLOWING;
-    return (isAtCut ? Steps.done() : withView(this::copy))
-        .thenCompose(
-            copied ->
-                Steps.repeat(
-                    setting.loop(),
-                    () -> Changes.orAtGap(follow(), this::closeGap).thenApply(closed -> true)));
+  void run() {
+    if (standby.state().getPhase() != StandbyState.Phase.FOLLOWING) {
+      primary.withView(this::copy);
+    }
+    while (true) {
+      Link.gapOf(this::follow).ifPresent(this::closeGap);
+    }
   }
 
   /** Applies all changes that the primary has acknowledged before this call, as one interval. */
-  CompletableFuture<Void> catchUp() {
-    return Changes.upToNow(
-            setting.loop(), setting.primary(), true, standby.state().getToken(), this::stageChanges)
-        .thenCompose(this::commit);
+  void catchUp() {
+    commit(primary.changesSince(standby.state().getToken(), batch -> stage(rows(batch))));
   }
 
   /**
@@ -65,45 +62,34 @@ final class Following {
    *
    * @param isLost which of the differences go into {@code lost}
    */
-  CompletableFuture<Void> repair(LostList lost, Predicate<Differences.Difference> isLost) {
-    return withView(view -> repair(view, lost, isLost));
-  }
-
-  private CompletableFuture<Void> repair(
-      View view, LostList lost, Predicate<Differences.Difference> isLost) {
+  void repair(View view, LostList lost, Predicate<Differences.Difference> isLost) {
     setting.listener().copying(true);
     changes = 0;
-    Function<List<Differences.Difference>, CompletableFuture<Void>> stage =
-        found -> {
-          found.stream().filter(isLost).forEach(lost::add);
-          return stage(found.stream().map(Differences.Difference::repair).toList());
-        };
-    return standby
-        .recover()
-        .thenCompose(done -> differences(view).walk(setting.loop(), stage))
-        .thenRun(lost::finish)
-        .thenCompose(done -> commit(view.cut()));
+    standby.recover();
+    Differences differences = new Differences(setting, view);
+    while (differences.hasMore()) {
+      List<Differences.Difference> found = differences.next();
+      found.stream().filter(isLost).forEach(lost::add);
+      stage(found.stream().map(Differences.Difference::repair).toList());
+    }
+    lost.finish();
+    commit(view.cut());
   }
 
-  private CompletableFuture<Void> closeGap(FlotillaException gap) {
+  private void closeGap(FlotillaException gap) {
     WatchToken reached = WatchToken.parse(standby.state().getToken());
-    Function<View, CompletableFuture<Void>> repair =
-        view -> {
-          setting.listener().warn("the primary: " + gap.getMessage());
-          return hasForked(gap, view.cut())
-              .thenCompose(
-                  isForked ->
-                      repair(
-                          view,
-                          new LostList(setting, adviceAtFork()),
-                          found -> isForked && mayBeUndone(found, reached)));
-        };
     // A switch-over ends the feed with a gap too, and has then fenced this writer.
-    return standby
-        .record(standby.state())
-        .thenCompose(held -> Primary.facts(setting))
-        .thenAccept(fresh -> facts = fresh)
-        .thenCompose(done -> withView(repair));
+    standby.record(standby.state());
+    facts = Facts.of(setting);
+    primary.withView(
+        view -> {
+          setting.listener().warn(String.valueOf(gap.getMessage()));
+          boolean isForked = hasForked(gap, reached, view.cut());
+          repair(
+              view,
+              new LostList(setting, adviceAtFork()),
+              found -> isForked && mayBeUndone(found, reached));
+        });
   }
 
   /** Whether the standby's side of a difference may be a write that the primary has lost. */
@@ -130,8 +116,7 @@ final class Following {
    * Eras differ or counters fall if the disks go back. Counters jump to a later epoch at a forced
    * recovery.
    */
-  private CompletableFuture<Boolean> hasForked(FlotillaException gap, Cut now) {
-    WatchToken token = WatchToken.parse(standby.state().getToken());
+  private boolean hasForked(FlotillaException gap, WatchToken token, Cut now) {
     long[] known = token.positions(now.cluster(), 0, now.shardCount());
     boolean isPlain =
         gap.code() == Code.TOO_OLD
@@ -140,106 +125,88 @@ final class Following {
                 .mapToLong(shard -> now.position(shard) - known[shard])
                 .allMatch(since -> since >= 0 && since <= Epochs.CHANGES / 2);
     // The feed ends at its first gap, which says nothing about other shards or a later moment.
-    return isPlain
-        ? Primary.ask(Gaps.isUndone(setting.primary(), token))
-        : CompletableFuture.completedFuture(true);
-  }
-
-  private CompletableFuture<Void> withView(Function<View, CompletableFuture<Void>> work) {
-    return Primary.ask(setting.primary().view())
-        .thenCompose(
-            view -> {
-              CompletableFuture<Void> worked = Steps.done().thenCompose(begun -> work.apply(view));
-              return worked
-                  .exceptionally(failure -> null)
-                  .thenCompose(ended -> view.release())
-                  .thenCompose(released -> worked);
-            });
+    return !isPlain || primary.await(Gaps.isUndone(primary.client(), token));
   }
 
   /** The standby is at no cut yet, so there is nothing to keep, and the keys need no staging. */
-  private CompletableFuture<Void> copy(View view) {
+  private void copy(View view) {
     setting.listener().copying(false);
-    StandbyState copying =
+    standby.record(
         at(view.cut()).toBuilder()
             .setPhase(StandbyState.Phase.COPYING)
             .clearToken()
             .clearCutMs()
-            .build();
-    Function<List<Differences.Difference>, CompletableFuture<Void>> write =
-        found -> {
-          changes += found.size();
-          return standby.writer.write(found.stream().map(Differences.Difference::repair).toList());
-        };
-    return standby
-        .record(copying)
-        .thenCompose(done -> standby.raise(Promotion.floor(copying, setting.wallMillis())))
-        .thenCompose(done -> differences(view).walk(setting.loop(), write))
-        .thenCompose(done -> commit(view.cut()));
+            .build());
+    standby.raise(Promotion.floor(standby.state(), setting.seams()));
+    Differences differences = new Differences(setting, view);
+    // The next batch is read while one is written.
+    CompletableFuture<?> written = CompletableFuture.completedFuture(true);
+    while (differences.hasMore()) {
+      List<Differences.Difference> found = differences.next();
+      setting.target().await(written);
+      written = standby.writer.write(found.stream().map(Differences.Difference::repair).toList());
+      changes += found.size();
+    }
+    setting.target().await(written);
+    commit(view.cut());
   }
 
-  private Differences differences(View view) {
-    return new Differences(view, setting.standby(), setting.listener().progress("keys"));
-  }
-
-  private CompletableFuture<Void> follow() {
+  private void follow() {
     WatchToken token = WatchToken.parse(standby.state().getToken());
     FeedSpec spec = FeedSpec.all().from(token).every(setting.interval());
-    return Primary.ask(setting.primary().feedWithLockKeys(spec))
-        .thenCompose(
-            feed -> {
-              if (!feed.isDurable()) {
-                setting
-                    .listener()
-                    .warn(
-                        "the primary keeps no history on disk, so the mirror must read all keys after a pause or a restart; set feed.history-size");
-              }
-              return Steps.repeat(
-                      setting.loop(),
-                      () ->
-                          Primary.ask(feed.next()).thenCompose(this::take).thenApply(done -> true))
-                  .whenComplete((never, failure) -> feed.close());
-            });
+    try (Feed feed = primary.await(primary.client().feedWithLockKeys(spec))) {
+      if (!feed.isDurable()) {
+        setting
+            .listener()
+            .warn(
+                "the primary keeps no history on disk, so the mirror must read all keys after a pause or a restart; set feed.history-size");
+      }
+      while (true) {
+        take(primary.await(feed.next()));
+      }
+    }
   }
 
-  private CompletableFuture<Void> take(FeedEvent event) {
+  private void take(FeedEvent event) {
     if (event instanceof FeedEvent.Changes batch) {
-      return stageChanges(batch.changes());
-    }
-    if (event instanceof FeedEvent.Resolved resolved) {
+      stage(rows(batch.changes()));
+    } else if (event instanceof FeedEvent.Resolved resolved) {
       refreshFacts();
-      return commit(resolved.cut());
+      commit(resolved.cut());
+    } else {
+      setting.listener().warn(Link.PRIMARY + ((FeedEvent.Delayed) event).reason());
+      // A mirror whose primary is lost learns in this way that the standby was promoted.
+      standby.record(standby.state());
     }
-    setting.listener().warn("the primary: " + ((FeedEvent.Delayed) event).reason());
-    // A mirror whose primary is lost learns in this way that the standby was promoted.
-    return standby.record(standby.state());
   }
 
-  private CompletableFuture<Void> stageChanges(List<FeedChange> batch) {
-    return stage(batch.stream().map(JsonLine.Change::of).map(JsonLine.Change::toRow).toList());
+  private static List<ReservedRow> rows(List<FeedChange> batch) {
+    return batch.stream().map(JsonLine.Change::of).map(JsonLine.Change::toRow).toList();
   }
 
   /** Adds rows to the open interval. */
-  CompletableFuture<Void> stage(List<ReservedRow> rows) {
+  void stage(List<ReservedRow> rows) {
     changes += rows.size();
-    return standby.stage(rows);
+    standby.stage(rows);
   }
 
-  private CompletableFuture<Void> commit(Cut cut) {
-    return standby
-        .commit(at(cut))
-        .thenRun(
-            () -> {
-              setting.listener().reached(cut, changes);
-              changes = 0;
-            });
+  private void commit(Cut cut) {
+    standby.commit(at(cut));
+    setting.listener().reached(cut, changes);
+    changes = 0;
   }
 
   /** The feed needs no controller, so an interval does not wait for one either. */
   private void refreshFacts() {
-    if (newerFacts.isDone()) {
-      facts = newerFacts.exceptionally(this::keepFacts).join();
-      newerFacts = Primary.facts(setting);
+    if (newerFacts.map(Facts.Question::isAnswered).orElse(true)) {
+      try {
+        facts = newerFacts.map(Facts.Question::answer).orElse(facts);
+      } catch (FlotillaException | StandbyRefusal failure) {
+        if (setting.withUsers()) {
+          setting.listener().warn("the users are not up to date: " + failure.getMessage());
+        }
+      }
+      newerFacts = Optional.of(new Facts.Question(setting));
     }
     if (facts.role().getPurpose() == Purpose.DEMOTED) {
       setting
@@ -247,15 +214,6 @@ final class Following {
           .warn(
               "the primary is demoted, so neither cluster takes writes; run ctl switch-over, or ctl promote --if-demoted at the primary");
     }
-  }
-
-  private Primary.Facts keepFacts(Throwable thrown) {
-    if (setting.withUsers()) {
-      Throwable reason =
-          Primary.named(thrown).map(Throwable.class::cast).orElse(Futures.causeOf(thrown));
-      setting.listener().warn("the users are not up to date: " + reason.getMessage());
-    }
-    return facts;
   }
 
   private StandbyState at(Cut cut) {
@@ -266,7 +224,7 @@ final class Following {
         .setToken(cut.token().toString())
         .setCutMs(cut.time().toEpochMilli())
         .setHighestVersion(Math.max(highest, before.getHighestVersion()))
-        .setHighestEpoch(Math.max(Primary.highestEpoch(facts.map()), before.getHighestEpoch()))
+        .setHighestEpoch(Math.max(Facts.highestEpoch(facts.map()), before.getHighestEpoch()))
         .setUsers(facts.users().toByteString())
         .setLineage(Lineages.after(cut.cluster(), facts.role().getLineage()).toByteString())
         .clearPrimaryEndpoints()

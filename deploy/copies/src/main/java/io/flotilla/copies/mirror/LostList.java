@@ -37,7 +37,9 @@ final class LostList {
   /** Adds what the copy has for a key, unless the key has merely expired there. */
   void add(Differences.Difference found) {
     long deadline = found.original().map(KeyValue::getExpiresAtMs).orElse(0L);
-    if (found.copy().isPresent() || deadline == 0 || deadline > setting.wallMillis().getAsLong()) {
+    if (found.copy().isPresent()
+        || deadline == 0
+        || deadline > setting.seams().now().toEpochMilli()) {
       add(found.undone());
     }
   }

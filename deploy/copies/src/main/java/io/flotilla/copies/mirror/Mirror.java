@@ -1,25 +1,22 @@
 package io.flotilla.copies.mirror;
 
-import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.Range;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.ReservationResponse;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * Keeps one cluster of a pair at the newest cut of the other, whichever is the primary. It keeps no
  * state that it could not read from the clusters again. After any failure it starts anew as another
- * writer, which fences its own calls in flight. One step at a time.
+ * writer, which fences its own calls in flight.
  */
 public final class Mirror {
-  private static final long RETRY_NANOS = 1_000_000_000;
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
    * A command that has recorded nothing in the standby for this long is taken to be dead. One that
@@ -48,28 +45,32 @@ public final class Mirror {
    * Runs until it fails, with a {@link StandbyRefusal} or a {@link FlotillaException}. Once both
    * clusters have answered, or one that has replaced a primary, it outlasts their outages.
    */
-  public CompletableFuture<Void> run() {
-    return Steps.repeat(
-        setting.loop(),
-        () ->
-            Site.of(setting.standby())
-                .thenCompose(this::attempt)
-                .exceptionallyCompose(this::pauseOrFail)
-                .thenApply(ended -> true));
+  public void run() {
+    while (true) {
+      Optional<Site> target = Optional.empty();
+      try {
+        target = Optional.of(setting.target().look());
+        attempt(target.get());
+      } catch (FlotillaException failure) {
+        outlast(failure, target);
+        setting.seams().pause(RETRY);
+      }
+    }
   }
 
-  private CompletableFuture<Void> attempt(Site target) {
+  private void attempt(Site target) {
     if (isHeldByCommand(target)) {
-      return pause();
+      setting.seams().pause(RETRY);
+      return;
     }
-    return switch (target.role()) {
+    switch (target.role()) {
       case STANDBY -> follow(target);
-      case PROMOTING -> Promotion.finish(target, false, setting.wallMillis());
+      case PROMOTING -> Promotion.finish(target, false);
       case PRIMARY, DEMOTED -> findDirection(target);
       case RESTORING ->
           throw new StandbyRefusal(
               "the cluster at --endpoints is being restored, and cannot become a standby");
-    };
+    }
   }
 
   private boolean isHeldByCommand(Site target) {
@@ -82,98 +83,88 @@ public final class Mirror {
         ReservationResponse.newBuilder().setWriter(seen.writer()).setMemo(seen.memo()).build();
     if (!state.equals(commandsState)) {
       commandsState = state;
-      commandsStateNanos = setting.loop().nanoTime();
+      commandsStateNanos = setting.seams().nanoTime();
     }
-    return setting.loop().nanoTime() - commandsStateNanos < COMMAND_IDLE_NANOS;
+    return setting.seams().nanoTime() - commandsStateNanos < COMMAND_IDLE_NANOS;
   }
 
   /** A login that is no admin of the primary is enough to begin a standby, but for nothing else. */
-  private CompletableFuture<Void> findDirection(Site target) {
-    CompletableFuture<Optional<Site>> source = Site.of(setting.primary()).thenApply(Optional::of);
-    return Primary.ask(Steps.orElse(source, Code.PERMISSION_DENIED, Optional.empty()))
-        .thenCompose(
-            found -> {
-              if (found.isEmpty() && target.promotion().isPresent()) {
-                throw promoted(
-                    "; only an admin of the old primary can demote that and mirror to it");
-              }
-              return found.map(site -> findDirection(site, target)).orElseGet(() -> follow(target));
-            });
-  }
-
-  private CompletableFuture<Void> findDirection(Site source, Site target) {
-    if (source.succeeds(target)) {
-      return becomeWriter(target)
-          .thenCompose(next -> WayBack.run(setting, source, target, next))
-          .thenAccept(standby -> {});
+  private void findDirection(Site target) {
+    Site source;
+    try {
+      source = setting.source().look();
+    } catch (FlotillaException failure) {
+      if (failure.code() != Code.PERMISSION_DENIED) {
+        throw failure;
+      }
+      if (target.promotion().isPresent()) {
+        throw promoted("; only an admin of the old primary can demote that and mirror to it");
+      }
+      follow(target);
+      return;
     }
     boolean isTakingOver =
-        source.role() == Site.Role.PROMOTING
+        source.role() == Role.PROMOTING
             && source.state().orElseThrow().getPrimary().equals(target.name());
-    if (target.succeeds(source) || source.isStandbyOf(target) || isTakingOver) {
+    if (source.succeeds(target)) {
+      WayBack.run(setting, source, target, becomeWriter(target));
+    } else if (target.succeeds(source) || source.isStandbyOf(target) || isTakingOver) {
       setting = setting.turned();
       writer = 0;
       setting.listener().tell("the mirror now runs from " + target.name() + " to " + source.name());
-      return Steps.done();
+    } else {
+      // The two looks were not at one moment, and the first may be long ago.
+      Site now = target.again();
+      if (now.standing().writer() == target.standing().writer()) {
+        follow(now);
+      }
     }
-    // The two looks were not at one moment, and the first may be long ago.
-    return target
-        .again()
-        .thenCompose(
-            now ->
-                now.standing().writer() == target.standing().writer() ? follow(now) : Steps.done());
   }
 
-  private CompletableFuture<Void> follow(Site target) {
+  private void follow(Site target) {
     checkStandby(target);
-    return Primary.cut(setting.primary())
-        .thenApply(cut -> checkPair(target, cut.cluster()))
-        .thenCompose(
-            name -> Primary.facts(setting).thenCompose(facts -> follow(target, name, facts)));
+    Link primary = setting.source();
+    String name = primary.await(primary.client().cut()).cluster();
+    // The backup right allows a cut, but not the copy that would follow.
+    primary.await(primary.client().scan(Range.all().keysOnly().pageSize(1)));
+    checkPair(target, name);
+    Facts facts = Facts.of(setting);
+    if (!hasStarted) {
+      warnUnlessAdmin(primary);
+    }
+    Standby standby = Standby.take(target, becomeWriter(target));
+    // A promotion may have been recorded since the look.
+    if (standby.site.role() == Role.STANDBY) {
+      checkPair(standby.site, name);
+      begin(standby, name);
+      new Following(setting, standby, facts).run();
+    }
   }
 
-  private CompletableFuture<Void> follow(Site target, String name, Primary.Facts facts) {
-    return (hasStarted ? Steps.done() : warnUnlessAdmin())
-        .thenCompose(done -> becomeWriter(target))
-        .thenCompose(next -> Standby.take(setting.loop(), target, next))
-        .thenCompose(
-            standby -> {
-              // A promotion may have been recorded since the look.
-              if (standby.site.role() != Site.Role.STANDBY) {
-                return Steps.done();
-              }
-              return begin(standby, checkPair(standby.site, name))
-                  .thenCompose(done -> new Following(setting, standby, facts).run());
-            });
+  private void warnUnlessAdmin(Link primary) {
+    try {
+      Facts.users(primary, primary.client().admin().users());
+    } catch (FlotillaException failure) {
+      if (!failure.isDenial()) {
+        throw failure;
+      }
+      setting
+          .listener()
+          .warn(
+              "the mirror is no admin of the primary, so it can neither demote it after a promotion nor turn round");
+    }
   }
 
-  private CompletableFuture<Void> warnUnlessAdmin() {
-    return Steps.onFailure(
-        Primary.ask(Primary.usersForAdmin(setting.primary())).thenAccept(allowed -> {}),
-        FlotillaException::isDenial,
-        denied -> {
-          setting
-              .listener()
-              .warn(
-                  "the mirror is no admin of the primary, so it can neither demote it after a promotion nor turn round");
-          return Steps.done();
-        });
-  }
-
-  private CompletableFuture<ReservedWriter> becomeWriter(Site target) {
-    return target
-        .nextWriter(false)
-        .thenApply(
-            next -> {
-              writer = next.id();
-              hasStarted = true;
-              return next;
-            });
+  private ReservedWriter becomeWriter(Site target) {
+    ReservedWriter next = target.nextWriter(false);
+    writer = next.id();
+    hasStarted = true;
+    return next;
   }
 
   private void checkStandby(Site target) {
     Standing seen = target.standing();
-    if (target.role() == Site.Role.DEMOTED) {
+    if (target.role() == Role.DEMOTED) {
       throw new StandbyRefusal(
           "the cluster %s is demoted, and can follow only its successor, with the login of an admin",
           target.name());
@@ -191,16 +182,15 @@ public final class Mirror {
     }
   }
 
-  private static String checkPair(Site target, String name) {
+  private static void checkPair(Site target, String name) {
     requireTwo(name, target);
     String followed = target.state().map(StandbyState::getPrimary).orElse(name);
     if (!followed.equals(name)) {
       throw new StandbyRefusal("the standby follows the cluster %s, not %s", followed, name);
     }
-    if (target.role() == Site.Role.PRIMARY && target.standing().rows() > 0) {
+    if (target.role() == Role.PRIMARY && target.standing().rows() > 0) {
       throw holdsData();
     }
-    return name;
   }
 
   static void requireTwo(String primary, Site standby) {
@@ -210,57 +200,43 @@ public final class Mirror {
     }
   }
 
-  private static CompletableFuture<Void> begin(Standby standby, String name) {
+  private static void begin(Standby standby, String name) {
     if (standby.site.state().isPresent()) {
-      return standby.recover();
+      standby.recover();
+    } else if (standby.site.standing().rows() > 0) {
+      // An application has written between the look and the reservation.
+      standby.site.link().await(standby.writer.release(0));
+      throw holdsData();
+    } else {
+      standby.record(StandbyState.newBuilder().setPrimary(name).build());
     }
-    // An application has written between the look and the reservation.
-    if (standby.site.standing().rows() > 0) {
-      return standby
-          .writer
-          .release(0)
-          .thenCompose(done -> CompletableFuture.failedFuture(holdsData()));
-    }
-    return standby.record(StandbyState.newBuilder().setPrimary(name).build());
   }
 
-  private CompletableFuture<Void> pauseOrFail(Throwable thrown) {
-    FlotillaException failure =
-        Primary.named(thrown).orElseThrow(() -> new CompletionException(Futures.causeOf(thrown)));
+  /**
+   * Throws a failure that waiting does not mend. {@code target} is empty if it has not answered.
+   */
+  private void outlast(FlotillaException failure, Optional<Site> target) {
     // The next look shows who has taken the standby over.
     if (failure.code() == Code.RESERVED) {
-      return pause();
+      return;
     }
     if (failure.isDenial() || failure.code() == Code.INVALID_ARGUMENT) {
       throw failure;
     }
-    boolean isOfPrimary = Futures.causeOf(thrown) instanceof Primary.Failure;
-    return (hasStarted || hasSeenSuccessor
-            ? Steps.done()
-            : lookForSuccessor(isOfPrimary ? setting.standby() : setting.primary()))
-        .thenCompose(
-            looked -> {
-              if (!hasStarted && !hasSeenSuccessor) {
-                throw failure;
-              }
-              setting.listener().warn(String.valueOf(failure.getMessage()));
-              return pause();
-            });
+    if (!hasStarted && !hasSeenSuccessor) {
+      hasSeenSuccessor = isSuccessor(target.isPresent() ? setting.target() : setting.source());
+      if (!hasSeenSuccessor) {
+        throw failure;
+      }
+    }
+    setting.listener().warn(String.valueOf(failure.getMessage()));
   }
 
-  private CompletableFuture<Void> lookForSuccessor(FlotillaClient other) {
-    return Site.of(other)
-        .thenApply(
-            site -> site.role() == Site.Role.PRIMARY && site.lineage().getPredecessorsCount() > 0)
-        .exceptionally(silent -> false)
-        .thenAccept(isSuccessor -> hasSeenSuccessor = isSuccessor);
-  }
-
-  private CompletableFuture<Void> pause() {
-    CompletableFuture<Void> paused = new CompletableFuture<>();
-    EventLoop loop = setting.loop();
-    loop.execute(() -> loop.schedule(RETRY_NANOS, () -> paused.complete(null)));
-    return paused;
+  private static boolean isSuccessor(Link other) {
+    return other
+        .awaitUnless(any -> true, other.client().reservations().look())
+        .filter(seen -> Role.of(seen) == Role.PRIMARY && seen.lineage().getPredecessorsCount() > 0)
+        .isPresent();
   }
 
   private static StandbyRefusal promoted(String advice) {

@@ -1,17 +1,11 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.client.cut.Cut;
-import io.flotilla.copies.CopySeams;
 
 /** Observes a mirror, a switch-over or a promotion. Called by one thread at a time. */
 public interface MirrorListener {
   /** All keys are read, for the first copy or to find those that differ after a gap. */
   default void copying(boolean isAfterGap) {}
-
-  /** Begins to show how far that has come. {@code what} is a plural noun. */
-  default CopySeams.Display progress(String what) {
-    return CopySeams.Display.UNSEEN;
-  }
 
   /** The standby is at {@code cut}, after so many changes or copied keys. */
   default void reached(Cut cut, long changes) {}

@@ -1,16 +1,13 @@
 package io.flotilla.copies.mirror;
 
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.CopySeams;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /**
  * What a mirror or a switch-over works with. Neither client may follow a successor.
  *
- * @param loop runs its timers
- * @param wallMillis the wall clock, for the floor of versions
  * @param interval the time between two cuts of a mirror
  * @param withUsers whether the standby gets the primary's users at its promotion
  * @param lostWrites empty if no write may be undone
@@ -18,20 +15,26 @@ import java.util.function.LongSupplier;
 public record MirrorSetting(
     FlotillaClient primary,
     FlotillaClient standby,
-    EventLoop loop,
-    LongSupplier wallMillis,
+    CopySeams seams,
     Duration interval,
     boolean withUsers,
     Optional<LostWrites> lostWrites,
     MirrorListener listener) {
+
+  Link source() {
+    return new Link(primary, seams, Link.PRIMARY);
+  }
+
+  Link target() {
+    return new Link(standby, seams, Link.STANDBY);
+  }
 
   /** The setting for the other direction. */
   MirrorSetting turned() {
     return new MirrorSetting(
         /* primary= */ standby,
         /* standby= */ primary,
-        loop,
-        wallMillis,
+        seams,
         interval,
         withUsers,
         lostWrites,

@@ -3,8 +3,9 @@ package io.flotilla.copies.mirror;
 import com.google.common.collect.Maps;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.CopySeams;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.Purpose;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -26,14 +26,13 @@ import java.util.function.Consumer;
  * user that the standby has made itself stays its own, even if the primary has one of that name.
  */
 public final class SharedUsers {
-  private final AdminClient standby;
+  private final Link standby;
   private final List<String> shared;
   private final Map<String, UserRecord> wanted;
   private final List<String> removedNames;
   private final Consumer<String> warn;
 
-  private SharedUsers(
-      AdminClient standby, List<String> shared, UserList primary, Consumer<String> warn) {
+  private SharedUsers(Link standby, List<String> shared, UserList primary, Consumer<String> warn) {
     this.standby = standby;
     this.shared = shared;
     this.wanted = byName(primary);
@@ -62,23 +61,21 @@ public final class SharedUsers {
    * @param shared what the promotion before this one has returned, at either cluster
    * @param primary empty if the mirror copies no users
    */
-  public static CompletableFuture<List<String>> adopt(
-      AdminClient standby, List<String> shared, UserList primary, Consumer<String> warn) {
-    if (primary.getUsersCount() == 0) {
-      return CompletableFuture.completedFuture(shared);
-    }
-    SharedUsers users = new SharedUsers(standby, shared, primary, warn);
-    return standby
-        .self()
-        .thenCompose(
-            self ->
-                standby
-                    .exportUsers()
-                    .thenCompose(own -> users.adopt(byName(own), self.map(UserRecord::getName))));
+  public static List<String> adopt(
+      FlotillaClient standby,
+      CopySeams seams,
+      List<String> shared,
+      UserList primary,
+      Consumer<String> warn) {
+    return primary.getUsersCount() == 0
+        ? shared
+        : new SharedUsers(new Link(standby, seams, ""), shared, primary, warn).adopt();
   }
 
-  private CompletableFuture<List<String>> adopt(
-      Map<String, UserRecord> own, Optional<String> self) {
+  private List<String> adopt() {
+    AdminClient admin = standby.client().admin();
+    Optional<String> self = standby.await(admin.self()).map(UserRecord::getName);
+    Map<String, UserRecord> own = byName(standby.await(admin.exportUsers()));
     UserList.Builder lacking = UserList.newBuilder().addAllRemovedNames(removedNames);
     List<String> names = new ArrayList<>();
     for (UserRecord user : wanted.values()) {
@@ -90,47 +87,34 @@ public final class SharedUsers {
         names.add(user.getName());
       }
     }
-    CompletableFuture<?> done =
-        lacking.getUsersCount() == 0 && removedNames.isEmpty()
-            ? Steps.done()
-            : standby.changeUser(UserChange.newBuilder().setRestore(lacking).build());
-    return done.thenCompose(
-            added ->
-                Futures.all(
-                    own.values().stream()
-                        .filter(user -> shared.contains(user.getName()))
-                        .map(user -> update(user, self.equals(Optional.of(user.getName()))))
-                        .toList()))
-        .thenApply(updated -> names);
+    if (lacking.getUsersCount() > 0 || !removedNames.isEmpty()) {
+      standby.await(admin.changeUser(UserChange.newBuilder().setRestore(lacking).build()));
+    }
+    own.values().stream()
+        .filter(user -> shared.contains(user.getName()))
+        .forEach(user -> update(user, self.equals(Optional.of(user.getName()))));
+    return names;
   }
 
-  private CompletableFuture<Void> update(UserRecord user, boolean isSelf) {
+  private void update(UserRecord user, boolean isSelf) {
     List<UserChange.Builder> changes = changes(user);
     // SAFETY the-promoter-keeps-its-login: it has yet to open the cluster
     if (isSelf && changes.removeIf(change -> !change.hasToken())) {
       warnOf(user, "the promotion runs as this user");
     }
-    CompletableFuture<Void> done = Steps.done();
-    for (UserChange.Builder change : changes) {
-      done = done.thenCompose(earlier -> make(change.setName(user.getName()).build(), user));
-    }
-    return done;
+    changes.forEach(change -> make(change.setName(user.getName()).build(), user));
   }
 
   /** A change that the rules of users refuse must not keep the cluster from being promoted. */
-  private CompletableFuture<Void> make(UserChange change, UserRecord user) {
-    return standby
-        .changeUser(change)
-        .thenAccept(made -> made.getWarningsList().forEach(warn))
-        .exceptionallyCompose(
-            thrown -> {
-              if (Futures.causeOf(thrown) instanceof FlotillaException refused
-                  && refused.code() == FlotillaException.Code.INVALID_ARGUMENT) {
-                warnOf(user, String.valueOf(refused.getMessage()));
-                return Steps.done();
-              }
-              return CompletableFuture.failedFuture(thrown);
-            });
+  private void make(UserChange change, UserRecord user) {
+    try {
+      standby.await(standby.client().admin().changeUser(change)).getWarningsList().forEach(warn);
+    } catch (FlotillaException refused) {
+      if (refused.code() != FlotillaException.Code.INVALID_ARGUMENT) {
+        throw refused;
+      }
+      warnOf(user, String.valueOf(refused.getMessage()));
+    }
   }
 
   private void warnOf(UserRecord user, String reason) {

@@ -1,11 +1,9 @@
 package io.flotilla.copies.mirror;
 
-import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
@@ -14,17 +12,13 @@ import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ReservedStepRequest.Rows;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
  * The standby in the hands of one writer. An interval's changes are first staged as notes. Then the
  * cut is recorded, and only then are the changes applied, so whoever comes next can finish them.
- * One step at a time.
  */
 final class Standby {
   /** Tells the memo from that of a restore. */
@@ -38,14 +32,14 @@ final class Standby {
   /** The cluster just after this writer has taken it. */
   final Site site;
 
-  private final EventLoop loop;
+  private final Link link;
   private final LatestRows open = new LatestRows();
   private StandbyState state;
   private long lowestCounter;
   private int notes;
 
-  Standby(EventLoop loop, ReservedWriter writer, Site taken) {
-    this.loop = loop;
+  Standby(ReservedWriter writer, Site taken) {
+    this.link = taken.link();
     this.writer = writer;
     this.site = taken;
     this.state = taken.state().orElse(StandbyState.getDefaultInstance());
@@ -58,8 +52,8 @@ final class Standby {
   }
 
   /** Fences all earlier writers, and then reads what they have left. */
-  static CompletableFuture<Standby> take(EventLoop loop, Site seen, ReservedWriter writer) {
-    return seen.take(writer, Purpose.STANDBY).thenApply(taken -> new Standby(loop, writer, taken));
+  static Standby take(Site seen, ReservedWriter writer) {
+    return new Standby(writer, seen.take(writer, Purpose.STANDBY));
   }
 
   /** Empty if no mirror has written the memo. */
@@ -98,76 +92,81 @@ final class Standby {
   }
 
   /** Tells a mirror that waits for this command that it may take over. */
-  CompletableFuture<Void> handToMirror() {
-    return record(state.toBuilder().setFinishedWriter(writer.id()).build());
+  void handToMirror() {
+    record(state.toBuilder().setFinishedWriter(writer.id()).build());
   }
 
   /** Fails with NO_SPACE if any shard would refuse new data. No interval may be open. */
-  CompletableFuture<Void> requireSpace() {
+  void requireSpace() {
     int shards = site.standing().shards().size();
-    return Futures.all(
+    link.await(
+        Futures.all(
             IntStream.rangeClosed(1, shards)
                 .mapToObj(probe -> writer.putNote(probe, ByteString.EMPTY))
-                .toList())
-        .thenCompose(done -> writer.dropNotes(shards));
+                .toList()));
+    link.await(writer.dropNotes(shards));
   }
 
   /** Makes all later versions higher than {@code floor}. */
-  CompletableFuture<Void> raise(long floor) {
-    return writer.reserve(Purpose.STANDBY, floor).thenRun(() -> lowestCounter = floor);
+  void raise(long floor) {
+    link.await(writer.reserve(Purpose.STANDBY, floor));
+    lowestCounter = floor;
   }
 
   /** Keeps new versions far above the primary's, so that a switch-over needs no floor. */
-  private CompletableFuture<Void> keepAhead() {
+  private void keepAhead() {
     // SAFETY standbys-stay-ahead: a version that was read at the primary must name no other value
     if (lowestCounter < state.getHighestVersion() + Epochs.CHANGES / 2) {
-      return raise(state.getHighestVersion() + Epochs.CHANGES);
+      raise(state.getHighestVersion() + Epochs.CHANGES);
     }
-    return Steps.done();
   }
 
-  CompletableFuture<Void> record(StandbyState next) {
+  void record(StandbyState next) {
     boolean isReached = next.getPhase() != StandbyState.Phase.COPYING && next.getStaged() == 0;
-    return writer
-        .remember(MARK.concat(next.toByteString()), next.getCutMs(), isReached)
-        .thenRun(() -> state = next);
+    link.await(writer.remember(MARK.concat(next.toByteString()), next.getCutMs(), isReached));
+    state = next;
   }
 
   /** Finishes the interval that an earlier writer has recorded, and drops one that it has not. */
-  CompletableFuture<Void> recover() {
+  void recover() {
     open.clear();
     notes = 0;
     // SAFETY staged-intervals-are-finished: the keys may hold half a transaction
     boolean isUnfinished = state.getStaged() > 0;
-    CompletableFuture<Void> finished = isUnfinished ? apply(List.of()) : Steps.done();
-    return finished.thenCompose(done -> writer.dropNotes(Integer.MAX_VALUE));
+    if (isUnfinished) {
+      apply(List.of());
+    }
+    link.await(writer.dropNotes(Integer.MAX_VALUE));
   }
 
   /** Adds changes to the open interval. */
-  CompletableFuture<Void> stage(List<ReservedRow> rows) {
+  void stage(List<ReservedRow> rows) {
     rows.forEach(open::add);
-    return open.isFull() ? put(open.takeNotes()) : Steps.done();
+    if (open.isFull()) {
+      put(open.takeNotes());
+    }
   }
 
-  private CompletableFuture<Void> put(List<Rows> contents) {
-    return Steps.each(
-        loop,
-        Lists.partition(contents, NOTES_AT_ONCE).iterator(),
-        round -> Futures.all(round.stream().map(this::put).toList()).thenAccept(done -> {}));
-  }
-
-  private CompletableFuture<Void> put(Rows content) {
-    return writer.putNote(++notes, content.toByteString());
+  private void put(List<Rows> contents) {
+    for (List<Rows> round : Lists.partition(contents, NOTES_AT_ONCE)) {
+      link.await(
+          Futures.all(
+              round.stream().map(rows -> writer.putNote(++notes, rows.toByteString())).toList()));
+    }
   }
 
   /** Closes the open interval with the cut in {@code next}, and applies it. */
-  CompletableFuture<Void> commit(StandbyState next) {
+  void commit(StandbyState next) {
     List<Rows> last = open.takeNotes();
-    return put(last)
-        .thenCompose(done -> record(next.toBuilder().setStaged(notes).build()))
-        .thenCompose(done -> notes == 0 ? keepAhead() : apply(last))
-        .thenCompose(done -> writer.dropNotes(notes))
-        .thenRun(() -> notes = 0);
+    put(last);
+    record(next.toBuilder().setStaged(notes).build());
+    if (notes == 0) {
+      keepAhead();
+    } else {
+      apply(last);
+    }
+    link.await(writer.dropNotes(notes));
+    notes = 0;
   }
 
   /**
@@ -175,31 +174,22 @@ final class Standby {
    *
    * @param last the contents of the last notes, which need not be read
    */
-  private CompletableFuture<Void> apply(List<Rows> last) {
-    StandbyState staged = state;
-    int unknown = staged.getStaged() - last.size();
-    IntFunction<CompletableFuture<Rows>> content =
-        at ->
-            at < unknown ? read(at + 1) : CompletableFuture.completedFuture(last.get(at - unknown));
-    Iterator<List<Integer>> rounds =
-        Iterators.partition(IntStream.range(0, staged.getStaged()).iterator(), NOTES_AT_ONCE);
-    return keepAhead()
-        .thenCompose(
-            done ->
-                Steps.each(
-                    loop, rounds, round -> write(round.stream().map(content::apply).toList())))
-        .thenCompose(done -> record(staged.toBuilder().clearStaged().build()));
+  private void apply(List<Rows> last) {
+    keepAhead();
+    List<Integer> unknown =
+        IntStream.rangeClosed(1, state.getStaged() - last.size()).boxed().toList();
+    for (List<Integer> round : Lists.partition(unknown, NOTES_AT_ONCE)) {
+      write(
+          link.await(Futures.all(round.stream().map(writer::note).toList())).stream()
+              .map(note -> parse(Rows.parser(), note.orElseThrow(Standby::lost)))
+              .toList());
+    }
+    Lists.partition(last, NOTES_AT_ONCE).forEach(this::write);
+    record(state.toBuilder().clearStaged().build());
   }
 
-  private CompletableFuture<Rows> read(int note) {
-    return writer
-        .note(note)
-        .thenApply(found -> parse(Rows.parser(), found.orElseThrow(Standby::lost)));
-  }
-
-  private CompletableFuture<Void> write(List<CompletableFuture<Rows>> contents) {
-    return Futures.all(contents)
-        .thenApply(all -> all.stream().flatMap(rows -> rows.getRowsList().stream()).toList())
-        .thenCompose(writer::write);
+  private void write(List<Rows> contents) {
+    link.await(
+        writer.write(contents.stream().flatMap(rows -> rows.getRowsList().stream()).toList()));
   }
 }

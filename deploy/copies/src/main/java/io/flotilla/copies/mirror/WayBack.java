@@ -1,6 +1,6 @@
 package io.flotilla.copies.mirror;
 
-import com.google.common.collect.Iterators;
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.feed.FeedChange;
@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 /**
  * Makes an old primary the standby of its successor. The two had equal keys at the promotion, so
  * only those can differ that either has changed since. They become one interval, and until that is
- * recorded the old primary keeps all that it has. One step at a time.
+ * recorded the old primary keeps all that it has.
  */
 final class WayBack {
   /** With more changed keys than fit in this much memory, all keys are compared instead. */
@@ -34,58 +34,47 @@ final class WayBack {
   private final MirrorSetting setting;
   private final Site successor;
   private final Site old;
+  private final Standby standby;
   private final Following following;
   private final SortedSet<ByteString> changed =
       new TreeSet<>(ByteString.unsignedLexicographicalComparator());
 
   private long changedBytes;
 
-  private WayBack(MirrorSetting setting, Site successor, Site old, Following following) {
+  private WayBack(MirrorSetting setting, Site successor, Standby standby) {
     this.setting = setting;
     this.successor = successor;
-    this.old = old;
-    this.following = following;
+    this.old = standby.site;
+    this.standby = standby;
+    this.following = new Following(setting, standby, Facts.of(setting));
   }
 
   /** Demotes {@code old}, and leaves it at a cut of {@code successor}, the setting's primary. */
-  static CompletableFuture<Standby> run(
-      MirrorSetting setting, Site successor, Site old, ReservedWriter writer) {
-    return Demotion.inFavourOf(successor, old, writer)
-        .thenCompose(done -> old.again())
-        .thenCompose(
-            taken -> {
-              if (old.role() == Site.Role.PRIMARY) {
-                setting.listener().tell("the old primary " + old.name() + " is demoted");
-              }
-              Standby standby = new Standby(setting.loop(), writer, taken);
-              // An earlier writer may have recorded its interval since the look.
-              CompletableFuture<Void> reached =
-                  taken.role() == Site.Role.STANDBY
-                      ? standby.recover()
-                      : Primary.facts(setting)
-                          .thenCompose(facts -> begin(setting, successor, standby, facts));
-              return reached.thenApply(done -> standby);
-            });
+  static Standby run(MirrorSetting setting, Site successor, Site old, ReservedWriter writer) {
+    Demotion.inFavourOf(successor, old, writer);
+    Standby standby = new Standby(writer, old.again());
+    if (old.role() == Role.PRIMARY) {
+      setting.listener().tell("the old primary " + old.name() + " is demoted");
+    }
+    // An earlier writer may have recorded its interval since the look.
+    if (standby.site.role() == Role.STANDBY) {
+      standby.recover();
+    } else {
+      new WayBack(setting, successor, standby).begin();
+    }
+    return standby;
   }
 
-  private static CompletableFuture<Void> begin(
-      MirrorSetting setting, Site successor, Standby standby, Primary.Facts facts) {
-    WayBack way =
-        new WayBack(setting, successor, standby.site, new Following(setting, standby, facts));
+  private void begin() {
+    StandbyState known = successor.state().or(old::state).orElse(StandbyState.getDefaultInstance());
     standby.assume(
         StandbyState.newBuilder()
             .setPrimary(successor.name())
-            .setToken(way.fork().map(StandbyState::getStart).orElse(""))
-            .addAllSharedUsers(
-                successor
-                    .state()
-                    .or(standby.site::state)
-                    .orElse(StandbyState.getDefaultInstance())
-                    .getSharedUsersList())
+            .setToken(fork().map(StandbyState::getStart).orElse(""))
+            .addAllSharedUsers(known.getSharedUsersList())
             .build());
-    return standby
-        .recover()
-        .thenCompose(done -> way.fork().map(way::rewind).orElseGet(() -> way.compare(any -> true)));
+    standby.recover();
+    fork().ifPresentOrElse(this::rewind, () -> compare(any -> true));
   }
 
   /** The promotion at which the two parted; empty if they have no known moment in common. */
@@ -97,18 +86,20 @@ final class WayBack {
         .filter(state -> Standby.lineageOf(state).equals(successor.lineage()));
   }
 
-  private CompletableFuture<Void> rewind(StandbyState fork) {
+  private void rewind(StandbyState fork) {
     LostList lost = newList();
-    CompletableFuture<Boolean> isListed =
-        Changes.upToNow(
-                setting.loop(), old.client(), false, fork.getToken(), batch -> list(batch, lost))
-            .thenRun(lost::finish)
-            .thenApply(done -> true);
-    return Changes.orAtGap(isListed, gap -> CompletableFuture.completedFuture(false))
-        .thenCompose(hasHistory -> hasHistory ? copyChanged() : compare(lostSince(fork)));
+    if (Link.gapOf(() -> old.link().changesSince(fork.getToken(), batch -> list(batch, lost)))
+        .isPresent()) {
+      compare(lostSince(fork));
+      return;
+    }
+    lost.finish();
+    if (changedBytes > CHANGED_BYTES_MAX || Link.gapOf(this::copyChanged).isPresent()) {
+      compare(listed -> false);
+    }
   }
 
-  private CompletableFuture<Void> list(List<FeedChange> batch, LostList lost) {
+  private void list(List<FeedChange> batch, LostList lost) {
     for (FeedChange change : batch) {
       if (!change.isExpired() && !change.isRewrite()) {
         lost.add(JsonLine.Change.of(change));
@@ -119,27 +110,20 @@ final class WayBack {
         changedBytes += change.key().size() + KEY_OVERHEAD_BYTES;
       }
     }
-    return Steps.done();
   }
 
   /** The successor's own changes come last, and so correct a value that was read before the cut. */
-  private CompletableFuture<Void> copyChanged() {
-    if (changedBytes > CHANGED_BYTES_MAX) {
-      return compare(listed -> false);
+  private void copyChanged() {
+    for (List<ByteString> keys : Iterables.partition(changed, GETS_AT_ONCE)) {
+      following.stage(successor.link().await(Futures.all(keys.stream().map(this::read).toList())));
     }
-    return Changes.orAtGap(
-        Steps.each(
-                setting.loop(),
-                Iterators.partition(changed.iterator(), GETS_AT_ONCE),
-                keys ->
-                    Futures.all(keys.stream().map(this::read).toList())
-                        .thenCompose(following::stage))
-            .thenCompose(done -> following.catchUp()),
-        gap -> compare(listed -> false));
+    following.catchUp();
   }
 
   private CompletableFuture<ReservedRow> read(ByteString key) {
-    return Primary.ask(successor.client().getResponse(key, ReadLevel.LINEARIZABLE))
+    return setting
+        .primary()
+        .getResponse(key, ReadLevel.LINEARIZABLE)
         .thenApply(
             got ->
                 ReservedRow.newBuilder()
@@ -150,8 +134,8 @@ final class WayBack {
                     .build());
   }
 
-  private CompletableFuture<Void> compare(Predicate<Differences.Difference> isLost) {
-    return following.repair(newList(), isLost);
+  private void compare(Predicate<Differences.Difference> isLost) {
+    successor.link().withView(view -> following.repair(view, newList(), isLost));
   }
 
   /** A difference is the old primary's doing if its row is new, or if the successor's is not. */

@@ -1,6 +1,7 @@
 /**
  * Keeps one cluster at the newest cut of another, and changes their roles. All of this runs in a
- * client of both clusters, and all its state is in their reservations.
+ * client of both clusters, as blocking code on {@code CopySeams}. All its state is in their
+ * reservations.
  *
  * <pre>
  * Mirror, MirrorSetting, MirrorListener  finds the direction, and starts anew after a failure
@@ -9,13 +10,13 @@
  * WayBack                                makes an old primary the standby of its successor
  *
  * Following                              brings a standby to the next cut, as one writer
- * ├ Primary, Changes, Differences        read the primary: its facts, its feed, or all its keys
+ * ├ Facts, Differences                   read the primary: its map and users, or all its keys
  * └ Standby, LatestRows                  stages, records and applies an interval
  *
- * Site, Lineages                         the role of a cluster, and which of two is the primary
+ * Site, Role, Lineages                   the role of a cluster, and which of two is the primary
  * LostList, LostWrites                   the writes that a mirror undoes
  * SharedUsers                            the users that a promotion carries over
- * StandbyRefusal, Steps                  why a cluster does not fit; asynchronous loops
+ * Link, StandbyRefusal                   the calls to one cluster, and why it does not fit
  * </pre>
  */
 package io.flotilla.copies.mirror;

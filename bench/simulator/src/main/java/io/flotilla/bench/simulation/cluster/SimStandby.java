@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.Demotion;
@@ -12,6 +13,7 @@ import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.copies.mirror.SwitchOver;
 import io.flotilla.sim.SimNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +30,7 @@ public final class SimStandby {
   private final SimCluster primary;
   private final SimCluster standby;
   private final String site;
-  private int processes;
+  private final List<SimProcess> processes = new ArrayList<>();
   private boolean withUsers;
   private UnaryOperator<Rpc> wrapper = UnaryOperator.identity();
   private Duration deadline = DEADLINE;
@@ -38,15 +40,17 @@ public final class SimStandby {
    *
    * @param end never completes once the process is killed
    */
-  public record Job<T>(SimNode machine, CompletableFuture<T> end) {
+  public record Job<T>(SimProcess process, CompletableFuture<T> end) {
+    public SimNode machine() {
+      return process.machine();
+    }
+
     public void kill() {
-      if (machine.isAlive()) {
-        machine.crash(false);
-      }
+      process.kill();
     }
 
     public boolean isRunning() {
-      return machine.isAlive() && !end.isDone();
+      return process.isRunning() && !end.isDone();
     }
   }
 
@@ -78,6 +82,11 @@ public final class SimStandby {
     deadline = DEFAULT_DEADLINE;
   }
 
+  /** Ends all commands. The thread of one that is left running keeps the simulation in memory. */
+  public void killAll() {
+    processes.forEach(SimProcess::kill);
+  }
+
   /** Starts a command whose operations pass an interceptor. */
   public Job<?> intercepted(InterceptedRpc.Interceptor interceptor, Supplier<Job<?>> command) {
     wrapper = rpc -> new InterceptedRpc(rpc, interceptor);
@@ -103,16 +112,16 @@ public final class SimStandby {
       Duration interval,
       Optional<LostWrites> lostWrites,
       MirrorListener listener) {
-    SimNode machine = machine("mirror");
-    return started(
-        machine, new Mirror(setting(machine, from, to, interval, lostWrites, listener)).run());
+    SimProcess machine = machine("mirror");
+    return run(
+        machine, new Mirror(setting(machine, from, to, interval, lostWrites, listener))::run);
   }
 
   /** Starts {@code flotilla ctl switch-over}. */
   public Job<Void> switchOver(SimCluster from, SimCluster to, MirrorListener listener) {
-    SimNode machine = machine("switcher");
+    SimProcess machine = machine("switcher");
     MirrorSetting setting = setting(machine, from, to, Duration.ZERO, Optional.empty(), listener);
-    return started(machine, new SwitchOver(setting).run());
+    return run(machine, new SwitchOver(setting)::run);
   }
 
   /** Starts {@code flotilla ctl promote --detach} at the standby. */
@@ -123,26 +132,30 @@ public final class SimStandby {
   /** Starts {@code flotilla ctl promote} at either cluster. */
   public Job<Optional<Promotion.Reached>> promote(
       SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
-    SimNode machine = machine("promoter");
-    return started(machine, promotion(machine, cluster, force, detach, listener).run());
+    SimProcess machine = machine("promoter");
+    return new Job<>(
+        machine, machine.call(promotion(machine, cluster, force, detach, listener)::run));
   }
 
   /** Starts {@code flotilla ctl promote --if-demoted}. */
   public Job<?> undoDemotion(SimCluster cluster, MirrorListener listener) {
-    SimNode machine = machine("promoter");
-    return started(
+    SimProcess machine = machine("promoter");
+    return run(
         machine,
         promotion(machine, cluster, /* force= */ false, /* detach= */ false, listener)
-            .runIfDemoted());
+            ::runIfDemoted);
   }
 
   private Promotion promotion(
-      SimNode machine, SimCluster cluster, boolean force, boolean detach, MirrorListener listener) {
+      SimProcess machine,
+      SimCluster cluster,
+      boolean force,
+      boolean detach,
+      MirrorListener listener) {
     return new Promotion(
         client(machine, cluster, cluster.addresses(), DEFAULT_DEADLINE),
         endpoints -> client(machine, cluster == standby ? primary : standby, endpoints, DEADLINE),
-        machine.loop("mirror"),
-        primary::trueMillis,
+        machine,
         force,
         detach,
         listener);
@@ -150,16 +163,19 @@ public final class SimStandby {
 
   /** Starts {@code flotilla ctl demote}. */
   public Job<Void> demote(SimCluster cluster) {
-    SimNode machine = machine("demoter");
-    return started(machine, Demotion.run(client(machine, cluster)));
+    SimProcess machine = machine("demoter");
+    FlotillaClient client = client(machine, cluster);
+    return run(machine, () -> Demotion.run(client, machine));
   }
 
-  private SimNode machine(String kind) {
-    return primary.simulation().node(site + kind + ++processes);
+  private SimProcess machine(String kind) {
+    SimProcess process = new SimProcess(primary.simulation(), site + kind + (processes.size() + 1));
+    processes.add(process);
+    return process;
   }
 
   private MirrorSetting setting(
-      SimNode machine,
+      SimProcess machine,
       SimCluster from,
       SimCluster to,
       Duration interval,
@@ -168,20 +184,19 @@ public final class SimStandby {
     return new MirrorSetting(
         client(machine, from),
         client(machine, to),
-        machine.loop("mirror"),
-        primary::trueMillis,
+        machine,
         interval,
         withUsers,
         lostWrites,
         listener);
   }
 
-  private FlotillaClient client(SimNode machine, SimCluster cluster) {
+  private FlotillaClient client(SimProcess machine, SimCluster cluster) {
     return client(machine, cluster, cluster.addresses(), deadline);
   }
 
   private FlotillaClient client(
-      SimNode machine, SimCluster cluster, List<String> endpoints, Duration deadline) {
+      SimProcess machine, SimCluster cluster, List<String> endpoints, Duration deadline) {
     ClientConfig config =
         ClientConfig.of(endpoints)
             .withDeadline(deadline.plus(cluster.frames().fallbackTime()))
@@ -189,11 +204,12 @@ public final class SimStandby {
     return cluster.client(machine.name(), config, wrapper);
   }
 
-  private <T> Job<T> started(SimNode machine, CompletableFuture<T> end) {
-    Job<T> process = new Job<>(machine, end);
-    var unused =
-        end.whenComplete(
-            (result, failure) -> primary.simulation().at(0, "a command exits", process::kill));
-    return process;
+  private static Job<Void> run(SimProcess machine, Runnable work) {
+    Supplier<Boolean> call =
+        () -> {
+          work.run();
+          return true;
+        };
+    return new Job<>(machine, machine.call(call).thenAccept(done -> {}));
   }
 }

@@ -19,9 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A process on a machine of its own that runs one backup, archiver or restore. */
+/** A process on a machine of its own that runs one command that copies data. */
 public final class SimProcess implements CopySeams {
   /** Begins the label of each line that a process prints. */
   public static final String SAYS = "says: ";
@@ -52,6 +53,10 @@ public final class SimProcess implements CopySeams {
     this.loop = machine.loop("command");
   }
 
+  public SimNode machine() {
+    return machine;
+  }
+
   public String name() {
     return machine.name();
   }
@@ -75,6 +80,17 @@ public final class SimProcess implements CopySeams {
                 });
   }
 
+  /** Begins the work, and exits after it. The result never comes once the process is killed. */
+  public <T> CompletableFuture<T> call(Supplier<T> work) {
+    CompletableFuture<T> end = new CompletableFuture<>();
+    List<T> result = new ArrayList<>();
+    start(
+        () -> result.add(work.get()),
+        () ->
+            failure.ifPresentOrElse(end::completeExceptionally, () -> end.complete(result.get(0))));
+    return end;
+  }
+
   /**
    * Kills the process when it has waited so many more times. Its last request is on its way then.
    */
@@ -84,11 +100,9 @@ public final class SimProcess implements CopySeams {
 
   /** Ends the process at once. It must not be called from the command's own work. */
   public void kill() {
-    if (isRunning()) {
-      machine.crash(false);
-      threads.forEach(this::resume);
-      threads.clear();
-    }
+    machine.crash(false);
+    threads.forEach(this::resume);
+    threads.clear();
   }
 
   public boolean isRunning() {

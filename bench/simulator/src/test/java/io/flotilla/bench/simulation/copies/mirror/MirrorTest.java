@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -271,6 +272,11 @@ final class MirrorTest implements MirrorListener {
         standby.mirror(born("other-"), INTERVAL, this), "follows the cluster sim, not other-sim");
     awaitCuts(2);
     assertThat(mirror.isRunning()).isTrue();
+  }
+
+  @AfterEach
+  void endCommands() {
+    standby.killAll();
   }
 
   @Override

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.mix.UserGate;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Secrets;
 import io.flotilla.copies.mirror.SharedUsers;
 import io.flotilla.shardctrler.users.UsersConfig;
@@ -27,7 +29,9 @@ final class SharedUsersTest {
 
   private final Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest());
   private final List<String> warnings = new ArrayList<>();
+  private final FlotillaClient client;
   private final AdminClient admin;
+  private int promotions;
 
   SharedUsersTest() {
     UserGate gate = new UserGate("root");
@@ -39,7 +43,8 @@ final class SharedUsersTest {
     }
     scene.begin();
     scene.cluster().awaitLatestLevel();
-    admin = scene.cluster().client("root", Duration.ofSeconds(30), gate::client).admin();
+    client = scene.cluster().client("root", Duration.ofSeconds(30), gate::client);
+    admin = client.admin();
   }
 
   @Test
@@ -64,7 +69,7 @@ final class SharedUsersTest {
     UserRecord namesake = user("ada", Grant.Role.WRITE, "w/").setBarsCertificates(true).build();
     UserList primary = list(ROOT, namesake).toBuilder().addRemovedNames("gone").build();
 
-    scene.await(SharedUsers.adopt(admin, List.of("ada"), primary, warnings::add));
+    adopt(List.of("ada"), primary);
 
     assertThat(users()).containsExactly(namesake, ROOT);
     assertThat(scene.await(admin.exportUsers()).getRemovedNamesList()).containsExactly("gone");
@@ -90,7 +95,13 @@ final class SharedUsersTest {
   }
 
   private List<String> adopt(List<String> shared, UserRecord... primary) {
-    return scene.await(SharedUsers.adopt(admin, shared, list(primary), warnings::add));
+    return adopt(shared, list(primary));
+  }
+
+  private List<String> adopt(List<String> shared, UserList primary) {
+    SimProcess process = new SimProcess(scene.cluster().simulation(), "promoter" + ++promotions);
+    return scene.await(
+        process.call(() -> SharedUsers.adopt(client, process, shared, primary, warnings::add)));
   }
 
   private List<UserRecord> users() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
 
 /** The primary {@code east} and its standby {@code west}, with what their mirrors report. */
 abstract class TwoSites implements MirrorListener, LostWrites {
@@ -55,6 +56,11 @@ abstract class TwoSites implements MirrorListener, LostWrites {
     cluster.bootstrap();
     cluster.awaitLatestLevel();
     return cluster;
+  }
+
+  @AfterEach
+  void endCommands() {
+    commands.killAll();
   }
 
   @Override

@@ -1,0 +1,67 @@
+package io.flotilla.copies.mirror;
+
+import io.flotilla.base.shard.ShardEntry;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.UserList;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** What the standby needs of the primary beside its keys. */
+record Facts(ShardMap map, UserList users, ReservationResponse role) {
+  static Facts of(MirrorSetting setting) {
+    return new Question(setting).answer();
+  }
+
+  static long highestEpoch(ShardMap map) {
+    return map.shards().stream().mapToLong(ShardEntry::epoch).max().orElse(0);
+  }
+
+  /** A cluster without TLS refuses the question, because it cannot have users. */
+  static UserList users(Link link, CompletableFuture<UserList> call) {
+    return link.awaitUnless(failure -> failure.code() == Code.INVALID_ARGUMENT, call)
+        .orElse(UserList.getDefaultInstance());
+  }
+
+  /** The calls for the facts, which run while the mirror goes on. */
+  static final class Question {
+    private final MirrorSetting setting;
+    private final CompletableFuture<ShardMap> map;
+    private final CompletableFuture<ReservationResponse> role;
+    private final CompletableFuture<UserList> users;
+    private final CompletableFuture<UserList> ofStandby;
+
+    Question(MirrorSetting setting) {
+      CompletableFuture<UserList> none =
+          CompletableFuture.completedFuture(UserList.getDefaultInstance());
+      this.setting = setting;
+      this.map = setting.primary().admin().query(-1);
+      this.role = setting.primary().reservations().role();
+      this.users = setting.withUsers() ? setting.primary().admin().exportUsers() : none;
+      this.ofStandby = setting.withUsers() ? setting.standby().admin().users() : none;
+    }
+
+    boolean isAnswered() {
+      return Stream.of(map, role, users, ofStandby).allMatch(CompletableFuture::isDone);
+    }
+
+    Facts answer() {
+      Link primary = setting.source();
+      UserList ofPrimary = users(primary, users);
+      // Without users of its own, the standby would show all keys to everyone with a certificate.
+      if (ofPrimary.getUsersCount() > 0
+          && users(setting.target(), ofStandby).getUsersCount() == 0) {
+        throw new StandbyRefusal(
+            "the primary has users and the standby has none; add an admin to the standby, or give --no-users");
+      }
+      return new Facts(
+          primary.await(map), ofPrimary, ifAllowed(role, ReservationResponse.getDefaultInstance()));
+    }
+
+    /** Nodes of release 0.4.0 refuse the call for the role, and their clusters have no lineage. */
+    private <T> T ifAllowed(CompletableFuture<T> call, T none) {
+      return setting.source().awaitUnless(failure -> !failure.isTransient(), call).orElse(none);
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.flotilla.copies.mirror;
+
+import io.flotilla.client.reserve.Standing;
+import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.Purpose;
+import java.util.Optional;
+
+/**
+ * Whose writes a cluster takes.
+ *
+ * <pre>
+ * PRIMARY ── demotion ──▶ DEMOTED ── way back ──▶ STANDBY ── promotion ──▶ PROMOTING ──▶ PRIMARY
+ *    ▲                       │                       ▲
+ *    └── the demotion is undone                      └── a mirror takes an empty cluster
+ * </pre>
+ */
+enum Role {
+  PRIMARY("a primary"),
+  DEMOTED("demoted"),
+  STANDBY("a standby"),
+
+  /** Its promotion is recorded, and some shards are still reserved. */
+  PROMOTING("being promoted"),
+  RESTORING("being restored");
+
+  final String words;
+
+  Role(String words) {
+    this.words = words;
+  }
+
+  /** A change of role is first recorded in the memo, and then carried out in the shards. Pure. */
+  static Role of(Standing seen) {
+    Optional<Boolean> isPromoted =
+        Standby.stateOf(seen.memo()).map(state -> state.getPhase() == StandbyState.Phase.PROMOTED);
+    return switch (seen.purpose().orElse(Purpose.PURPOSE_UNSPECIFIED)) {
+      case RESTORE -> RESTORING;
+      case STANDBY -> isPromoted.orElse(false) ? PROMOTING : STANDBY;
+      case DEMOTED -> isPromoted.orElse(true) ? DEMOTED : STANDBY;
+      default -> PRIMARY;
+    };
+  }
+}
