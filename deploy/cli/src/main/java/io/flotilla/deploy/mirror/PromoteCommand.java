@@ -2,14 +2,16 @@ package io.flotilla.deploy.mirror;
 
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.mirror.OtherClusters;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,7 +58,7 @@ public final class PromoteCommand extends ClientCommand {
 
   @Mixin private final PrimaryOptions login = new PrimaryOptions();
 
-  private Optional<FlotillaClient> other = Optional.empty();
+  private final Map<String, FlotillaClient> clients = new TreeMap<>();
 
   public PromoteCommand(Shell shell) {
     super(shell);
@@ -65,21 +67,23 @@ public final class PromoteCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     // A mistake in the options must show before anything is promoted.
-    other = from.map(named -> connect(named, timeout()));
+    OtherClusters others =
+        new OtherClusters(
+            from.map(named -> connect(named, timeout())),
+            known -> connect(String.join(",", known), UNNAMED_DEADLINE));
     try {
       String command = ifDemoted ? "ctl promote --if-demoted" : "ctl promote";
-      StandbyRun.toEnd("promotion", command, () -> promote(client));
+      StandbyRun.toEnd("promotion", command, () -> promote(client, others));
     } finally {
-      other.ifPresent(FlotillaClient::close);
+      clients.values().forEach(FlotillaClient::close);
     }
     shell().out().flush();
     return Exit.DONE;
   }
 
-  private void promote(FlotillaClient client) {
+  private void promote(FlotillaClient client, OtherClusters others) {
     Promotion promotion =
-        new Promotion(
-            client, this::other, new ShellSeams(shell()), force, detach, new Notices(shell()));
+        new Promotion(client, others, new ShellSeams(shell()), force, detach, new Notices(shell()));
     if (ifDemoted) {
       promotion.runIfDemoted();
     } else {
@@ -87,12 +91,11 @@ public final class PromoteCommand extends ClientCommand {
     }
   }
 
-  private FlotillaClient other(List<String> known) {
-    other = other.or(() -> Optional.of(connect(String.join(",", known), UNNAMED_DEADLINE)));
-    return other.orElseThrow();
+  private FlotillaClient connect(String endpoints, Duration deadline) {
+    return clients.computeIfAbsent(endpoints, first -> newClient(endpoints, deadline));
   }
 
-  private FlotillaClient connect(String endpoints, Duration deadline) {
+  private FlotillaClient newClient(String endpoints, Duration deadline) {
     ClientConfig config = login.config(shell(), endpoints).withDeadline(deadline);
     return FlotillaClient.connect(config.tls().isEnabled() ? config : config.withTls(tls()));
   }

@@ -63,6 +63,8 @@ public final class Demotion {
         VersionFloor.above(
             demoted.standing().highestVersion(), Facts.highestEpoch(link.map()), now);
     ReservedWriter writer = take(demoted).with(Lineages.overruling(demoted.lineage()));
+    SiteNotes.notePredecessor(
+        link, demoted.lineage().getSuccessor(), demoted.lineage().getSuccessorEndpointsList());
     link.await(writer.release(VersionFloor.above(ofSuccessor, 0, now)));
   }
 

@@ -3,13 +3,31 @@ package io.flotilla.copies.mirror;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.SiteNote;
 import io.flotilla.v1.UserList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** What the standby needs of the primary beside its keys. */
-record Facts(ShardMap map, UserList users, ReservationResponse role) {
+/**
+ * What the standby needs of the primary beside its keys.
+ *
+ * @param state the primary's own memo, which only an admin may read
+ */
+record Facts(
+    ShardMap map,
+    UserList users,
+    ReservationResponse role,
+    Optional<StandbyState> state,
+    List<SiteNote> sites) {
+  /** Whether the primary follows another cluster itself. */
+  boolean isStandby() {
+    return state.filter(own -> own.getPhase() != StandbyState.Phase.PROMOTED).isPresent();
+  }
+
   static Facts of(MirrorSetting setting) {
     return new Question(setting).answer();
   }
@@ -29,6 +47,8 @@ record Facts(ShardMap map, UserList users, ReservationResponse role) {
     private final MirrorSetting setting;
     private final CompletableFuture<ShardMap> map;
     private final CompletableFuture<ReservationResponse> role;
+    private final CompletableFuture<ReservationResponse> first;
+    private final CompletableFuture<List<SiteNote>> sites;
     private final CompletableFuture<UserList> users;
     private final CompletableFuture<UserList> ofStandby;
 
@@ -38,12 +58,15 @@ record Facts(ShardMap map, UserList users, ReservationResponse role) {
       this.setting = setting;
       this.map = setting.primary().admin().query(-1);
       this.role = setting.primary().reservations().role();
+      this.first = setting.primary().reservations().first();
+      this.sites = setting.primary().admin().sites();
       this.users = setting.withUsers() ? setting.primary().admin().exportUsers() : none;
       this.ofStandby = setting.withUsers() ? setting.standby().admin().users() : none;
     }
 
     boolean isAnswered() {
-      return Stream.of(map, role, users, ofStandby).allMatch(CompletableFuture::isDone);
+      return Stream.of(map, role, first, sites, users, ofStandby)
+          .allMatch(CompletableFuture::isDone);
     }
 
     Facts answer() {
@@ -55,11 +78,16 @@ record Facts(ShardMap map, UserList users, ReservationResponse role) {
         throw new StandbyRefusal(
             "the primary has users and the standby has none; add an admin to the standby, or give --no-users");
       }
+      ReservationResponse none = ReservationResponse.getDefaultInstance();
       return new Facts(
-          primary.await(map), ofPrimary, ifAllowed(role, ReservationResponse.getDefaultInstance()));
+          primary.await(map),
+          ofPrimary,
+          ifAllowed(role, none),
+          Standby.stateOf(ifAllowed(first, none).getMemo()),
+          ifAllowed(sites, List.of()));
     }
 
-    /** Nodes of release 0.4.0 refuse the call for the role, and their clusters have no lineage. */
+    /** Nodes of release 0.4.0 refuse some calls, and so do all nodes if the mirror is no admin. */
     private <T> T ifAllowed(CompletableFuture<T> call, T none) {
       return setting.source().awaitUnless(failure -> !failure.isTransient(), call).orElse(none);
     }

@@ -1,6 +1,5 @@
 package io.flotilla.copies.mirror;
 
-import io.flotilla.base.shard.Epochs;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.View;
@@ -10,7 +9,6 @@ import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.WatchToken;
-import io.flotilla.copies.Gaps;
 import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.internal.v1.StandbyState;
@@ -21,18 +19,23 @@ import io.flotilla.v1.ReservedRow;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /** Brings a standby from one cut of its primary to the next, as one writer. */
 final class Following {
+  private static final long NOTE_NANOS = 10_000_000_000L;
+
   private final MirrorSetting setting;
   private final Link primary;
   private final Standby standby;
   private Facts facts;
   private Optional<Facts.Question> newerFacts = Optional.empty();
   private long changes;
+
+  /** When the primary gets the next note of its standby; empty in a command, which sends none. */
+  private OptionalLong noteNanos = OptionalLong.empty();
 
   Following(MirrorSetting setting, Standby standby, Facts facts) {
     this.setting = setting;
@@ -43,6 +46,7 @@ final class Following {
 
   /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
   void run() {
+    noteNanos = OptionalLong.of(setting.seams().nanoTime());
     if (standby.state().getPhase() != StandbyState.Phase.FOLLOWING) {
       primary.withView(this::copy);
     }
@@ -71,6 +75,7 @@ final class Following {
       List<Differences.Difference> found = differences.next();
       found.stream().filter(isLost).forEach(lost::add);
       stage(found.stream().map(Differences.Difference::repair).toList());
+      note();
     }
     lost.finish();
     commit(view.cut());
@@ -84,7 +89,10 @@ final class Following {
     primary.withView(
         view -> {
           setting.listener().warn(String.valueOf(gap.getMessage()));
-          boolean isForked = hasForked(gap, reached, view.cut());
+          boolean isForked =
+              gap.code() != Code.TOO_OLD
+                  || gap.isOfOtherHistory()
+                  || Forks.hasForked(primary, reached, view.cut());
           repair(
               view,
               new LostList(setting, adviceAtFork()),
@@ -112,22 +120,6 @@ final class Following {
         : "the primary has changed its role, and may lack writes that the standby has;";
   }
 
-  /**
-   * Eras differ or counters fall if the disks go back. Counters jump to a later epoch at a forced
-   * recovery.
-   */
-  private boolean hasForked(FlotillaException gap, WatchToken token, Cut now) {
-    long[] known = token.positions(now.cluster(), 0, now.shardCount());
-    boolean isPlain =
-        gap.code() == Code.TOO_OLD
-            && !gap.isOfOtherHistory()
-            && IntStream.range(0, known.length)
-                .mapToLong(shard -> now.position(shard) - known[shard])
-                .allMatch(since -> since >= 0 && since <= Epochs.CHANGES / 2);
-    // The feed ends at its first gap, which says nothing about other shards or a later moment.
-    return !isPlain || primary.await(Gaps.isUndone(primary.client(), token));
-  }
-
   /** The standby is at no cut yet, so there is nothing to keep, and the keys need no staging. */
   private void copy(View view) {
     setting.listener().copying(false);
@@ -146,6 +138,7 @@ final class Following {
       setting.target().await(written);
       written = standby.writer.write(found.stream().map(Differences.Difference::repair).toList());
       changes += found.size();
+      note();
     }
     setting.target().await(written);
     commit(view.cut());
@@ -191,9 +184,23 @@ final class Following {
   }
 
   private void commit(Cut cut) {
+    boolean isFirst = standby.state().getCutMs() == 0;
     standby.commit(at(cut));
+    if (isFirst && noteNanos.isPresent()) {
+      noteNanos = OptionalLong.of(setting.seams().nanoTime());
+    }
+    note();
     setting.listener().reached(cut, changes);
     changes = 0;
+  }
+
+  /** Nothing waits for a note, and a lost one shows as the lag of the standby. */
+  private void note() {
+    long now = setting.seams().nanoTime();
+    if (now - noteNanos.orElse(now + 1) >= 0) {
+      noteNanos = OptionalLong.of(now + NOTE_NANOS);
+      var unused = SiteNotes.noteStandby(setting, standby);
+    }
   }
 
   /** The feed needs no controller, so an interval does not wait for one either. */
@@ -226,7 +233,9 @@ final class Following {
         .setHighestVersion(Math.max(highest, before.getHighestVersion()))
         .setHighestEpoch(Math.max(Facts.highestEpoch(facts.map()), before.getHighestEpoch()))
         .setUsers(facts.users().toByteString())
-        .setLineage(Lineages.after(cut.cluster(), facts.role().getLineage()).toByteString())
+        .setLineage(Predecessors.lineage(cut.cluster(), facts, standby.site.name()).toByteString())
+        .clearEarlier()
+        .addAllEarlier(Predecessors.inherited(facts, standby.site.name()))
         .clearPrimaryEndpoints()
         .addAllPrimaryEndpoints(Lineages.endpoints(facts.map()))
         .build();

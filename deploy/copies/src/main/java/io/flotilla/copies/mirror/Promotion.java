@@ -2,8 +2,6 @@ package io.flotilla.copies.mirror;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
-import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.client.watch.Watch;
@@ -11,26 +9,24 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.internal.v1.StandbyState.Predecessor;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.UserList;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Opens a cluster to all writers: a standby at the last cut that a mirror has recorded, or a
  * demoted cluster as it is. A standby needs neither its primary nor the mirror for that. It can be
  * repeated after any step.
  *
- * @param other connects to the other cluster of the pair, given its last known endpoints
  * @param force also promotes a standby whose keys are no moment of the primary, and a demoted
  *     cluster whose successor does not answer
  * @param detach makes the standby a cluster of its own, which replaces no other
  */
 public record Promotion(
     FlotillaClient client,
-    Function<List<String>, FlotillaClient> other,
+    OtherClusters others,
     CopySeams seams,
     boolean force,
     boolean detach,
@@ -47,6 +43,13 @@ public record Promotion(
     Site site = new Link(client, seams, "").look();
     if (site.role() == Role.DEMOTED) {
       reopen(site);
+      return Optional.empty();
+    }
+    if (site.role() == Role.PRIMARY
+        && site.promotion().isEmpty()
+        && site.lineage().getPredecessorsCount() > 0) {
+      // It has given up its successor by force.
+      new Fencing(site, others, listener).run();
       return Optional.empty();
     }
     promote(site);
@@ -84,8 +87,9 @@ public record Promotion(
     StandbyState state = standby.state();
     StandbyState.Builder last = state.toBuilder().clearStaged();
     if (detach) {
-      last.setLineage(
-          Standby.lineageOf(state).toBuilder().clearPredecessors().build().toByteString());
+      last.clearEarlier()
+          .setLineage(
+              Standby.lineageOf(state).toBuilder().clearPredecessors().build().toByteString());
     }
     if (!isMoment) {
       last.clearToken().clearCutMs();
@@ -146,6 +150,7 @@ public record Promotion(
       promoted.setStart(watch.token().toString());
     }
     standby.record(promoted.build());
+    noteUnfenced(link, last);
     link.await(withLineage(standby.site, standby.writer, last).release(0));
   }
 
@@ -153,7 +158,16 @@ public record Promotion(
   static void finish(Site site, boolean isBrief) {
     StandbyState state = site.promotion().orElseThrow();
     long floor = state.getStart().isEmpty() ? floor(state, site.link().seams()) : 0;
+    noteUnfenced(site.link(), state);
     site.link().await(withLineage(site, site.nextWriter(isBrief), state).releaseRest(floor));
+  }
+
+  /** The notes come before the first write, so that no kill hides a second primary. */
+  private static void noteUnfenced(Link promoted, StandbyState state) {
+    Predecessors.of(state).stream()
+        .filter(Predecessor::getUnfenced)
+        .forEach(
+            old -> SiteNotes.notePredecessor(promoted, old.getCluster(), old.getEndpointsList()));
   }
 
   private static ReservedWriter withLineage(Site site, ReservedWriter writer, StandbyState state) {
@@ -170,47 +184,29 @@ public record Promotion(
     if (state.getToken().isEmpty()) {
       listener.warn("the cluster is promoted, but its keys are no moment of the primary");
     }
-    if (Standby.lineageOf(state).getPredecessorsCount() > 0) {
-      fence(promoted, state);
+    if (Predecessors.of(state).isEmpty()) {
+      leave(promoted, state);
+    } else {
+      new Fencing(promoted, others, listener).run();
     }
     return Optional.of(state.getToken())
         .filter(token -> !token.isEmpty())
         .map(token -> new Reached(Instant.ofEpochMilli(state.getCutMs()), WatchToken.parse(token)));
   }
 
-  /** The standby is open by now, so its writers do not wait for a primary that is silent. */
-  private void fence(Site promoted, StandbyState state) {
-    if (promoted.lineage().getPredecessorsCount() == 0) {
-      listener.warn(
-          "a promotion below feature level 5 cannot demote the old primary; stop that, and give the applications the new endpoints");
-      return;
-    }
+  /** Removes the note that the primary has of a detached standby. */
+  private void leave(Site detached, StandbyState state) {
     try {
-      fence(promoted, find(state.getPrimary(), state.getPrimaryEndpointsList()));
-      listener.tell("the old primary " + state.getPrimary() + " takes no writes");
+      SiteNotes.forget(
+          others.find(seams, state.getPrimary(), state.getPrimaryEndpointsList()).link(),
+          detached.name());
     } catch (RuntimeException failure) {
       listener.warn(
-          "the old primary is not demoted ("
+          "the primary may still list this cluster as its standby ("
               + failure.getMessage()
-              + "); keep the mirror running, which demotes it when it answers, or run ctl promote with --from when it is back");
-    }
-  }
-
-  private static void fence(Site promoted, Site old) {
-    if (old.standing().isWhole() && old.lineage().getSuccessor().equals(promoted.name())) {
-      return;
-    }
-    if (!promoted.succeeds(old)) {
-      throw new StandbyRefusal("it has been promoted later than this cluster");
-    }
-    try {
-      Demotion.inFavourOf(promoted, old, old.nextWriter(false));
-    } catch (FlotillaException failure) {
-      if (failure.code() != Code.RESERVED) {
-        throw failure;
-      }
-      // A mirror may be doing the same.
-      fence(promoted, old.again());
+              + "); run 'ctl sites forget "
+              + detached.name()
+              + "' there");
     }
   }
 
@@ -232,7 +228,8 @@ public record Promotion(
   private Optional<Site> successorOf(Site demoted) {
     Lineage lineage = demoted.lineage();
     try {
-      return Optional.of(find(lineage.getSuccessor(), lineage.getSuccessorEndpointsList()));
+      return Optional.of(
+          others.find(seams, lineage.getSuccessor(), lineage.getSuccessorEndpointsList()));
     } catch (RuntimeException silence) {
       // SAFETY silent-successors-need-force: it may have been promoted, and take writes
       if (!force) {
@@ -242,13 +239,5 @@ public record Promotion(
       }
       return Optional.empty();
     }
-  }
-
-  private Site find(String name, List<String> endpoints) {
-    Site found = new Link(other.apply(endpoints), seams, "").look();
-    if (!found.name().equals(name)) {
-      throw new StandbyRefusal("the cluster %s answers in its place", found.name());
-    }
-    return found;
   }
 }

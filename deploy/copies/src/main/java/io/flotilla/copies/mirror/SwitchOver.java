@@ -130,7 +130,8 @@ public final class SwitchOver {
     try {
       Demotion.inFavourOf(standby.site, from, writer);
       catchUp(standby);
-      Promotion.open(standby, standby.state(), setting.listener());
+      Promotion.open(
+          standby, standby.state().toBuilder().setPrimaryFenced(true).build(), setting.listener());
     } catch (FlotillaException | StandbyRefusal failure) {
       boolean isFenced =
           failure instanceof FlotillaException known && known.code() == Code.RESERVED;

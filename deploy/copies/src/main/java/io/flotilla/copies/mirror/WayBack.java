@@ -56,12 +56,14 @@ final class WayBack {
     if (old.role() == Role.PRIMARY) {
       setting.listener().tell("the old primary " + old.name() + " is demoted");
     }
+    SiteNotes.turnRound(old, successor);
     // An earlier writer may have recorded its interval since the look.
     if (standby.site.role() == Role.STANDBY) {
       standby.recover();
     } else {
       new WayBack(setting, successor, standby).begin();
     }
+    setting.seams().await(SiteNotes.noteStandby(setting, standby));
     return standby;
   }
 
@@ -70,6 +72,7 @@ final class WayBack {
     standby.assume(
         StandbyState.newBuilder()
             .setPrimary(successor.name())
+            .setLeftEpochs(Forks.leftEpochs(old))
             .setToken(fork().map(StandbyState::getStart).orElse(""))
             .addAllSharedUsers(known.getSharedUsersList())
             .build());

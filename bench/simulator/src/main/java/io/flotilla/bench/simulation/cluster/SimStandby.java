@@ -9,6 +9,7 @@ import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.Mirror;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.MirrorSetting;
+import io.flotilla.copies.mirror.OtherClusters;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.copies.mirror.SwitchOver;
 import io.flotilla.sim.SimNode;
@@ -32,6 +33,7 @@ public final class SimStandby {
   private final String site;
   private final List<SimProcess> processes = new ArrayList<>();
   private boolean withUsers;
+  private Optional<SimCluster> named = Optional.empty();
   private UnaryOperator<Rpc> wrapper = UnaryOperator.identity();
   private Duration deadline = DEADLINE;
 
@@ -95,6 +97,14 @@ public final class SimStandby {
     return job;
   }
 
+  /** Starts a promotion with {@code --from}. */
+  public Job<?> naming(SimCluster from, Supplier<Job<?>> promotion) {
+    named = Optional.of(from);
+    Job<?> job = promotion.get();
+    named = Optional.empty();
+    return job;
+  }
+
   /** Starts {@code flotilla mirror}. */
   public Job<Void> mirror(Duration interval, MirrorListener listener) {
     return mirror(primary, interval, listener);
@@ -154,7 +164,10 @@ public final class SimStandby {
       MirrorListener listener) {
     return new Promotion(
         client(machine, cluster, cluster.addresses(), DEFAULT_DEADLINE),
-        endpoints -> client(machine, cluster == standby ? primary : standby, endpoints, DEADLINE),
+        new OtherClusters(
+            named.map(other -> client(machine, other)),
+            endpoints ->
+                client(machine, cluster == standby ? primary : standby, endpoints, DEADLINE)),
         machine,
         force,
         detach,

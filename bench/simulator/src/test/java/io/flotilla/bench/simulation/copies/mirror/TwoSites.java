@@ -132,6 +132,20 @@ abstract class TwoSites implements MirrorListener, LostWrites {
         .version();
   }
 
+  /** The notes of a cluster about others. */
+  List<String> notes(SimCluster cluster) {
+    return await(cluster.operator().admin().sites()).stream()
+        .map(note -> note.getRelation() + " " + note.getCluster())
+        .toList();
+  }
+
+  /** Promotes a standby while its primary is down, which then returns unfenced. */
+  void promoteWithout(SimCluster primary, SimCluster standby) {
+    stop(primary);
+    await(promote(standby, false).end());
+    restart(primary);
+  }
+
   /** Whether any of its shards takes writes. */
   boolean isOpen(SimCluster cluster) {
     return await(cluster.operator().reservations().look()).shards().stream()

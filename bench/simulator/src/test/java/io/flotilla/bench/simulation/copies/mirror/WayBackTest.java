@@ -107,22 +107,6 @@ final class WayBackTest extends TwoSites {
   }
 
   @Test
-  void aMirrorAdvisesNoPromotionAfterItsPrimaryHasHandedOverToAnother() {
-    put(east, "a", "east");
-    follow().kill();
-    SimCluster north = new SimStandby(east, shape(2), "north-").cluster();
-    mirrorAndUndo(east, north);
-    awaitCuts();
-    await(commands.switchOver(east, north, this).end());
-    put(north, "a", "north");
-    awaitCuts();
-
-    assertRefused(commands.mirror(INTERVAL, this), "the primary has changed its role");
-
-    assertThat(rows(west)).containsExactly("a=east");
-  }
-
-  @Test
   void aLivingLeaseIsNoLostWriteInTheHistory() {
     promoteBesideALease();
 

@@ -1,0 +1,32 @@
+package io.flotilla.copies.mirror;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.CopySeams;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The ways from a cluster that is being opened to those that it replaces.
+ *
+ * @param named the cluster that the operator has named
+ * @param connect reaches a cluster at its last known endpoints
+ */
+public record OtherClusters(
+    Optional<FlotillaClient> named, Function<List<String>, FlotillaClient> connect) {
+  /** Tries the named cluster first. */
+  Site find(CopySeams seams, String name, List<String> endpoints) {
+    return named
+        .map(client -> new Link(client, seams, "").look())
+        .filter(site -> site.name().equals(name))
+        .orElseGet(() -> at(seams, name, endpoints));
+  }
+
+  Site at(CopySeams seams, String name, List<String> endpoints) {
+    Site found = new Link(connect.apply(endpoints), seams, "").look();
+    if (!found.name().equals(name)) {
+      throw new StandbyRefusal("the cluster %s answers in its place", found.name());
+    }
+    return found;
+  }
+}
