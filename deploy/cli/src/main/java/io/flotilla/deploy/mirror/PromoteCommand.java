@@ -1,11 +1,13 @@
 package io.flotilla.deploy.mirror;
 
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.OtherClusters;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
@@ -22,8 +24,8 @@ import picocli.CommandLine.Option;
     header = "Open a standby to writers when its primary is lost.",
     description =
         "Open a standby to all writers, and print the moment of the primary that it has reached."
-            + " Later writes of the primary are lost, so use ctl switch-over while that is healthy."
-            + " It demotes the primary if that answers, but needs neither it nor the mirror."
+            + " It first copies the last writes of the primary and demotes it, if that answers and continues the standby's history."
+            + " Otherwise it says what is lost and goes on, so it needs neither the primary nor the mirror."
             + " It also opens a demoted cluster again, and can be run again after a failure.")
 public final class PromoteCommand extends ClientCommand {
   /** A primary that was not named is probably lost, and a script waits for this command. */
@@ -49,6 +51,15 @@ public final class PromoteCommand extends ClientCommand {
   private boolean ifDemoted;
 
   @Option(
+      names = "--undo",
+      description =
+          "At the old primary: demote its promoted successor, and take writes again without those of the successor.")
+  private boolean undo;
+
+  @Option(names = "--dry-run", description = "Only say which writes would be lost.")
+  private boolean dryRun;
+
+  @Option(
       names = "--from",
       paramLabel = "ENDPOINTS",
       description =
@@ -66,14 +77,23 @@ public final class PromoteCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
+    if (undo && detach) {
+      throw CommandFailure.usage("--undo and --detach exclude each other");
+    }
     // A mistake in the options must show before anything is promoted.
     OtherClusters others =
         new OtherClusters(
             from.map(named -> connect(named, timeout())),
             known -> connect(String.join(",", known), UNNAMED_DEADLINE));
+    Promotion promotion =
+        new Promotion(client, others, new ShellSeams(shell()), force, detach, new Notices(shell()));
     try {
-      String command = ifDemoted ? "ctl promote --if-demoted" : "ctl promote";
-      StandbyRun.toEnd("promotion", command, () -> promote(client, others));
+      if (dryRun) {
+        StandbyRun.ends(() -> shell().out().println(Printable.of(preview(promotion))));
+      } else {
+        String option = undo ? " --undo" : ifDemoted ? " --if-demoted" : detach ? " --detach" : "";
+        StandbyRun.toEnd("promotion", "ctl promote" + option, () -> promote(promotion));
+      }
     } finally {
       clients.values().forEach(FlotillaClient::close);
     }
@@ -81,11 +101,13 @@ public final class PromoteCommand extends ClientCommand {
     return Exit.DONE;
   }
 
-  private void promote(FlotillaClient client, OtherClusters others) {
-    Promotion promotion =
-        new Promotion(client, others, new ShellSeams(shell()), force, detach, new Notices(shell()));
-    if (ifDemoted) {
-      promotion.runIfDemoted();
+  private String preview(Promotion promotion) {
+    return ifDemoted || undo ? promotion.previewIfDemoted(undo) : promotion.preview();
+  }
+
+  private void promote(Promotion promotion) {
+    if (ifDemoted || undo) {
+      promotion.runIfDemoted(undo);
     } else {
       promotion.run().ifPresent(moment -> shell().out().println(moment.time()));
     }

@@ -110,6 +110,10 @@ final class MirrorCommandTest {
       }
       first.cancel(true);
       thread.submit(() -> run(old, "put a lost")).get().succeeded();
+      assertThat(run(successor, "ctl promote --dry-run" + from).succeeded().out())
+          .contains("lacks 1 write of the primary");
+      // Without --from, it lacks the CA of the primary.
+      assertThat(run(successor, "ctl promote").succeeded().err()).contains("later writes are lost");
       assertThat(run(successor, "ctl promote" + from).err()).contains("takes no writes");
       run(successor, "put b new").succeeded();
 

@@ -68,6 +68,25 @@ public final class Demotion {
     link.await(writer.release(VersionFloor.above(ofSuccessor, 0, now)));
   }
 
+  /** Demotes a promoted successor, and then opens its predecessor with versions above its own. */
+  static void replace(Site demoted, Site successor) {
+    Site promoted = successor;
+    if (promoted.role() == Role.PROMOTING) {
+      Opening.finish(promoted, true);
+      promoted = promoted.again();
+    }
+    ReservedWriter writer = take(demoted).with(Lineages.after(promoted.name(), promoted.lineage()));
+    // SAFETY undone-successors-close-first: both clusters would take writes
+    inFavourOf(demoted, promoted, promoted.nextWriter(false));
+    long now = demoted.link().seams().now().toEpochMilli();
+    long floor =
+        VersionFloor.above(
+            promoted.again().standing().highestVersion(),
+            Facts.highestEpoch(promoted.link().map()),
+            now);
+    demoted.link().await(writer.release(floor));
+  }
+
   private static ReservedWriter take(Site demoted) {
     ReservedWriter writer = demoted.nextWriter(false);
     Site taken = demoted.take(writer, Purpose.DEMOTED);
@@ -77,11 +96,11 @@ public final class Demotion {
     return writer;
   }
 
-  private static void requireStandby(Site successor, Site demoted) {
+  static void requireStandby(Site successor, Site demoted) {
     // SAFETY promoted-successors-stay-alone: both clusters would take writes
     if (!successor.isStandbyOf(demoted)) {
       throw new StandbyRefusal(
-          "the successor %s has been promoted; flotilla mirror makes this cluster its standby",
+          "the successor %s has been promoted; ctl switch-over hands back with its writes, and ctl promote --undo without them",
           successor.name());
     }
   }

@@ -19,7 +19,6 @@ import io.flotilla.v1.ReservedRow;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -34,8 +33,10 @@ final class Following {
   private Optional<Facts.Question> newerFacts = Optional.empty();
   private long changes;
 
-  /** When the primary gets the next note of its standby; empty in a command, which sends none. */
-  private OptionalLong noteNanos = OptionalLong.empty();
+  private boolean isMirror;
+
+  /** When the primary gets the next note of its standby. */
+  private long noteNanos;
 
   Following(MirrorSetting setting, Standby standby, Facts facts) {
     this.setting = setting;
@@ -46,7 +47,8 @@ final class Following {
 
   /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
   void run() {
-    noteNanos = OptionalLong.of(setting.seams().nanoTime());
+    isMirror = true;
+    noteNanos = setting.seams().nanoTime();
     if (standby.state().getPhase() != StandbyState.Phase.FOLLOWING) {
       primary.withView(this::copy);
     }
@@ -58,6 +60,11 @@ final class Following {
   /** Applies all changes that the primary has acknowledged before this call, as one interval. */
   void catchUp() {
     commit(primary.changesSince(standby.state().getToken(), batch -> stage(rows(batch))));
+  }
+
+  /** The same across a gap. It refuses if the primary has lost writes that the standby has. */
+  void catchUpOrCompare() {
+    Link.gapOf(this::catchUp).ifPresent(this::closeGap);
   }
 
   /**
@@ -93,6 +100,9 @@ final class Following {
               gap.code() != Code.TOO_OLD
                   || gap.isOfOtherHistory()
                   || Forks.hasForked(primary, reached, view.cut());
+          if (isForked && !isMirror) {
+            throw new StandbyRefusal("the primary has gone back");
+          }
           repair(
               view,
               new LostList(setting, adviceAtFork()),
@@ -129,7 +139,7 @@ final class Following {
             .clearToken()
             .clearCutMs()
             .build());
-    standby.raise(Promotion.floor(standby.state(), setting.seams()));
+    standby.raise(Opening.floor(standby.state(), setting.seams()));
     Differences differences = new Differences(setting, view);
     // The next batch is read while one is written.
     CompletableFuture<?> written = CompletableFuture.completedFuture(true);
@@ -186,8 +196,8 @@ final class Following {
   private void commit(Cut cut) {
     boolean isFirst = standby.state().getCutMs() == 0;
     standby.commit(at(cut));
-    if (isFirst && noteNanos.isPresent()) {
-      noteNanos = OptionalLong.of(setting.seams().nanoTime());
+    if (isFirst) {
+      noteNanos = setting.seams().nanoTime();
     }
     note();
     setting.listener().reached(cut, changes);
@@ -197,8 +207,8 @@ final class Following {
   /** Nothing waits for a note, and a lost one shows as the lag of the standby. */
   private void note() {
     long now = setting.seams().nanoTime();
-    if (now - noteNanos.orElse(now + 1) >= 0) {
-      noteNanos = OptionalLong.of(now + NOTE_NANOS);
+    if (isMirror && now - noteNanos >= 0) {
+      noteNanos = now + NOTE_NANOS;
       var unused = SiteNotes.noteStandby(setting, standby);
     }
   }

@@ -1,5 +1,6 @@
 package io.flotilla.copies.mirror;
 
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -15,6 +16,7 @@ import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.Gaps;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +80,30 @@ record Link(FlotillaClient client, CopySeams seams, String side) {
       }
       return ((FeedEvent.Resolved) event).cut();
     }
+  }
+
+  /** How many writes of applications it has taken since a token, in words. */
+  String writesSince(String token) {
+    long[] writes = {0};
+    boolean isKnown =
+        gapOf(
+                () ->
+                    changesSince(
+                        token, batch -> writes[0] += batch.stream().filter(Link::isWrite).count()))
+            .isEmpty();
+    if (isKnown) {
+      return writes[0] + (writes[0] == 1 ? " write" : " writes");
+    }
+    // Without a history only the counters are left, which count expiries too.
+    Cut now = await(client.cut());
+    long before =
+        Arrays.stream(WatchToken.parse(token).positions(now.cluster(), 0, now.shardCount())).sum();
+    return "at most " + (Arrays.stream(now.positions()).sum() - before) + " writes";
+  }
+
+  /** Whether an application has asked for the change, and it is no step of a lock. */
+  static boolean isWrite(FeedChange change) {
+    return !change.isExpired() && !change.isRewrite() && !LockKeys.is(change.key());
   }
 
   /** Runs {@code reading}, and returns the gap at which it has ended, if any. */

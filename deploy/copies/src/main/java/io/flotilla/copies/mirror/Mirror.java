@@ -65,7 +65,7 @@ public final class Mirror {
     }
     switch (target.role()) {
       case STANDBY -> follow(target);
-      case PROMOTING -> Promotion.finish(target, false);
+      case PROMOTING -> Opening.finish(target, false);
       case PRIMARY, DEMOTED -> findDirection(target);
       case RESTORING ->
           throw new StandbyRefusal(

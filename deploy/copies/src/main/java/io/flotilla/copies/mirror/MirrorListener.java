@@ -13,6 +13,11 @@ public interface MirrorListener {
   /** A cluster has got another role, or the mirror another direction. */
   default void tell(String news) {}
 
+  /** The next step may lose writes, and the statement says which. */
+  default void losing(String statement) {
+    warn(statement);
+  }
+
   /** Something needs the operator's attention. The work goes on. */
   default void warn(String problem) {}
 }

@@ -1,24 +1,20 @@
 package io.flotilla.copies.mirror;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.client.reserve.VersionFloor;
-import io.flotilla.client.watch.Watch;
-import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.internal.v1.StandbyState.Predecessor;
-import io.flotilla.v1.Lineage;
-import io.flotilla.v1.UserList;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * Opens a cluster to all writers: a standby at the last cut that a mirror has recorded, or a
- * demoted cluster as it is. A standby needs neither its primary nor the mirror for that. It can be
- * repeated after any step.
+ * Opens a cluster to all writers: a standby, or a demoted cluster as it is. A standby first gets
+ * what its primary can still give, but needs neither that nor the mirror. It can be repeated after
+ * any step.
  *
  * @param force also promotes a standby whose keys are no moment of the primary, and a demoted
  *     cluster whose successor does not answer
@@ -40,52 +36,162 @@ public record Promotion(
 
   /** The answer is empty for a demoted cluster, and for a standby that was at no moment. */
   public Optional<Reached> run() {
-    Site site = new Link(client, seams, "").look();
+    Site site = look();
     if (site.role() == Role.DEMOTED) {
-      reopen(site);
+      reopening(site, false).run();
       return Optional.empty();
     }
-    if (site.role() == Role.PRIMARY
-        && site.promotion().isEmpty()
-        && site.lineage().getPredecessorsCount() > 0) {
-      // It has given up its successor by force.
+    if (hasReplacedSuccessor(site)) {
       new Fencing(site, others, listener).run();
       return Optional.empty();
     }
-    promote(site);
+    promote(
+        site,
+        () -> detach ? new Outlook(Optional.empty(), Optional.empty()) : Outlook.of(site, others));
     return conclude(site.again());
   }
 
-  /** Only undoes a demotion. An operator may come late, when the cluster has become a standby. */
-  public void runIfDemoted() {
-    Site site = new Link(client, seams, "").look();
+  /** What {@link #run} would lose. Changes nothing. */
+  public String preview() {
+    Site site = look();
     if (site.role() == Role.DEMOTED) {
-      reopen(site);
-    } else if (site.role() != Role.PRIMARY) {
-      throw new StandbyRefusal("the cluster is %s, and not demoted", site.role().words);
+      return reopening(site, false).preview();
     }
+    if (isPromoted(site) || hasReplacedSuccessor(site)) {
+      return "the cluster has been promoted; the command would only finish that, and demote its predecessors";
+    }
+    check(site);
+    return detach
+        ? "the standby would keep its present keys, and the primary would lose no write"
+        : Outlook.of(site, others)
+            .preview(site.state().orElse(StandbyState.getDefaultInstance()), seams.now());
   }
 
-  private void promote(Site site) {
-    if (site.role() == Role.PROMOTING) {
-      finish(site, true);
-    } else if (site.promotion().isEmpty() || site.role() == Role.RESTORING) {
-      // A refusal comes before the reservation, so that it leaves the mirror running.
-      check(site);
-      Standby standby = Standby.take(site, site.nextWriter(true).pastQuota());
-      if (standby.site.role() == Role.STANDBY) {
-        promote(standby, site.standing().isWhole());
-      } else {
-        promote(standby.site);
+  /**
+   * Only opens a demoted cluster. An operator may come late, when it has become a standby.
+   *
+   * @param takesBack whether it demotes a successor that has been promoted
+   */
+  public void runIfDemoted(boolean takesBack) {
+    ifDemoted(takesBack).ifPresent(Reopening::run);
+  }
+
+  /** What {@link #runIfDemoted} would lose. Changes nothing. */
+  public String previewIfDemoted(boolean takesBack) {
+    return ifDemoted(takesBack).map(Reopening::preview).orElse("the cluster takes writes already");
+  }
+
+  private Optional<Reopening> ifDemoted(boolean takesBack) {
+    Site site = look();
+    if (site.role() != Role.DEMOTED && site.role() != Role.PRIMARY) {
+      throw new StandbyRefusal(
+          "the cluster is %s, and not demoted%s",
+          site.role().words,
+          site.role() == Role.STANDBY ? "; ctl switch-over makes it the primary" : "");
+    }
+    if (takesBack && site.role() == Role.PRIMARY) {
+      // It may not know yet that its standby has been promoted.
+      listener.warn(
+          "the cluster is not demoted, so no other is asked; if its standby has been promoted, run ctl promote there again, and then this command");
+    }
+    return site.role() == Role.DEMOTED ? Optional.of(reopening(site, takesBack)) : Optional.empty();
+  }
+
+  private Site look() {
+    return new Link(client, seams, "").look();
+  }
+
+  private Reopening reopening(Site demoted, boolean takesBack) {
+    return new Reopening(demoted, others, force, takesBack, listener);
+  }
+
+  private static boolean hasReplacedSuccessor(Site site) {
+    return site.role() == Role.PRIMARY
+        && site.promotion().isEmpty()
+        && site.lineage().getPredecessorsCount() > 0;
+  }
+
+  private static boolean isPromoted(Site site) {
+    return site.promotion().isPresent() && site.role() != Role.RESTORING;
+  }
+
+  private void promote(Site site, Supplier<Outlook> survey) {
+    if (isPromoted(site)) {
+      if (site.role() == Role.PROMOTING) {
+        Opening.finish(site, true);
       }
+      return;
+    }
+    // A refusal comes before the reservation, so that it leaves the mirror running.
+    check(site);
+    Outlook outlook = survey.get();
+    // The survey may take long, and a mirror that starts anew meanwhile is a newer writer.
+    Site seen = site.again();
+    if (isPromoted(seen)) {
+      promote(seen, survey);
+      return;
+    }
+    Standby standby = Standby.take(seen, seen.nextWriter(true).pastQuota());
+    if (standby.site.role() != Role.STANDBY) {
+      promote(standby.site, survey);
+      return;
+    }
+    check(standby.site);
+    boolean isMoment = finishInterval(standby) && seen.standing().isWhole();
+    try {
+      outlook
+          .primary()
+          .filter(any -> isMoment)
+          .ifPresent(primary -> catchUp(standby, primary, outlook.obstacle().isEmpty()));
+    } catch (FlotillaException | StandbyRefusal failure) {
+      if (failure instanceof FlotillaException known && known.code() == Code.RESERVED) {
+        throw failure;
+      }
+      // A call that has failed may still take effect, so another writer goes on.
+      promote(
+          standby.site.again(),
+          () -> Outlook.blocked("the standby cannot catch up (" + failure.getMessage() + ")"));
+      return;
+    }
+    open(
+        standby,
+        isMoment,
+        isMoment || detach
+            ? outlook
+            : Outlook.blocked("the keys of the standby are no moment of the primary"));
+  }
+
+  /** The primary is demoted only when the standby is close, so that writers wait briefly. */
+  private void catchUp(Standby standby, Site primary, boolean demotes) {
+    listener.tell("copying the last writes of the primary " + primary.name());
+    boolean withUsers = !standby.state().getUsers().isEmpty();
+    MirrorSetting setting =
+        new MirrorSetting(
+            primary.link().client(),
+            client,
+            seams,
+            Duration.ZERO,
+            withUsers,
+            Optional.empty(),
+            listener);
+    standby.recover();
+    new Following(setting, standby, Facts.of(setting)).catchUpOrCompare();
+    if (demotes) {
+      Site now = primary.again();
+      if (!now.lineage().equals(primary.lineage())) {
+        throw new StandbyRefusal("another command has changed the role of the primary");
+      }
+      // If the standby is still ours after the look, no newer switch-over is fenced at the primary.
+      standby.record(standby.state());
+      Demotion.inFavourOf(standby.site, now, now.nextWriter(true));
+      new Following(setting, standby, Facts.of(setting)).catchUpOrCompare();
     }
   }
 
-  private void promote(Standby standby, boolean isWhole) {
-    check(standby.site);
-    boolean isMoment = finishInterval(standby) && isWhole;
+  private void open(Standby standby, boolean isMoment, Outlook outlook) {
     StandbyState state = standby.state();
-    StandbyState.Builder last = state.toBuilder().clearStaged();
+    StandbyState.Builder last =
+        state.toBuilder().clearStaged().setPrimaryFenced(!detach && outlook.obstacle().isEmpty());
     if (detach) {
       last.clearEarlier()
           .setLineage(
@@ -94,8 +200,9 @@ public record Promotion(
     if (!isMoment) {
       last.clearToken().clearCutMs();
     }
-    standby.raise(floor(state, seams));
-    open(standby, last.build(), listener);
+    outlook.loss(last.build(), seams.now()).ifPresent(listener::losing);
+    standby.raise(Opening.floor(state, seams));
+    Opening.open(standby, last.build(), listener);
   }
 
   private void check(Site site) {
@@ -137,48 +244,6 @@ public record Promotion(
     }
   }
 
-  /** Records the promotion of a standby whose keys and versions are final, and releases it. */
-  static void open(Standby standby, StandbyState last, MirrorListener listener) {
-    Link link = standby.site.link();
-    StandbyState.Builder promoted =
-        last.toBuilder().setPhase(StandbyState.Phase.PROMOTED).clearUsers().clearSharedUsers();
-    UserList users = Standby.parse(UserList.parser(), last.getUsers());
-    promoted.addAllSharedUsers(
-        SharedUsers.adopt(
-            link.client(), link.seams(), last.getSharedUsersList(), users, listener::warn));
-    try (Watch watch = link.await(link.client().watch(WatchSpec.prefix(ByteString.EMPTY)))) {
-      promoted.setStart(watch.token().toString());
-    }
-    standby.record(promoted.build());
-    noteUnfenced(link, last);
-    link.await(withLineage(standby.site, standby.writer, last).release(0));
-  }
-
-  /** Ends a promotion that is recorded. Release 0.4.0 records no start, and sets its floor last. */
-  static void finish(Site site, boolean isBrief) {
-    StandbyState state = site.promotion().orElseThrow();
-    long floor = state.getStart().isEmpty() ? floor(state, site.link().seams()) : 0;
-    noteUnfenced(site.link(), state);
-    site.link().await(withLineage(site, site.nextWriter(isBrief), state).releaseRest(floor));
-  }
-
-  /** The notes come before the first write, so that no kill hides a second primary. */
-  private static void noteUnfenced(Link promoted, StandbyState state) {
-    Predecessors.of(state).stream()
-        .filter(Predecessor::getUnfenced)
-        .forEach(
-            old -> SiteNotes.notePredecessor(promoted, old.getCluster(), old.getEndpointsList()));
-  }
-
-  private static ReservedWriter withLineage(Site site, ReservedWriter writer, StandbyState state) {
-    return site.hasRoles() ? writer.with(Standby.lineageOf(state)) : writer;
-  }
-
-  static long floor(StandbyState state, CopySeams seams) {
-    return VersionFloor.above(
-        state.getHighestVersion(), state.getHighestEpoch(), seams.now().toEpochMilli());
-  }
-
   private Optional<Reached> conclude(Site promoted) {
     StandbyState state = promoted.state().orElseThrow();
     if (state.getToken().isEmpty()) {
@@ -207,37 +272,6 @@ public record Promotion(
               + "); run 'ctl sites forget "
               + detached.name()
               + "' there");
-    }
-  }
-
-  private void reopen(Site demoted) {
-    if (demoted.lineage().getSuccessor().isEmpty()) {
-      listener.warn(
-          "the demotion named no successor, so no standby is asked; if one has been promoted, run ctl promote there again");
-      Demotion.undo(demoted, Optional.empty());
-    } else {
-      successorOf(demoted)
-          .ifPresentOrElse(
-              successor -> Demotion.undo(demoted, Optional.of(successor)),
-              () -> Demotion.overrule(demoted));
-    }
-    listener.tell("the cluster takes writes again");
-  }
-
-  /** Empty if it does not answer, and force gives it up. */
-  private Optional<Site> successorOf(Site demoted) {
-    Lineage lineage = demoted.lineage();
-    try {
-      return Optional.of(
-          others.find(seams, lineage.getSuccessor(), lineage.getSuccessorEndpointsList()));
-    } catch (RuntimeException silence) {
-      // SAFETY silent-successors-need-force: it may have been promoted, and take writes
-      if (!force) {
-        throw new StandbyRefusal(
-            "the successor %s may have been promoted, and cannot be asked (%s); give --from with its address and login, or --force if it is lost",
-            lineage.getSuccessor(), String.valueOf(silence.getMessage()));
-      }
-      return Optional.empty();
     }
   }
 }

@@ -57,7 +57,13 @@ public final class SwitchOver {
       return;
     }
     if (to.role() == Role.PROMOTING && from.lineage().getSuccessor().equals(to.name())) {
-      Promotion.finish(to, true);
+      Opening.finish(to, true);
+      return;
+    }
+    if (from.succeeds(to) && to.role() == Role.DEMOTED) {
+      // No mirror has turned round since the promotion that this switch undoes.
+      WayBack.run(setting, from, to, to.nextWriter(true)).handToMirror();
+      promote(from.again(), to.again());
       return;
     }
     check(from, to);
@@ -130,7 +136,7 @@ public final class SwitchOver {
     try {
       Demotion.inFavourOf(standby.site, from, writer);
       catchUp(standby);
-      Promotion.open(
+      Opening.open(
           standby, standby.state().toBuilder().setPrimaryFenced(true).build(), setting.listener());
     } catch (FlotillaException | StandbyRefusal failure) {
       boolean isFenced =

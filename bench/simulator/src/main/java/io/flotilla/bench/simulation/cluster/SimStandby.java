@@ -150,10 +150,26 @@ public final class SimStandby {
   /** Starts {@code flotilla ctl promote --if-demoted}. */
   public Job<?> undoDemotion(SimCluster cluster, MirrorListener listener) {
     SimProcess machine = machine("promoter");
-    return run(
-        machine,
-        promotion(machine, cluster, /* force= */ false, /* detach= */ false, listener)
-            ::runIfDemoted);
+    Promotion promotion =
+        promotion(machine, cluster, /* force= */ false, /* detach= */ false, listener);
+    return run(machine, () -> promotion.runIfDemoted(false));
+  }
+
+  /** Starts {@code flotilla ctl promote --undo}. */
+  public Job<?> undoPromotion(SimCluster old, MirrorListener listener) {
+    SimProcess machine = machine("promoter");
+    Promotion promotion =
+        promotion(machine, old, /* force= */ false, /* detach= */ false, listener);
+    return run(machine, () -> promotion.runIfDemoted(true));
+  }
+
+  /** Starts {@code flotilla ctl promote --dry-run}. */
+  public Job<String> preview(SimCluster cluster) {
+    SimProcess machine = machine("promoter");
+    Promotion promotion =
+        promotion(
+            machine, cluster, /* force= */ false, /* detach= */ false, new MirrorListener() {});
+    return new Job<>(machine, machine.call(promotion::preview));
   }
 
   private Promotion promotion(

@@ -139,11 +139,11 @@ abstract class TwoSites implements MirrorListener, LostWrites {
         .toList();
   }
 
-  /** Promotes a standby while its primary is down, which then returns unfenced. */
+  /** Promotes a standby that cannot reach its primary, which stays unfenced. */
   void promoteWithout(SimCluster primary, SimCluster standby) {
-    stop(primary);
-    await(promote(standby, false).end());
-    restart(primary);
+    SimStandby.Job<?> promotion = promote(standby, false);
+    simulation.network().partition(List.of(promotion.machine()), primary.machines());
+    await(promotion.end());
   }
 
   /** Whether any of its shards takes writes. */

@@ -150,6 +150,7 @@ final class WayBackTest extends TwoSites {
     await(east.operator().put("address", "east", PutOptions.lease(lease)));
     follow().kill();
     await(east.operator().keepAlive(lease));
+    promoteWithout(east, west);
     await(promote(west, false).end());
   }
 
@@ -172,6 +173,7 @@ final class WayBackTest extends TwoSites {
     put(east, "k2", "east");
     put(east, "new", "east");
     await(east.operator().delete("k3"));
+    promoteWithout(east, west);
     await(promote(west, false).end());
     assertThat(isOpen(east)).isFalse();
     put(west, "k2", "west");

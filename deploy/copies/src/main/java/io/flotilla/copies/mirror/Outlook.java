@@ -1,0 +1,84 @@
+package io.flotilla.copies.mirror;
+
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.internal.v1.StandbyState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What the promotion of a standby can still get from its primary. Finding out changes nothing.
+ *
+ * @param primary present if it takes cuts and continues the standby's history
+ * @param obstacle why writes may be lost; empty if the primary can be demoted and copied to its end
+ */
+record Outlook(Optional<Site> primary, Optional<String> obstacle) {
+  static Outlook of(Site standby, OtherClusters others) {
+    StandbyState state = standby.state().orElse(StandbyState.getDefaultInstance());
+    if (state.getToken().isEmpty() || !standby.standing().isWhole()) {
+      return blocked("the keys of the standby are no moment of the primary");
+    }
+    try {
+      Site primary =
+          others.find(standby.link().seams(), state.getPrimary(), state.getPrimaryEndpointsList());
+      Link link = primary.link();
+      Cut now = link.await(link.client().cut());
+      // SAFETY no-copy-from-a-primary-that-went-back: the standby has the only copy of some writes
+      if (Forks.hasForked(link, WatchToken.parse(state.getToken()), now)) {
+        return blocked(
+            "the primary has been put back, recovered or opened by force, so nothing is copied from it");
+      }
+      return new Outlook(Optional.of(primary), obstacleToDemoting(primary, standby));
+    } catch (RuntimeException failure) {
+      return blocked(
+          "the primary cannot say what the standby lacks (" + failure.getMessage() + ")");
+    }
+  }
+
+  private static Optional<String> obstacleToDemoting(Site primary, Site standby) {
+    String successor = primary.lineage().getSuccessor();
+    if (!successor.isEmpty() && !successor.equals(standby.name())) {
+      return Optional.of(
+          "the primary has handed over to " + successor + ", from which nothing is copied");
+    }
+    if (primary.role() != Role.PRIMARY && primary.role() != Role.DEMOTED) {
+      return Optional.of("the primary is " + primary.role().words);
+    }
+    return primary.hasRoles() && standby.hasRoles()
+        ? Optional.empty()
+        : Optional.of("the primary cannot be demoted below feature level 5");
+  }
+
+  static Outlook blocked(String obstacle) {
+    return new Outlook(Optional.empty(), Optional.of(obstacle));
+  }
+
+  /** What a promotion in this state loses; empty for nothing. */
+  Optional<String> loss(StandbyState state, Instant now) {
+    if (state.getToken().isEmpty()) {
+      return obstacle.map(why -> why + "; any write may be lost");
+    }
+    Instant cut = Instant.ofEpochMilli(state.getCutMs());
+    long age = Math.max(0, Duration.between(cut, now).toSeconds());
+    return obstacle.map(
+        why ->
+            why
+                + "; the standby's cut of "
+                + cut
+                + " is "
+                + age
+                + " s old, and all later writes are lost");
+  }
+
+  /** The answer to a dry run. */
+  String preview(StandbyState state, Instant now) {
+    if (primary.isEmpty()) {
+      return loss(state, now).orElseThrow();
+    }
+    return "the standby lacks "
+        + primary.get().link().writesSince(state.getToken())
+        + " of the primary; a promotion would copy them first"
+        + obstacle.map(why -> ", and lose later ones, because " + why).orElse(", and lose none");
+  }
+}
