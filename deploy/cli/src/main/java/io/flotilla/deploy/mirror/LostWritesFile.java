@@ -4,12 +4,14 @@ import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,12 +37,27 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw CommandFailure.usage("%s: is not a regular file", file);
     }
-    begin();
+    open();
     close();
   }
 
   @Override
-  public void begin() {
+  public String name() {
+    return file.normalize().toString();
+  }
+
+  @Override
+  public void begin(LostLine.Header header) {
+    open();
+    try {
+      LostLine.write(part.orElseThrow().out(), header);
+      part.orElseThrow().out().write('\n');
+    } catch (IOException failure) {
+      throw unsaved(failure);
+    }
+  }
+
+  private void open() {
     close();
     digest = 0;
     try {
@@ -51,13 +68,15 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
   }
 
   @Override
-  public void add(JsonLine.Change write) {
+  public void add(LostLine.Write write) {
     try {
-      HashingOutputStream line =
-          new HashingOutputStream(Hashing.murmur3_128(), part.orElseThrow().out());
-      JsonLine.write(line, write);
-      line.write('\n');
-      digest += line.hash().asLong();
+      LostLine.write(part.orElseThrow().out(), write);
+      part.orElseThrow().out().write('\n');
+      // The other fields of a line may differ when the same writes are found again.
+      HashingOutputStream change =
+          new HashingOutputStream(Hashing.murmur3_128(), OutputStream.nullOutputStream());
+      JsonLine.write(change, write.change());
+      digest += change.hash().asLong();
     } catch (IOException failure) {
       throw unsaved(failure);
     }

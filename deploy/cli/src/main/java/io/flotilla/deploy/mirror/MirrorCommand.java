@@ -46,7 +46,7 @@ public final class MirrorCommand extends ClientCommand {
       paramLabel = "FILE",
       description =
           "Save the writes that the primary lacks in FILE, and undo them in its standby."
-              + " Without this, the mirror stops at such writes.")
+              + " Without this, the mirror stops at such writes. Each FILE allows this once.")
   private Optional<Path> lostWrites = Optional.empty();
 
   public MirrorCommand(Shell shell) {

@@ -126,7 +126,12 @@ final class MirrorCommandTest {
       awaitKey(old, "b", thread.submit(() -> run(successor, back + earlier)));
 
       assertThat(earlier).hasContent("an earlier list");
-      assertThat(temp.resolve("lost.2")).hasContent("{\"key\":\"a\",\"value\":\"lost\"}");
+      assertThat(temp.resolve("lost.2"))
+          .content()
+          .hasLineCount(2)
+          .startsWith("{\"lost_writes\":")
+          .contains(
+              "{\"key\":\"a\",\"value\":\"lost\",\"time\":", "\"expect\":{\"value\":\"copied\"}");
     } finally {
       thread.shutdownNow();
     }

@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.deploy.command.Shell;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LostWritesFileTest {
+  private static final LostLine.Header HEADER = new LostLine.Header("east", "west", Instant.EPOCH);
+
   @TempDir Path temp;
 
   @Test
@@ -26,18 +30,22 @@ final class LostWritesFileTest {
       save(file, "a", "b");
       save(file, "b", "a");
       save(file, "a", "c");
-      file.begin();
+      file.begin(HEADER);
     }
 
     assertThat(temp.toFile().list()).containsExactlyInAnyOrder("lost", "lost.2");
     assertThat(temp.resolve("lost.2"))
-        .hasContent("{\"key\":\"a\",\"value\":null}\n{\"key\":\"c\",\"value\":null}");
+        .content()
+        .startsWith("{\"lost_writes\":")
+        .endsWith("\n{\"key\":\"a\",\"value\":null}\n{\"key\":\"c\",\"value\":null}\n");
   }
 
   private static void save(LostWritesFile file, String... deleted) {
-    file.begin();
+    file.begin(HEADER);
     for (String key : deleted) {
-      file.add(new JsonLine.Change(ByteString.copyFromUtf8(key), Optional.empty(), 0));
+      JsonLine.Change change =
+          new JsonLine.Change(ByteString.copyFromUtf8(key), Optional.empty(), 0);
+      file.add(new LostLine.Write(change, Optional.empty(), Optional.empty(), false));
     }
     file.finish(deleted.length);
   }

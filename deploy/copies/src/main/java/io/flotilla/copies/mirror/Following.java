@@ -11,11 +11,13 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -80,11 +82,11 @@ final class Following {
     Differences differences = new Differences(setting, view);
     while (differences.hasMore()) {
       List<Differences.Difference> found = differences.next();
-      found.stream().filter(isLost).forEach(lost::add);
+      lost.addUndone(found.stream().filter(isLost));
       stage(found.stream().map(Differences.Difference::repair).toList());
       note();
     }
-    lost.finish();
+    lost.finish(standby);
     commit(view.cut());
   }
 
@@ -103,10 +105,7 @@ final class Following {
           if (isForked && !isMirror) {
             throw new StandbyRefusal("the primary has gone back");
           }
-          repair(
-              view,
-              new LostList(setting, adviceAtFork()),
-              found -> isForked && mayBeUndone(found, reached));
+          repair(view, listAtFork(), found -> isForked && mayBeUndone(found, reached));
         });
   }
 
@@ -119,6 +118,19 @@ final class Following {
     // The standby may have had this key and deleted it, unless the key is newer than its last cut.
     // Its copy of a leased key ends by itself, because it learns of no renewal.
     return row.getLease() == 0 && reached.includes(row.getKey(), Rewrites.writtenVersion(row));
+  }
+
+  /** Only a permission that was given after the last cut counts, because nobody expects a fork. */
+  private LostList listAtFork() {
+    StandbyState state = standby.state();
+    Instant cut = Instant.ofEpochMilli(state.getCutMs());
+    LostLine.Header header = new LostLine.Header(standby.site.name(), state.getPrimary(), cut);
+    return new LostList(
+        setting,
+        header,
+        writes -> Conflicts.unknown(writes, cut),
+        state.getFollowedWith(),
+        adviceAtFork());
   }
 
   /** A promotion is no way out if the pair has got another primary meanwhile. */
@@ -246,6 +258,8 @@ final class Following {
         .setLineage(Predecessors.lineage(cut.cluster(), facts, standby.site.name()).toByteString())
         .clearEarlier()
         .addAllEarlier(Predecessors.inherited(facts, standby.site.name()))
+        .setFollowedWith(
+            setting.lostWrites().map(LostWrites::name).orElse(before.getFollowedWith()))
         .clearPrimaryEndpoints()
         .addAllPrimaryEndpoints(Lineages.endpoints(facts.map()))
         .build();

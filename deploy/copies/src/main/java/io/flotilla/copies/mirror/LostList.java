@@ -2,24 +2,78 @@ package io.flotilla.copies.mirror;
 
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.v1.KeyValue;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** One list of lost writes. Without a place to save them, it stops the mirror instead. */
+/** One list of lost writes. Without the permission to undo them, it stops the mirror instead. */
 final class LostList {
   private final MirrorSetting setting;
+  private final LostLine.Header header;
+  private final Function<List<JsonLine.Change>, List<LostLine.Write>> review;
+  private final String spent;
   private final String advice;
   private long writes;
 
-  /** The refusal begins with {@code advice}. */
-  LostList(MirrorSetting setting, String advice) {
+  /**
+   * Saves nothing yet.
+   *
+   * @param review adds what is known about each write
+   * @param spent the name of a permission that does not count
+   * @param advice begins the refusal
+   */
+  LostList(
+      MirrorSetting setting,
+      LostLine.Header header,
+      Function<List<JsonLine.Change>, List<LostLine.Write>> review,
+      String spent,
+      String advice) {
     this.setting = setting;
+    this.header = header;
+    this.review = review;
+    this.spent = spent;
     this.advice = advice;
   }
 
-  void add(JsonLine.Change write) {
-    if (LockKeys.is(write.key())) {
+  void add(Stream<JsonLine.Change> changes) {
+    List<JsonLine.Change> lost = changes.filter(write -> !LockKeys.is(write.key())).toList();
+    if (lost.isEmpty()) {
       return;
     }
+    LostWrites place = permission();
+    if (writes == 0) {
+      place.begin(header);
+    }
+    review.apply(lost).forEach(place::add);
+    writes += lost.size();
+  }
+
+  /** Adds what the copy has for each key, unless the key has merely expired there. */
+  void addUndone(Stream<Differences.Difference> differences) {
+    long now = setting.seams().now().toEpochMilli();
+    add(
+        differences
+            .filter(
+                found -> {
+                  long deadline = found.original().map(KeyValue::getExpiresAtMs).orElse(0L);
+                  return found.copy().isPresent() || deadline == 0 || deadline > now;
+                })
+            .map(Differences.Difference::undone));
+  }
+
+  /**
+   * Saves the list. The interval that undoes its writes also records that the permission is spent.
+   */
+  void finish(Standby standby) {
+    if (writes > 0) {
+      permission().finish(writes);
+      standby.assume(standby.state().toBuilder().setUndoneWith(permission().name()).build());
+    }
+  }
+
+  private LostWrites permission() {
     LostWrites place =
         setting
             .lostWrites()
@@ -28,25 +82,12 @@ final class LostList {
                     new StandbyRefusal(
                         "%s run flotilla mirror with --lost-writes FILE, which saves and undoes them",
                         advice));
-    if (writes++ == 0) {
-      place.begin();
+    // SAFETY one-way-back-for-each-permission: a forgotten option would empty the only good copy
+    if (place.name().equals(spent)) {
+      throw new StandbyRefusal(
+          "%s run flotilla mirror with --lost-writes and a new FILE, which saves and undoes them; %s was given before this happened",
+          advice, spent);
     }
-    place.add(write);
-  }
-
-  /** Adds what the copy has for a key, unless the key has merely expired there. */
-  void add(Differences.Difference found) {
-    long deadline = found.original().map(KeyValue::getExpiresAtMs).orElse(0L);
-    if (found.copy().isPresent()
-        || deadline == 0
-        || deadline > setting.seams().now().toEpochMilli()) {
-      add(found.undone());
-    }
-  }
-
-  void finish() {
-    if (writes > 0) {
-      setting.lostWrites().orElseThrow().finish(writes);
-    }
+    return place;
   }
 }

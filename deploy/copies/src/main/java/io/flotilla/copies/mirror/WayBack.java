@@ -6,12 +6,11 @@ import io.flotilla.client.ReadLevel;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.client.watch.WatchToken;
-import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ReservedRow;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -35,6 +34,7 @@ final class WayBack {
   private final Site successor;
   private final Site old;
   private final Standby standby;
+  private final Optional<Parting> parting;
   private final Following following;
   private final SortedSet<ByteString> changed =
       new TreeSet<>(ByteString.unsignedLexicographicalComparator());
@@ -46,6 +46,7 @@ final class WayBack {
     this.successor = successor;
     this.old = standby.site;
     this.standby = standby;
+    this.parting = Parting.of(old, successor);
     this.following = new Following(setting, standby, Facts.of(setting));
   }
 
@@ -73,40 +74,33 @@ final class WayBack {
         StandbyState.newBuilder()
             .setPrimary(successor.name())
             .setLeftEpochs(Forks.leftEpochs(old))
-            .setToken(fork().map(StandbyState::getStart).orElse(""))
+            .setToken(parting.flatMap(Parting::ofSuccessor).orElse(""))
+            .setFollowedWith(known.getFollowedWith())
+            .setUndoneWith(known.getUndoneWith())
             .addAllSharedUsers(known.getSharedUsersList())
             .build());
     standby.recover();
-    fork().ifPresentOrElse(this::rewind, () -> compare(any -> true));
+    parting.ifPresentOrElse(this::rewind, () -> compare(any -> true));
   }
 
-  /** The promotion at which the two parted; empty if they have no known moment in common. */
-  private Optional<StandbyState> fork() {
-    return successor
-        .promotion()
-        .filter(state -> state.getPrimary().equals(old.name()))
-        .filter(state -> !state.getToken().isEmpty() && !state.getStart().isEmpty())
-        .filter(state -> Standby.lineageOf(state).equals(successor.lineage()));
-  }
-
-  private void rewind(StandbyState fork) {
+  private void rewind(Parting fork) {
     LostList lost = newList();
-    if (Link.gapOf(() -> old.link().changesSince(fork.getToken(), batch -> list(batch, lost)))
+    if (Link.gapOf(() -> old.link().changesSince(fork.ofOld(), batch -> list(batch, lost)))
         .isPresent()) {
-      compare(lostSince(fork));
+      compare(fork.lostWrites());
       return;
     }
-    lost.finish();
-    if (changedBytes > CHANGED_BYTES_MAX || Link.gapOf(this::copyChanged).isPresent()) {
+    lost.finish(standby);
+    if (fork.ofSuccessor().isEmpty()
+        || changedBytes > CHANGED_BYTES_MAX
+        || Link.gapOf(this::copyChanged).isPresent()) {
       compare(listed -> false);
     }
   }
 
   private void list(List<FeedChange> batch, LostList lost) {
+    lost.add(batch.stream().filter(Link::isWrite).map(JsonLine.Change::of));
     for (FeedChange change : batch) {
-      if (!change.isExpired() && !change.isRewrite()) {
-        lost.add(JsonLine.Change.of(change));
-      }
       // The copy lets go of the message that holds the values.
       if (changedBytes <= CHANGED_BYTES_MAX
           && changed.add(ByteString.copyFrom(change.key().toByteArray()))) {
@@ -141,23 +135,20 @@ final class WayBack {
     successor.link().withView(view -> following.repair(view, newList(), isLost));
   }
 
-  /** A difference is the old primary's doing if its row is new, or if the successor's is not. */
-  private static Predicate<Differences.Difference> lostSince(StandbyState fork) {
-    WatchToken ofOld = WatchToken.parse(fork.getToken());
-    WatchToken ofSuccessor = WatchToken.parse(fork.getStart());
-    return found ->
-        found.copy().filter(row -> !isWrittenBy(ofOld, row)).isPresent()
-            || (found.original().filter(row -> isWrittenBy(ofSuccessor, row)).isPresent()
-                && !found.isOfServer());
-  }
-
-  private static boolean isWrittenBy(WatchToken cut, KeyValue row) {
-    return cut.includes(row.getKey(), Rewrites.writtenVersion(row));
-  }
-
   private LostList newList() {
+    // It is demoted, so it has taken all its writes before now.
+    Instant time = setting.seams().now();
+    Optional<Conflicts> conflicts =
+        parting.flatMap(Parting::ofSuccessor).map(start -> new Conflicts(successor.link(), start));
     return new LostList(
         setting,
+        new LostLine.Header(
+            old.name(), successor.name(), parting.map(Parting::time).orElse(Instant.EPOCH)),
+        writes ->
+            conflicts
+                .map(known -> known.review(writes, time))
+                .orElseGet(() -> Conflicts.unknown(writes, time)),
+        standby.state().getUndoneWith(),
         "the old primary " + old.name() + " is demoted, and has writes that its successor lacks;");
   }
 }

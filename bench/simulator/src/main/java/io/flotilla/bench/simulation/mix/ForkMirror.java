@@ -6,14 +6,14 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.WatchToken;
-import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.MirrorListener;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** The standby of a cluster whose disks go back. It may have the only copy of undone writes. */
 final class ForkMirror implements MirrorListener, LostWrites {
@@ -24,6 +24,7 @@ final class ForkMirror implements MirrorListener, LostWrites {
 
   private Optional<SimStandby.Job<Void>> mirror = Optional.empty();
   private Optional<WatchToken> reached = Optional.empty();
+  private int starts;
 
   ForkMirror(ForkedCluster site) {
     this.site = site;
@@ -37,12 +38,21 @@ final class ForkMirror implements MirrorListener, LostWrites {
   void catchUp() {
     Optional<WatchToken> now = Optional.of(site.cut().token());
     reached = Optional.empty();
-    if (mirror.isEmpty()) {
+    boolean hasRun = mirror.isPresent();
+    if (!hasRun) {
       start();
     }
-    CompletableFuture<Void> end = mirror.orElseThrow().end();
-    site.until("the standby has all changes", () -> end.isDone() || reached.equals(now));
-    Check.that(!end.isDone(), "histories: the mirror ends: %s", end);
+    BooleanSupplier isOver = () -> !mirror.orElseThrow().isRunning() || reached.equals(now);
+    site.until("the standby has all changes", isOver);
+    if (hasRun && !mirror.orElseThrow().isRunning()) {
+      // A mirror that has followed needs a new permission to undo writes.
+      start();
+      site.until("the standby has all changes", isOver);
+    }
+    Check.that(
+        mirror.orElseThrow().isRunning(),
+        "histories: the mirror ends: %s",
+        mirror.orElseThrow().end());
     site.requireRows("the standby", standby, site.rows());
   }
 
@@ -65,6 +75,7 @@ final class ForkMirror implements MirrorListener, LostWrites {
   }
 
   private void start() {
+    starts++;
     mirror =
         Optional.of(
             commands.mirror(
@@ -77,11 +88,17 @@ final class ForkMirror implements MirrorListener, LostWrites {
   }
 
   @Override
-  public void begin() {}
+  public String name() {
+    return "lost" + starts;
+  }
 
   @Override
-  public void add(JsonLine.Change write) {
-    lost.put(write.key().toStringUtf8(), write.value().map(ByteString::toStringUtf8));
+  public void begin(LostLine.Header header) {}
+
+  @Override
+  public void add(LostLine.Write write) {
+    lost.put(
+        write.change().key().toStringUtf8(), write.change().value().map(ByteString::toStringUtf8));
   }
 
   @Override

@@ -131,7 +131,7 @@ record Disasters(
 
   /** A fault meets the first mirror. The judge compares the sites at the cut of the next. */
   private JudgedLosses goBack(Site survivor) {
-    JudgedLosses losses = new JudgedLosses();
+    JudgedLosses losses = new JudgedLosses("lost at " + judge.nowMillis());
     operator.killAll();
     applications.load().hurry();
     Job<?> first = operator.mirror(survivor, Optional.of(losses.file()));

@@ -6,6 +6,7 @@ import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Texts;
 import io.flotilla.bench.simulation.sites.Site.Change;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.shardkv.store.row.Lifetime;
 import java.util.ArrayList;
@@ -22,18 +23,29 @@ import java.util.function.Predicate;
 final class JudgedLosses {
   private final Set<JsonLine.Change> saved = new LinkedHashSet<>();
 
+  private final String name;
+
+  JudgedLosses(String name) {
+    this.name = name;
+  }
+
   /** The file of one mirror. Only a finished list outlasts a kill. */
   LostWrites file() {
     List<JsonLine.Change> open = new ArrayList<>();
     return new LostWrites() {
       @Override
-      public void begin() {
+      public String name() {
+        return name;
+      }
+
+      @Override
+      public void begin(LostLine.Header header) {
         open.clear();
       }
 
       @Override
-      public void add(JsonLine.Change write) {
-        open.add(write);
+      public void add(LostLine.Write write) {
+        open.add(write.change());
       }
 
       @Override

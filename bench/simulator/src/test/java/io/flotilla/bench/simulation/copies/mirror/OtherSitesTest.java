@@ -112,6 +112,9 @@ final class OtherSitesTest extends TwoSites {
 
     assertThat(isOpen(east)).isFalse();
     assertThat(notes(north)).containsExactly("STANDBY " + west.id());
+    mirrorAndUndo(north, east);
+    until(() -> !lost.isEmpty());
+    assertThat(lost).containsExactly("a=lost");
   }
 
   @Test

@@ -124,6 +124,7 @@ final class PromotionTest extends TwoSites {
     mirrorAndUndo(east, west);
     awaitCuts();
     assertThat(rows(west)).containsExactly("a=east", "c=east");
+    assertThat(lost).containsExactly("b=west");
   }
 
   /** The table "When a command is killed" of docs/run/standby.md. */

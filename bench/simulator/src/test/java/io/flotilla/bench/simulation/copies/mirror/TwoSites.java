@@ -11,6 +11,7 @@ import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.LostWrites;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.StandbyRefusal;
@@ -37,6 +38,8 @@ abstract class TwoSites implements MirrorListener, LostWrites {
   final List<String> warnings = new ArrayList<>();
   final List<String> lost = new ArrayList<>();
 
+  final List<LostLine.Write> lines = new ArrayList<>();
+  String file = "lost";
   int cuts;
   int comparisons;
   long copied;
@@ -80,12 +83,20 @@ abstract class TwoSites implements MirrorListener, LostWrites {
   }
 
   @Override
-  public void begin() {
+  public String name() {
+    return file;
+  }
+
+  @Override
+  public void begin(LostLine.Header header) {
+    lines.clear();
     unsaved.clear();
   }
 
   @Override
-  public void add(JsonLine.Change write) {
+  public void add(LostLine.Write line) {
+    lines.add(line);
+    JsonLine.Change write = line.change();
     unsaved.add(
         write.key().toStringUtf8()
             + write.value().map(value -> "=" + value.toStringUtf8()).orElse(" deleted"));

@@ -9,10 +9,12 @@ import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.reserve.Reservations;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,8 @@ final class WayBackTest extends TwoSites {
 
     assertThat(comparisons).isZero();
     assertThat(copied).isEqualTo(7);
+    assertThat(lines.stream().map(WayBackTest::review))
+        .containsExactlyInAnyOrder("k1 was old", "k2 conflicts", "new was absent", "k3 was old");
   }
 
   @Test
@@ -142,6 +146,49 @@ final class WayBackTest extends TwoSites {
     mirrorAndUndo(east, west);
     awaitCuts();
     assertThat(lost).containsExactly("token deleted");
+  }
+
+  @Test
+  void aMirrorThatHasFollowedWithAPermissionKeepsTheOnlyGoodCopy() {
+    stop(east);
+    DiskImage copy = east.nodes().get(0).process().disk().image();
+    restart(east);
+    SimStandby.Job<Void> mirror = mirrorAndUndo(east, west);
+    put(east, "a", "undone");
+    awaitCuts();
+    stop(east);
+    east.nodes().get(0).restore(copy);
+    restart(east);
+
+    assertRefused(mirror, "a new FILE");
+    assertRefused(mirrorAndUndo(east, west), "a new FILE");
+    assertThat(rows(west)).containsExactly("a=undone");
+
+    file = "another";
+    mirrorAndUndo(east, west);
+    awaitCuts();
+    assertThat(lost).containsExactly("a=undone");
+  }
+
+  @Test
+  void aPermissionAllowsOneWayBack() {
+    diverge();
+    goBack();
+    commands.killAll();
+    put(east, "k1", "lost again");
+    promoteWithout(east, west);
+
+    assertRefused(mirrorAndUndo(west, east), "a new FILE");
+
+    assertThat(rows(east)).contains("k1=lost again");
+  }
+
+  private static String review(LostLine.Write line) {
+    Optional<String> before =
+        line.expect().map(state -> state.value().map(ByteString::toStringUtf8).orElse("absent"));
+    return line.change().key().toStringUtf8()
+        + before.map(" was "::concat).orElse("")
+        + (line.isConflict() ? " conflicts" : "");
   }
 
   private void promoteBesideALease() {

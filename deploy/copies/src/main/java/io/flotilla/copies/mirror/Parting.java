@@ -1,0 +1,80 @@
+package io.flotilla.copies.mirror;
+
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.Rewrites;
+import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.KeyValue;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The last moment at which an old primary and its successor had the same keys. Pure.
+ *
+ * @param ofOld the old primary's token of that moment
+ * @param ofSuccessor the successor's; empty if it has got the keys through a third cluster
+ */
+record Parting(String ofOld, Optional<String> ofSuccessor, Instant time) {
+  /** Empty if the two have no known moment in common. */
+  static Optional<Parting> of(Site old, Site successor) {
+    return promotionOf(successor, old)
+        .filter(state -> Standby.lineageOf(state).equals(successor.lineage()))
+        .map(state -> at(state.getToken(), state.getStart(), state.getCutMs()))
+        .or(() -> undonePromotion(old, successor))
+        .or(() -> inherited(old, successor));
+  }
+
+  /** The old primary was the standby of its present successor, which has taken its role back. */
+  private static Optional<Parting> undonePromotion(Site old, Site successor) {
+    long ofSuccessor =
+        successor.promotion().map(state -> Standby.lineageOf(state).getPromotions()).orElse(0L);
+    return promotionOf(old, successor)
+        .filter(state -> Standby.lineageOf(state).getPromotions() == old.lineage().getPromotions())
+        .filter(state -> ofSuccessor < old.lineage().getPromotions())
+        .map(state -> at(state.getStart(), state.getToken(), state.getCutMs()));
+  }
+
+  private static Optional<Parting> inherited(Site old, Site successor) {
+    return successor.promotion().stream()
+        .flatMap(state -> state.getEarlierList().stream())
+        .filter(each -> each.getCluster().equals(old.name()) && !each.getToken().isEmpty())
+        .filter(each -> each.getPromotions() == old.lineage().getPromotions())
+        .findFirst()
+        .map(each -> at(each.getToken(), "", each.getCutMs()));
+  }
+
+  private static Optional<StandbyState> promotionOf(Site promoted, Site primary) {
+    return promoted
+        .promotion()
+        .filter(state -> state.getPrimary().equals(primary.name()))
+        .filter(state -> !state.getToken().isEmpty() && !state.getStart().isEmpty());
+  }
+
+  private static Parting at(String ofOld, String ofSuccessor, long millis) {
+    return new Parting(
+        ofOld,
+        Optional.of(ofSuccessor).filter(token -> !token.isEmpty()),
+        Instant.ofEpochMilli(millis));
+  }
+
+  /** A difference is the old primary's doing if its row is new, or if the successor's is not. */
+  Predicate<Differences.Difference> lostWrites() {
+    WatchToken old = WatchToken.parse(ofOld);
+    Optional<WatchToken> successor = ofSuccessor.map(WatchToken::parse);
+    return found ->
+        found.copy().filter(row -> !isWrittenBy(old, row)).isPresent()
+            || (!found.isOfServer()
+                && found
+                    .original()
+                    .filter(
+                        row ->
+                            successor
+                                .map(cut -> isWrittenBy(cut, row))
+                                .orElse(found.copy().isEmpty()))
+                    .isPresent());
+  }
+
+  private static boolean isWrittenBy(WatchToken cut, KeyValue row) {
+    return cut.includes(row.getKey(), Rewrites.writtenVersion(row));
+  }
+}
