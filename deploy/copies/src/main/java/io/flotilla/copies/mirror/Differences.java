@@ -53,17 +53,34 @@ final class Differences {
   /** What a difference takes on the heap, beside its keys and values. */
   private static final int ROW_BYTES = 200;
 
+  /** A restart of the mirror loses at most two batches, so each is brief on a thin link too. */
+  private static final long BATCH_NANOS = 1_000_000_000;
+
+  private final CopySeams seams;
   private final Side originals;
   private final Side copies;
   private final CopySeams.Display progress;
   private final List<Difference> found = new ArrayList<>();
   private long foundBytes;
   private long keys;
+  private ByteString lastKey;
 
-  Differences(MirrorSetting setting, View primary) {
+  /** Begins above the key {@code after}, which is empty for all keys. */
+  Differences(MirrorSetting setting, View primary, ByteString after) {
+    this.seams = setting.seams();
+    this.lastKey = after;
     this.progress = setting.seams().progress("keys");
     this.originals = new Side(setting.source(), primary::scan);
     this.copies = new Side(setting.target(), setting.standby()::scan);
+    if (!after.isEmpty()) {
+      originals.next.setAfter(after);
+      copies.next.setAfter(after);
+    }
+  }
+
+  /** The batches so far have all differences up to this key. */
+  ByteString lastKey() {
+    return lastKey;
   }
 
   boolean hasMore() {
@@ -74,7 +91,8 @@ final class Differences {
   List<Difference> next() {
     found.clear();
     foundBytes = 0;
-    while (hasMore() && foundBytes < BATCH_BYTES) {
+    long began = seams.nanoTime();
+    while (hasMore() && foundBytes < BATCH_BYTES && seams.nanoTime() - began < BATCH_NANOS) {
       List<Side> empty = Stream.of(originals, copies).filter(Side::needsPage).toList();
       empty.forEach(Side::ask);
       empty.forEach(Side::receive);
@@ -103,6 +121,7 @@ final class Differences {
         foundBytes += ROW_BYTES + bytesOf(pair.original()) + bytesOf(pair.copy());
       }
       keys++;
+      lastKey = key;
     }
   }
 

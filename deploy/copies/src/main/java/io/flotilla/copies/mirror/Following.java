@@ -1,5 +1,6 @@
 package io.flotilla.copies.mirror;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.View;
@@ -18,10 +19,12 @@ import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Brings a standby from one cut of its primary to the next, as one writer. */
@@ -51,7 +54,10 @@ final class Following {
   void run() {
     isMirror = true;
     noteNanos = setting.seams().nanoTime();
-    if (standby.state().getPhase() != StandbyState.Phase.FOLLOWING) {
+    if (standby.state().hasProgress()) {
+      resume(standby.state().getProgress());
+    }
+    if (isCopying()) {
       primary.withView(this::copy);
     }
     while (true) {
@@ -76,10 +82,9 @@ final class Following {
    * @param isLost which of the differences go into {@code lost}
    */
   void repair(View view, LostList lost, Predicate<Differences.Difference> isLost) {
-    setting.listener().copying(true);
-    changes = 0;
-    standby.recover();
-    Differences differences = new Differences(setting, view);
+    beginToCompare();
+    // No progress is kept, because a list of lost writes must be whole.
+    Differences differences = new Differences(setting, view, ByteString.EMPTY);
     while (differences.hasMore()) {
       List<Differences.Difference> found = differences.next();
       lost.addUndone(found.stream().filter(isLost));
@@ -88,6 +93,62 @@ final class Following {
     }
     lost.finish(standby);
     commit(view.cut());
+  }
+
+  private void beginToCompare() {
+    setting.listener().copying(true);
+    changes = 0;
+    standby.recover();
+  }
+
+  /** Stores the differences above a key, and records how far that has come. */
+  private void transfer(View view, Cut since, ByteString after) {
+    Differences differences = new Differences(setting, view, after);
+    // The next batch is read while one is written.
+    CompletableFuture<?> stored = CompletableFuture.completedFuture(true);
+    while (differences.hasMore()) {
+      ByteString lastKey = differences.lastKey();
+      List<Differences.Difference> found = differences.next();
+      setting.target().await(stored);
+      if (!lastKey.isEmpty()) {
+        standby.keepProgress(since.token().toString(), lastKey);
+      }
+      stored = store(found.stream().map(Differences.Difference::repair).toList());
+      note();
+    }
+    setting.target().await(stored);
+  }
+
+  /** Before its first cut, the standby has nothing to keep, and the keys need no staging. */
+  private CompletableFuture<?> store(List<ReservedRow> rows) {
+    if (isCopying()) {
+      changes += rows.size();
+      return standby.writer.write(rows);
+    }
+    stage(rows);
+    return CompletableFuture.completedFuture(true);
+  }
+
+  /**
+   * Goes on with a transfer. Its parts are of different moments, and the changes since the first
+   * make them one. They are also read first, so that nothing is read in vain if the primary lacks
+   * them.
+   */
+  private void resume(StandbyState.Progress progress) {
+    Consumer<List<FeedChange>> sink = batch -> setting.target().await(store(rows(batch)));
+    List<Cut> since = new ArrayList<>();
+    if (Link.gapOf(() -> since.add(primary.changesSince(progress.getToken(), sink))).isPresent()) {
+      standby.recover();
+      return;
+    }
+    setting.listener().tell("continuing with the keys that have not been read yet");
+    primary.withView(view -> transfer(view, since.get(0), progress.getLastKey()));
+    // SAFETY resumed-transfers-end-with-the-changes: the keys would be of two moments
+    commit(primary.changesSince(since.get(0).token().toString(), sink));
+  }
+
+  private boolean isCopying() {
+    return standby.state().getPhase() == StandbyState.Phase.COPYING;
   }
 
   private void closeGap(FlotillaException gap) {
@@ -102,10 +163,15 @@ final class Following {
               gap.code() != Code.TOO_OLD
                   || gap.isOfOtherHistory()
                   || Forks.hasForked(primary, reached, view.cut());
-          if (isForked && !isMirror) {
+          if (!isForked) {
+            beginToCompare();
+            transfer(view, view.cut(), ByteString.EMPTY);
+            commit(view.cut());
+          } else if (isMirror) {
+            repair(view, listAtFork(), found -> mayBeUndone(found, reached));
+          } else {
             throw new StandbyRefusal("the primary has gone back");
           }
-          repair(view, listAtFork(), found -> isForked && mayBeUndone(found, reached));
         });
   }
 
@@ -142,7 +208,6 @@ final class Following {
         : "the primary has changed its role, and may lack writes that the standby has;";
   }
 
-  /** The standby is at no cut yet, so there is nothing to keep, and the keys need no staging. */
   private void copy(View view) {
     setting.listener().copying(false);
     standby.record(
@@ -152,17 +217,7 @@ final class Following {
             .clearCutMs()
             .build());
     standby.raise(Opening.floor(standby.state(), setting.seams()));
-    Differences differences = new Differences(setting, view);
-    // The next batch is read while one is written.
-    CompletableFuture<?> written = CompletableFuture.completedFuture(true);
-    while (differences.hasMore()) {
-      List<Differences.Difference> found = differences.next();
-      setting.target().await(written);
-      written = standby.writer.write(found.stream().map(Differences.Difference::repair).toList());
-      changes += found.size();
-      note();
-    }
-    setting.target().await(written);
+    transfer(view, view.cut(), ByteString.EMPTY);
     commit(view.cut());
   }
 
@@ -260,6 +315,7 @@ final class Following {
         .addAllEarlier(Predecessors.inherited(facts, standby.site.name()))
         .setFollowedWith(
             setting.lostWrites().map(LostWrites::name).orElse(before.getFollowedWith()))
+        .clearProgress()
         .clearPrimaryEndpoints()
         .addAllPrimaryEndpoints(Lineages.endpoints(facts.map()))
         .build();

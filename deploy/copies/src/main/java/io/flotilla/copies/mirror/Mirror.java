@@ -136,7 +136,7 @@ public final class Mirror {
     // A promotion may have been recorded since the look.
     if (standby.site.role() == Role.STANDBY) {
       checkPair(standby.site, name);
-      begin(standby, name);
+      begin(standby, name, target.standing().writer());
       new Following(setting, standby, facts).run();
     }
   }
@@ -200,9 +200,9 @@ public final class Mirror {
     }
   }
 
-  private static void begin(Standby standby, String name) {
+  private static void begin(Standby standby, String name, long earlierWriter) {
     if (standby.site.state().isPresent()) {
-      standby.recover();
+      standby.resume(earlierWriter);
     } else if (standby.site.standing().rows() > 0) {
       // An application has written between the look and the reservation.
       standby.site.link().await(standby.writer.release(0));

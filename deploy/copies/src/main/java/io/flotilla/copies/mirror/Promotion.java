@@ -191,7 +191,10 @@ public record Promotion(
   private void open(Standby standby, boolean isMoment, Outlook outlook) {
     StandbyState state = standby.state();
     StandbyState.Builder last =
-        state.toBuilder().clearStaged().setPrimaryFenced(!detach && outlook.obstacle().isEmpty());
+        state.toBuilder()
+            .clearStaged()
+            .clearProgress()
+            .setPrimaryFenced(!detach && outlook.obstacle().isEmpty());
     if (detach) {
       last.clearEarlier()
           .setLineage(

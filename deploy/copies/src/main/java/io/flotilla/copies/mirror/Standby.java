@@ -131,12 +131,42 @@ final class Standby {
   void recover() {
     open.clear();
     notes = 0;
+    if (state.hasProgress()) {
+      record(state.toBuilder().clearProgress().build());
+    }
     // SAFETY staged-intervals-are-finished: the keys may hold half a transaction
     boolean isUnfinished = state.getStaged() > 0;
     if (isUnfinished) {
       apply(List.of());
     }
     link.await(writer.dropNotes(Integer.MAX_VALUE));
+  }
+
+  /**
+   * The same, but it keeps the progress of the writer before this one. A mirror of release 0.5
+   * leaves that field in the memo, although it drops the notes.
+   */
+  void resume(long earlierWriter) {
+    if (state.hasProgress() && state.getProgress().getWriter() == earlierWriter) {
+      notes = state.getProgress().getNotes();
+      keepProgress(state.getProgress().getToken(), state.getProgress().getLastKey());
+    } else {
+      recover();
+    }
+  }
+
+  /**
+   * Stores the open interval, so that the next writer need not read the keys up to {@code lastKey}.
+   */
+  void keepProgress(String token, ByteString lastKey) {
+    put(open.takeNotes());
+    StandbyState.Builder next = state.toBuilder();
+    next.getProgressBuilder()
+        .setToken(token)
+        .setLastKey(lastKey)
+        .setNotes(notes)
+        .setWriter(writer.id());
+    record(next.build());
   }
 
   /** Adds changes to the open interval. */
