@@ -25,7 +25,7 @@ record Disasters(
   private static final int WAY_BACK_STEPS = 6;
 
   /** What has become of a primary whose standby is promoted. */
-  private enum Fate {
+  enum Fate {
     DEAD,
     /** Its clients still reach it. */
     CUT_OFF,
@@ -33,10 +33,10 @@ record Disasters(
   }
 
   /** The standby is promoted, and the old primary is fenced as soon as a command reaches it. */
-  void lostPrimary() {
+  void lostPrimary(Fate fate) {
     Site old = judge.primary();
     Site successor = judge.standby();
-    Fate fate = Fate.values()[random.nextInt(Fate.values().length)];
+    long statedLosses = operator.statedLosses();
     Settings settings = applications.newSettings(operator, random);
     operator.awaitCut(operator.keepMirror());
     begin();
@@ -56,6 +56,13 @@ record Disasters(
       reached.add(Situation.OLD_PRIMARY_FENCED_BY_THE_MIRROR);
     }
     JudgedLosses losses = goBack(successor);
+    if (operator.statedLosses() == statedLosses) {
+      Check.that(
+          old.after(fork).stream().noneMatch(Site.Change::isWrite),
+          "promotion: it has lost writes of %s without saying so",
+          old);
+      count(Situation.PROMOTION_BESIDE_A_LIVING_PRIMARY_WITHOUT_LOSS, fate == Fate.HEALTHY ? 1 : 0);
+    }
     if (operator.comparisons() == comparisons) {
       losses.requireAll(old.after(fork));
       count(Situation.LOST_WRITE_FOUND_IN_THE_HISTORY, losses.count(any -> true));

@@ -37,6 +37,7 @@ final class Operator {
   private long judgedCuts;
   private long comparisons;
   private long warnings;
+  private long statedLosses;
   private String lastWarning = "none";
 
   Operator(SimStandby commands, SitesJudge judge, Duration interval) {
@@ -175,6 +176,11 @@ final class Operator {
     return warnings;
   }
 
+  /** How often a command has said that it may lose writes. */
+  long statedLosses() {
+    return statedLosses;
+  }
+
   /** How often a command has read all keys. */
   long comparisons() {
     return comparisons;
@@ -203,6 +209,12 @@ final class Operator {
     @Override
     public void copying(boolean isAfterGap) {
       comparisons++;
+    }
+
+    @Override
+    public void losing(String statement) {
+      statedLosses++;
+      warn(statement);
     }
 
     @Override

@@ -22,6 +22,8 @@ public final class SitePair {
   public static final String PREFIX = "site/";
 
   private static final int EPISODES = 3;
+  private static final int LIVING_PRIMARY_PERCENT = 40;
+  private static final int THIRD_SITE_PERCENT = 27;
 
   private static final long ROOMY_HISTORY_BYTES = 1 << 20;
 
@@ -122,9 +124,17 @@ public final class SitePair {
     List<Situation> reached = new ArrayList<>();
     Switches switches = new Switches(random, judge, operator, troubles, applications, reached);
     Disasters disasters = new Disasters(random, judge, operator, troubles, applications, reached);
+    // These draws depend on the seed alone, so that no other change makes the two episodes rare.
+    RandomGenerator plan = simulation.random("episodes of sites");
+    boolean promotesBesideTheLiving = plan.nextInt(100) < LIVING_PRIMARY_PERCENT;
+    boolean hasThird = plan.nextInt(100) < THIRD_SITE_PERCENT;
     for (int episode = 0; episode < EPISODES; episode++) {
-      switch (random.nextInt(12)) {
-        case 0, 1, 2 -> disasters.lostPrimary();
+      switch (episode == 0 && promotesBesideTheLiving ? 0 : random.nextInt(1, 12)) {
+        case 0 -> disasters.lostPrimary(Disasters.Fate.HEALTHY);
+        case 1, 2 ->
+            disasters.lostPrimary(
+                random.nextBoolean() ? Disasters.Fate.DEAD : Disasters.Fate.CUT_OFF);
+
         case 3 -> disasters.lostSuccessor();
         case 4 -> switches.demoted();
         case 5, 6, 7 -> switches.contested();
@@ -137,8 +147,15 @@ public final class SitePair {
     if (random.nextBoolean()) {
       new HalfInterval(random, judge, operator, applications, reached).play();
     }
-    if (!judge.primary().equals(home)) {
+
+    if (hasThird || !judge.primary().equals(home)) {
       enlargeHistories();
+    }
+    if (hasThird) {
+      new ThirdSite(judge, operator, 1 << random.nextInt(4)).follow(switches);
+      reached.add(Situation.SWITCH_FOLLOWED_BY_A_THIRD_CLUSTER);
+    }
+    if (!judge.primary().equals(home)) {
       switches.calm();
     }
     applications.finish();
