@@ -6,15 +6,21 @@
  * <pre>
  * Mirror, MirrorSetting, MirrorListener  finds the direction, and starts anew after a failure
  * SwitchOver                             demotes, applies the last cut, promotes, and turns round
- * Promotion, Demotion                    open a cluster to writers, and close it
- * WayBack                                makes an old primary the standby of its successor
+ * Promotion                              opens a standby, whether or not its primary answers
+ * ├ Outlook, OtherClusters               what the primary can still give, and how to reach it
+ * ├ Opening, Fencing                     release the shards, and demote the predecessors
+ * └ Reopening                            opens a demoted cluster again
+ * Demotion                               closes a cluster to writers
+ * WayBack, Parting                       makes an old primary the standby of its successor
  *
  * Following                              brings a standby to the next cut, as one writer
  * ├ Facts, Differences                   read the primary: its map and users, or all its keys
+ * ├ Forks                                whether it still continues the standby's history
  * └ Standby, LatestRows                  stages, records and applies an interval
  *
- * Site, Role, Lineages                   the role of a cluster, and which of two is the primary
- * LostList, LostWrites                   the writes that a mirror undoes
+ * Site, Role, Lineages, Predecessors     the role of a cluster, and which ones it has replaced
+ * SiteNotes                              what each controller knows of the other clusters
+ * LostList, Conflicts, LostWrites        the writes that a mirror undoes
  * SharedUsers                            the users that a promotion carries over
  * Link, StandbyRefusal                   the calls to one cluster, and why it does not fit
  * </pre>
