@@ -34,7 +34,7 @@ public final class Demotion {
 
   static void requirePossible(Site site) {
     site.requireRoles();
-    if (site.role() != Role.PRIMARY && site.role() != Role.DEMOTED) {
+    if (site.role() != ClusterRole.PRIMARY && site.role() != ClusterRole.DEMOTED) {
       throw new StandbyRefusal(
           "the cluster %s is %s, and not a primary", site.name(), site.role().words);
     }
@@ -61,7 +61,7 @@ public final class Demotion {
     long now = link.seams().now().toEpochMilli();
     long ofSuccessor =
         VersionFloor.above(
-            demoted.standing().highestVersion(), Facts.highestEpoch(link.map()), now);
+            demoted.standing().highestVersion(), PrimaryFacts.highestEpoch(link.map()), now);
     ReservedWriter writer = take(demoted).with(Lineages.overruling(demoted.lineage()));
     SiteNotes.notePredecessor(
         link, demoted.lineage().getSuccessor(), demoted.lineage().getSuccessorEndpointsList());
@@ -71,8 +71,8 @@ public final class Demotion {
   /** Demotes a promoted successor, and then opens its predecessor with versions above its own. */
   static void replace(Site demoted, Site successor) {
     Site promoted = successor;
-    if (promoted.role() == Role.PROMOTING) {
-      Opening.finish(promoted, true);
+    if (promoted.role() == ClusterRole.PROMOTING) {
+      Takeover.finish(promoted, true);
       promoted = promoted.again();
     }
     ReservedWriter writer = take(demoted).with(Lineages.after(promoted.name(), promoted.lineage()));
@@ -82,7 +82,7 @@ public final class Demotion {
     long floor =
         VersionFloor.above(
             promoted.again().standing().highestVersion(),
-            Facts.highestEpoch(promoted.link().map()),
+            PrimaryFacts.highestEpoch(promoted.link().map()),
             now);
     demoted.link().await(writer.release(floor));
   }
@@ -90,7 +90,7 @@ public final class Demotion {
   private static ReservedWriter take(Site demoted) {
     ReservedWriter writer = demoted.nextWriter(false);
     Site taken = demoted.take(writer, Purpose.DEMOTED);
-    if (taken.role() != Role.DEMOTED || !taken.lineage().equals(demoted.lineage())) {
+    if (taken.role() != ClusterRole.DEMOTED || !taken.lineage().equals(demoted.lineage())) {
       throw new StandbyRefusal("another command has changed the role of the cluster meanwhile");
     }
     return writer;

@@ -84,7 +84,8 @@ record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
 
   private void demote(Site old) {
     if (old.standing().isWhole()
-        && (old.role() == Role.STANDBY || old.lineage().getSuccessor().equals(primary.name()))) {
+        && (old.role() == ClusterRole.STANDBY
+            || old.lineage().getSuccessor().equals(primary.name()))) {
       return;
     }
     // SAFETY only-predecessors-are-fenced: another cluster may have the newer data

@@ -34,8 +34,8 @@ final class Following {
   private final MirrorSetting setting;
   private final Link primary;
   private final Standby standby;
-  private Facts facts;
-  private Optional<Facts.Question> newerFacts = Optional.empty();
+  private PrimaryFacts facts;
+  private Optional<PrimaryFacts.Question> newerFacts = Optional.empty();
   private long changes;
 
   private boolean isMirror;
@@ -43,7 +43,7 @@ final class Following {
   /** When the primary gets the next note of its standby. */
   private long noteNanos;
 
-  Following(MirrorSetting setting, Standby standby, Facts facts) {
+  Following(MirrorSetting setting, Standby standby, PrimaryFacts facts) {
     this.setting = setting;
     this.primary = setting.source();
     this.standby = standby;
@@ -155,7 +155,7 @@ final class Following {
     WatchToken reached = WatchToken.parse(standby.state().getToken());
     // A switch-over ends the feed with a gap too, and has then fenced this writer.
     standby.record(standby.state());
-    facts = Facts.of(setting);
+    facts = PrimaryFacts.of(setting);
     primary.withView(
         view -> {
           setting.listener().warn(String.valueOf(gap.getMessage()));
@@ -216,7 +216,7 @@ final class Following {
             .clearToken()
             .clearCutMs()
             .build());
-    standby.raise(Opening.floor(standby.state(), setting.seams()));
+    standby.raise(Takeover.floor(standby.state(), setting.seams()));
     transfer(view, view.cut(), ByteString.EMPTY);
     commit(view.cut());
   }
@@ -282,15 +282,15 @@ final class Following {
 
   /** The feed needs no controller, so an interval does not wait for one either. */
   private void refreshFacts() {
-    if (newerFacts.map(Facts.Question::isAnswered).orElse(true)) {
+    if (newerFacts.map(PrimaryFacts.Question::isAnswered).orElse(true)) {
       try {
-        facts = newerFacts.map(Facts.Question::answer).orElse(facts);
+        facts = newerFacts.map(PrimaryFacts.Question::answer).orElse(facts);
       } catch (FlotillaException | StandbyRefusal failure) {
         if (setting.withUsers()) {
           setting.listener().warn("the users are not up to date: " + failure.getMessage());
         }
       }
-      newerFacts = Optional.of(new Facts.Question(setting));
+      newerFacts = Optional.of(new PrimaryFacts.Question(setting));
     }
     if (facts.role().getPurpose() == Purpose.DEMOTED) {
       setting
@@ -308,7 +308,7 @@ final class Following {
         .setToken(cut.token().toString())
         .setCutMs(cut.time().toEpochMilli())
         .setHighestVersion(Math.max(highest, before.getHighestVersion()))
-        .setHighestEpoch(Math.max(Facts.highestEpoch(facts.map()), before.getHighestEpoch()))
+        .setHighestEpoch(Math.max(PrimaryFacts.highestEpoch(facts.map()), before.getHighestEpoch()))
         .setUsers(facts.users().toByteString())
         .setLineage(Predecessors.lineage(cut.cluster(), facts, standby.site.name()).toByteString())
         .clearEarlier()

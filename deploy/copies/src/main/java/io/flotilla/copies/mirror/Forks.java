@@ -54,7 +54,7 @@ final class Forks {
         .filter(StandbyState::hasLeftEpochs)
         .filter(
             state ->
-                site.role() == Role.STANDBY
+                site.role() == ClusterRole.STANDBY
                     ? site.standing().isWhole()
                     : hasEpochsOfStart(site, state))
         .map(StandbyState::getLeftEpochs);

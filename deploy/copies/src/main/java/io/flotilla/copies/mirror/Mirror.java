@@ -65,7 +65,7 @@ public final class Mirror {
     }
     switch (target.role()) {
       case STANDBY -> follow(target);
-      case PROMOTING -> Opening.finish(target, false);
+      case PROMOTING -> Takeover.finish(target, false);
       case PRIMARY, DEMOTED -> findDirection(target);
       case RESTORING ->
           throw new StandbyRefusal(
@@ -104,7 +104,7 @@ public final class Mirror {
       return;
     }
     boolean isTakingOver =
-        source.role() == Role.PROMOTING
+        source.role() == ClusterRole.PROMOTING
             && source.state().orElseThrow().getPrimary().equals(target.name());
     if (source.succeeds(target)) {
       WayBack.run(setting, source, target, becomeWriter(target));
@@ -128,13 +128,13 @@ public final class Mirror {
     // The backup right allows a cut, but not the copy that would follow.
     primary.await(primary.client().scan(Range.all().keysOnly().pageSize(1)));
     checkPair(target, name);
-    Facts facts = Facts.of(setting);
+    PrimaryFacts facts = PrimaryFacts.of(setting);
     if (!hasStarted) {
       warnUnlessAdmin(primary);
     }
     Standby standby = Standby.take(target, becomeWriter(target));
     // A promotion may have been recorded since the look.
-    if (standby.site.role() == Role.STANDBY) {
+    if (standby.site.role() == ClusterRole.STANDBY) {
       checkPair(standby.site, name);
       begin(standby, name, target.standing().writer());
       new Following(setting, standby, facts).run();
@@ -143,7 +143,7 @@ public final class Mirror {
 
   private void warnUnlessAdmin(Link primary) {
     try {
-      Facts.users(primary, primary.client().admin().users());
+      PrimaryFacts.users(primary, primary.client().admin().users());
     } catch (FlotillaException failure) {
       if (!failure.isDenial()) {
         throw failure;
@@ -164,7 +164,7 @@ public final class Mirror {
 
   private void checkStandby(Site target) {
     Standing seen = target.standing();
-    if (target.role() == Role.DEMOTED) {
+    if (target.role() == ClusterRole.DEMOTED) {
       throw new StandbyRefusal(
           "the cluster %s is demoted, and can follow only its successor, with the login of an admin",
           target.name());
@@ -188,7 +188,7 @@ public final class Mirror {
     if (!followed.equals(name)) {
       throw new StandbyRefusal("the standby follows the cluster %s, not %s", followed, name);
     }
-    if (target.role() == Role.PRIMARY && target.standing().rows() > 0) {
+    if (target.role() == ClusterRole.PRIMARY && target.standing().rows() > 0) {
       throw holdsData();
     }
   }
@@ -235,7 +235,10 @@ public final class Mirror {
   private static boolean isSuccessor(Link other) {
     return other
         .awaitUnless(any -> true, other.client().reservations().look())
-        .filter(seen -> Role.of(seen) == Role.PRIMARY && seen.lineage().getPredecessorsCount() > 0)
+        .filter(
+            seen ->
+                ClusterRole.of(seen) == ClusterRole.PRIMARY
+                    && seen.lineage().getPredecessorsCount() > 0)
         .isPresent();
   }
 

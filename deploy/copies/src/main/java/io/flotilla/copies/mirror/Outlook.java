@@ -42,7 +42,7 @@ record Outlook(Optional<Site> primary, Optional<String> obstacle) {
       return Optional.of(
           "the primary has handed over to " + successor + ", from which nothing is copied");
     }
-    if (primary.role() != Role.PRIMARY && primary.role() != Role.DEMOTED) {
+    if (primary.role() != ClusterRole.PRIMARY && primary.role() != ClusterRole.DEMOTED) {
       return Optional.of("the primary is " + primary.role().words);
     }
     return primary.hasRoles() && standby.hasRoles()

@@ -32,7 +32,7 @@ final class Predecessors {
   }
 
   /** What the standby {@code name} inherits from a primary with these facts. */
-  static List<Predecessor> inherited(Facts primary, String name) {
+  static List<Predecessor> inherited(PrimaryFacts primary, String name) {
     Map<String, Predecessor.Builder> all = new TreeMap<>();
     for (Predecessor each : primary.state().map(Predecessors::of).orElse(List.of())) {
       // The notes of a primary say which it has fenced or forgotten since its promotion.
@@ -60,7 +60,7 @@ final class Predecessors {
   /**
    * The lineage that the standby {@code name} of the cluster {@code primary} gets at a promotion.
    */
-  static Lineage lineage(String primary, Facts facts, String name) {
+  static Lineage lineage(String primary, PrimaryFacts facts, String name) {
     Lineage its = facts.role().getLineage();
     if (its.getSuccessor().isEmpty() || its.getSuccessor().equals(name)) {
       return Lineages.after(primary, its);

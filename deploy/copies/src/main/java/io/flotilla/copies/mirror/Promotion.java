@@ -37,7 +37,7 @@ public record Promotion(
   /** The answer is empty for a demoted cluster, and for a standby that was at no moment. */
   public Optional<Reached> run() {
     Site site = look();
-    if (site.role() == Role.DEMOTED) {
+    if (site.role() == ClusterRole.DEMOTED) {
       reopening(site, false).run();
       return Optional.empty();
     }
@@ -54,7 +54,7 @@ public record Promotion(
   /** What {@link #run} would lose. Changes nothing. */
   public String preview() {
     Site site = look();
-    if (site.role() == Role.DEMOTED) {
+    if (site.role() == ClusterRole.DEMOTED) {
       return reopening(site, false).preview();
     }
     if (isPromoted(site) || hasReplacedSuccessor(site)) {
@@ -83,18 +83,20 @@ public record Promotion(
 
   private Optional<Reopening> ifDemoted(boolean takesBack) {
     Site site = look();
-    if (site.role() != Role.DEMOTED && site.role() != Role.PRIMARY) {
+    if (site.role() != ClusterRole.DEMOTED && site.role() != ClusterRole.PRIMARY) {
       throw new StandbyRefusal(
           "the cluster is %s, and not demoted%s",
           site.role().words,
-          site.role() == Role.STANDBY ? "; ctl switch-over makes it the primary" : "");
+          site.role() == ClusterRole.STANDBY ? "; ctl switch-over makes it the primary" : "");
     }
-    if (takesBack && site.role() == Role.PRIMARY) {
+    if (takesBack && site.role() == ClusterRole.PRIMARY) {
       // It may not know yet that its standby has been promoted.
       listener.warn(
           "the cluster is not demoted, so no other is asked; if its standby has been promoted, run ctl promote there again, and then this command");
     }
-    return site.role() == Role.DEMOTED ? Optional.of(reopening(site, takesBack)) : Optional.empty();
+    return site.role() == ClusterRole.DEMOTED
+        ? Optional.of(reopening(site, takesBack))
+        : Optional.empty();
   }
 
   private Site look() {
@@ -106,19 +108,19 @@ public record Promotion(
   }
 
   private static boolean hasReplacedSuccessor(Site site) {
-    return site.role() == Role.PRIMARY
+    return site.role() == ClusterRole.PRIMARY
         && site.promotion().isEmpty()
         && site.lineage().getPredecessorsCount() > 0;
   }
 
   private static boolean isPromoted(Site site) {
-    return site.promotion().isPresent() && site.role() != Role.RESTORING;
+    return site.promotion().isPresent() && site.role() != ClusterRole.RESTORING;
   }
 
   private void promote(Site site, Supplier<Outlook> survey) {
     if (isPromoted(site)) {
-      if (site.role() == Role.PROMOTING) {
-        Opening.finish(site, true);
+      if (site.role() == ClusterRole.PROMOTING) {
+        Takeover.finish(site, true);
       }
       return;
     }
@@ -132,7 +134,7 @@ public record Promotion(
       return;
     }
     Standby standby = Standby.take(seen, seen.nextWriter(true).pastQuota());
-    if (standby.site.role() != Role.STANDBY) {
+    if (standby.site.role() != ClusterRole.STANDBY) {
       promote(standby.site, survey);
       return;
     }
@@ -175,7 +177,7 @@ public record Promotion(
             Optional.empty(),
             listener);
     standby.recover();
-    new Following(setting, standby, Facts.of(setting)).catchUpOrCompare();
+    new Following(setting, standby, PrimaryFacts.of(setting)).catchUpOrCompare();
     if (demotes) {
       Site now = primary.again();
       if (!now.lineage().equals(primary.lineage())) {
@@ -184,7 +186,7 @@ public record Promotion(
       // If the standby is still ours after the look, no newer switch-over is fenced at the primary.
       standby.record(standby.state());
       Demotion.inFavourOf(standby.site, now, now.nextWriter(true));
-      new Following(setting, standby, Facts.of(setting)).catchUpOrCompare();
+      new Following(setting, standby, PrimaryFacts.of(setting)).catchUpOrCompare();
     }
   }
 
@@ -204,12 +206,12 @@ public record Promotion(
       last.clearToken().clearCutMs();
     }
     outlook.loss(last.build(), seams.now()).ifPresent(listener::losing);
-    standby.raise(Opening.floor(state, seams));
-    Opening.open(standby, last.build(), listener);
+    standby.raise(Takeover.floor(state, seams));
+    Takeover.open(standby, last.build(), listener);
   }
 
   private void check(Site site) {
-    if (site.role() != Role.STANDBY) {
+    if (site.role() != ClusterRole.STANDBY) {
       throw new StandbyRefusal("this cluster is not a standby");
     }
     if (detach && !site.lineage().getSuccessor().isEmpty()) {

@@ -28,18 +28,18 @@ record Site(Link link, String name, Standing standing) {
     return state().filter(known -> known.getPhase() == StandbyState.Phase.PROMOTED);
   }
 
-  Role role() {
-    return Role.of(standing);
+  ClusterRole role() {
+    return ClusterRole.of(standing);
   }
 
   boolean isStandbyOf(Site other) {
-    return role() == Role.STANDBY
+    return role() == ClusterRole.STANDBY
         && state().filter(known -> known.getPrimary().equals(other.name())).isPresent();
   }
 
   /** Whether this cluster is a primary that has replaced {@code other}. */
   boolean succeeds(Site other) {
-    return role() == Role.PRIMARY
+    return role() == ClusterRole.PRIMARY
         && lineage().getPredecessorsList().contains(other.name())
         && lineage().getPromotions() > other.lineage().getPromotions();
   }

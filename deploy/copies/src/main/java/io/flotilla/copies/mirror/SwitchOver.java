@@ -52,15 +52,15 @@ public final class SwitchOver {
 
   private void promote(Site from, Site to) {
     Mirror.requireTwo(from.name(), to);
-    advice = from.role() == Role.DEMOTED ? UNFINISHED : "";
+    advice = from.role() == ClusterRole.DEMOTED ? UNFINISHED : "";
     if (to.succeeds(from)) {
       return;
     }
-    if (to.role() == Role.PROMOTING && from.lineage().getSuccessor().equals(to.name())) {
-      Opening.finish(to, true);
+    if (to.role() == ClusterRole.PROMOTING && from.lineage().getSuccessor().equals(to.name())) {
+      Takeover.finish(to, true);
       return;
     }
-    if (from.succeeds(to) && to.role() == Role.DEMOTED) {
+    if (from.succeeds(to) && to.role() == ClusterRole.DEMOTED) {
       // No mirror has turned round since the promotion that this switch undoes.
       WayBack.run(setting, from, to, to.nextWriter(true)).handToMirror();
       promote(from.again(), to.again());
@@ -122,7 +122,8 @@ public final class SwitchOver {
   }
 
   private void catchUp(Standby standby) {
-    if (Link.gapOf(new Following(setting, standby, Facts.of(setting))::catchUp).isPresent()) {
+    if (Link.gapOf(new Following(setting, standby, PrimaryFacts.of(setting))::catchUp)
+        .isPresent()) {
       throw farBehind();
     }
   }
@@ -136,7 +137,7 @@ public final class SwitchOver {
     try {
       Demotion.inFavourOf(standby.site, from, writer);
       catchUp(standby);
-      Opening.open(
+      Takeover.open(
           standby, standby.state().toBuilder().setPrimaryFenced(true).build(), setting.listener());
     } catch (FlotillaException | StandbyRefusal failure) {
       boolean isFenced =
@@ -160,7 +161,7 @@ public final class SwitchOver {
     try {
       Site now = from.again();
       Site standby = setting.target().look();
-      boolean isOurs = from.role() == Role.PRIMARY && now.standing().writer() == writer.id();
+      boolean isOurs = from.role() == ClusterRole.PRIMARY && now.standing().writer() == writer.id();
       // A mirror fences a slow command too, but would not end the switch.
       boolean hasRival = isFenced && standby.standing().hasBriefWriter();
       if (!isOurs || hasRival) {

@@ -47,19 +47,19 @@ final class WayBack {
     this.old = standby.site;
     this.standby = standby;
     this.parting = Parting.of(old, successor);
-    this.following = new Following(setting, standby, Facts.of(setting));
+    this.following = new Following(setting, standby, PrimaryFacts.of(setting));
   }
 
   /** Demotes {@code old}, and leaves it at a cut of {@code successor}, the setting's primary. */
   static Standby run(MirrorSetting setting, Site successor, Site old, ReservedWriter writer) {
     Demotion.inFavourOf(successor, old, writer);
     Standby standby = new Standby(writer, old.again());
-    if (old.role() == Role.PRIMARY) {
+    if (old.role() == ClusterRole.PRIMARY) {
       setting.listener().tell("the old primary " + old.name() + " is demoted");
     }
     SiteNotes.turnRound(old, successor);
     // An earlier writer may have recorded its interval since the look.
-    if (standby.site.role() == Role.STANDBY) {
+    if (standby.site.role() == ClusterRole.STANDBY) {
       standby.recover();
     } else {
       new WayBack(setting, successor, standby).begin();

@@ -8,17 +8,18 @@
  * SwitchOver                             demotes, applies the last cut, promotes, and turns round
  * Promotion                              opens a standby, whether or not its primary answers
  * ├ Outlook, OtherClusters               what the primary can still give, and how to reach it
- * ├ Opening, Fencing                     release the shards, and demote the predecessors
+ * ├ Takeover, Fencing                    release the shards, and demote the predecessors
  * └ Reopening                            opens a demoted cluster again
  * Demotion                               closes a cluster to writers
  * WayBack, Parting                       makes an old primary the standby of its successor
  *
  * Following                              brings a standby to the next cut, as one writer
- * ├ Facts, Differences                   read the primary: its map and users, or all its keys
+ * ├ PrimaryFacts, Differences            read the primary: its map and users, or all its keys
  * ├ Forks                                whether it still continues the standby's history
  * └ Standby, LatestRows                  stages, records and applies an interval
  *
- * Site, Role, Lineages, Predecessors     the role of a cluster, and which ones it has replaced
+ * Site, ClusterRole                      the role of a cluster
+ * Lineages, Predecessors                 which clusters it has replaced
  * SiteNotes                              what each controller knows of the other clusters
  * LostList, Conflicts, LostWrites        the writes that a mirror undoes
  * SharedUsers                            the users that a promotion carries over

@@ -11,8 +11,8 @@ import io.flotilla.internal.v1.StandbyState.Predecessor;
 import io.flotilla.v1.UserList;
 
 /** The last steps of a promotion or a switch-over. A mirror finishes them after a kill. */
-final class Opening {
-  private Opening() {}
+final class Takeover {
+  private Takeover() {}
 
   /** Records the promotion of a standby whose keys and versions are final, and releases it. */
   static void open(Standby standby, StandbyState last, MirrorListener listener) {

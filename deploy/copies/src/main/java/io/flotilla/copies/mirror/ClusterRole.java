@@ -14,7 +14,7 @@ import java.util.Optional;
  *    └── the demotion is undone                      └── a mirror takes an empty cluster
  * </pre>
  */
-enum Role {
+enum ClusterRole {
   PRIMARY("a primary"),
   DEMOTED("demoted"),
   STANDBY("a standby"),
@@ -25,12 +25,12 @@ enum Role {
 
   final String words;
 
-  Role(String words) {
+  ClusterRole(String words) {
     this.words = words;
   }
 
   /** A change of role is first recorded in the memo, and then carried out in the shards. Pure. */
-  static Role of(Standing seen) {
+  static ClusterRole of(Standing seen) {
     Optional<Boolean> isPromoted =
         Standby.stateOf(seen.memo()).map(state -> state.getPhase() == StandbyState.Phase.PROMOTED);
     return switch (seen.purpose().orElse(Purpose.PURPOSE_UNSPECIFIED)) {

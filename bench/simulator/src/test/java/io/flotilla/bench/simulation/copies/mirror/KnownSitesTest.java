@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each cluster knows its standbys and its unfenced predecessors, also if there are three. */
 @Tag("slow")
-final class OtherSitesTest extends TwoSites {
+final class KnownSitesTest extends TwoSites {
   @Test
   void aPrimaryKnowsItsStandbyUntilThatIsDetached() {
     follow();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param state the primary's own memo, which only an admin may read
  */
-record Facts(
+record PrimaryFacts(
     ShardMap map,
     UserList users,
     ReservationResponse role,
@@ -28,7 +28,7 @@ record Facts(
     return state.filter(own -> own.getPhase() != StandbyState.Phase.PROMOTED).isPresent();
   }
 
-  static Facts of(MirrorSetting setting) {
+  static PrimaryFacts of(MirrorSetting setting) {
     return new Question(setting).answer();
   }
 
@@ -69,7 +69,7 @@ record Facts(
           .allMatch(CompletableFuture::isDone);
     }
 
-    Facts answer() {
+    PrimaryFacts answer() {
       Link primary = setting.source();
       UserList ofPrimary = users(primary, users);
       // Without users of its own, the standby would show all keys to everyone with a certificate.
@@ -79,7 +79,7 @@ record Facts(
             "the primary has users and the standby has none; add an admin to the standby, or give --no-users");
       }
       ReservationResponse none = ReservationResponse.getDefaultInstance();
-      return new Facts(
+      return new PrimaryFacts(
           primary.await(map),
           ofPrimary,
           ifAllowed(role, none),
