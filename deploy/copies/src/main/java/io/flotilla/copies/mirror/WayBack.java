@@ -6,6 +6,8 @@ import io.flotilla.client.ReadLevel;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.Gaps;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
 import io.flotilla.internal.v1.StandbyState;
@@ -87,7 +89,12 @@ final class WayBack {
     LostList lost = newList();
     if (Link.gapOf(() -> old.link().changesSince(fork.ofOld(), batch -> list(batch, lost)))
         .isPresent()) {
-      compare(fork.lostWrites());
+      // A primary that has gone back has issued some versions twice, so any of its keys may be new.
+      boolean isUndone =
+          old.link().await(Gaps.isUndone(old.link().client(), WatchToken.parse(fork.ofOld())));
+      compare(
+          fork.lostWrites()
+              .or(found -> isUndone && found.copy().isPresent() && !found.isOfServer()));
       return;
     }
     lost.finish(standby);

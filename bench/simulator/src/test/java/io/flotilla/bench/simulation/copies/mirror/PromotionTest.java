@@ -92,17 +92,23 @@ final class PromotionTest extends TwoSites {
     DiskImage copy = east.nodes().get(0).process().disk().image();
     restart(east);
     put(east, "a", "only at the standby");
+    put(east, "new", "undone");
+    await(east.operator().delete("new"));
     follow().kill();
     stop(east);
     east.nodes().get(0).restore(copy);
     restart(east);
     put(east, "a", "other history");
+    put(east, "new", "other history");
 
     assertThat(await(commands.preview(west).end())).contains("nothing is copied");
     await(promote(west, false).end());
 
     assertThat(rows(west)).containsExactly("a=only at the standby");
-    assertThat(isOpen(east)).isFalse();
+    assertThat(isOpen(east)).as("%s", warnings).isFalse();
+    mirrorAndUndo(west, east);
+    awaitCuts();
+    assertThat(lost).contains("a=other history", "new=other history");
   }
 
   @Test

@@ -62,7 +62,9 @@ final class ResumedTransferTest extends TwoSites {
 
   private SimStandby.Job<?> slowMirror() {
     return commands.intercepted(
-        (operation, send) -> simulation.at(SECOND / 4, "a thin link", () -> send.accept(operation)),
+        (operation, send) ->
+            simulation.at(
+                operation.hasScan() ? SECOND : 0, "a thin link", () -> send.accept(operation)),
         () -> commands.mirror(Duration.ofHours(1), this));
   }
 
