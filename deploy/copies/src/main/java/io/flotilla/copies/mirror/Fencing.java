@@ -74,7 +74,7 @@ record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
   }
 
   private void fence(Site old) {
-    demote(old);
+    demote(old, true);
     if (SiteNotes.predecessorsOf(primary.link()).stream()
         .anyMatch(note -> note.getCluster().equals(old.name()))) {
       SiteNotes.forget(primary.link(), old.name());
@@ -82,7 +82,7 @@ record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
     listener.tell("the old primary " + old.name() + " takes no writes");
   }
 
-  private void demote(Site old) {
+  private void demote(Site old, boolean isFirst) {
     if (old.standing().isWhole()
         && (old.role() == ClusterRole.STANDBY
             || old.lineage().getSuccessor().equals(primary.name()))) {
@@ -97,11 +97,11 @@ record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
     try {
       Demotion.inFavourOf(primary, old, old.nextWriter(false));
     } catch (FlotillaException failure) {
-      if (failure.code() != Code.RESERVED) {
+      // A mirror may be doing the same. Or the disks went back, and an application has our session.
+      if (failure.code() != Code.RESERVED && !(isFirst && failure.code() == Code.UNKNOWN_OUTCOME)) {
         throw failure;
       }
-      // A mirror may be doing the same.
-      demote(old.again());
+      demote(old.again(), false);
     }
   }
 }
