@@ -27,6 +27,8 @@ public record Promotion(
     boolean force,
     boolean detach,
     MirrorListener listener) {
+  private static final String OPEN = "the cluster takes writes already";
+
   /**
    * The moment of the primary that a promoted standby began with.
    *
@@ -73,15 +75,32 @@ public record Promotion(
    * @param takesBack whether it demotes a successor that has been promoted
    */
   public void runIfDemoted(boolean takesBack) {
-    ifDemoted(takesBack).ifPresent(Reopening::run);
+    Site site = demotedOrPrimary();
+    if (takesBack && site.role() == ClusterRole.PRIMARY) {
+      Site open = site;
+      Reopening.unnoticedSuccessor(open, others)
+          .ifPresent(successor -> Demotion.inFavourOf(successor, open, open.nextWriter(false)));
+      site = open.again();
+    }
+    if (site.role() == ClusterRole.DEMOTED) {
+      reopening(site, takesBack).run();
+    } else {
+      listener.tell(OPEN);
+    }
   }
 
   /** What {@link #runIfDemoted} would lose. Changes nothing. */
   public String previewIfDemoted(boolean takesBack) {
-    return ifDemoted(takesBack).map(Reopening::preview).orElse("the cluster takes writes already");
+    Site site = demotedOrPrimary();
+    if (site.role() == ClusterRole.DEMOTED) {
+      return reopening(site, takesBack).preview();
+    }
+    return takesBack
+        ? Reopening.unnoticedSuccessor(site, others).map(Reopening::lossOf).orElse(OPEN)
+        : OPEN;
   }
 
-  private Optional<Reopening> ifDemoted(boolean takesBack) {
+  private Site demotedOrPrimary() {
     Site site = look();
     if (site.role() != ClusterRole.DEMOTED && site.role() != ClusterRole.PRIMARY) {
       throw new StandbyRefusal(
@@ -89,14 +108,7 @@ public record Promotion(
           site.role().words,
           site.role() == ClusterRole.STANDBY ? "; ctl switch-over makes it the primary" : "");
     }
-    if (takesBack && site.role() == ClusterRole.PRIMARY) {
-      // It may not know yet that its standby has been promoted.
-      listener.warn(
-          "the cluster is not demoted, so no other is asked; if its standby has been promoted, run ctl promote there again, and then this command");
-    }
-    return site.role() == ClusterRole.DEMOTED
-        ? Optional.of(reopening(site, takesBack))
-        : Optional.empty();
+    return site;
   }
 
   private Site look() {

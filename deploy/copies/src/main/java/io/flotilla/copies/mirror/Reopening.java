@@ -1,7 +1,9 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.v1.Lineage;
+import io.flotilla.v1.SiteNote;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Opens a demoted cluster again. It can be repeated after any step.
@@ -45,26 +47,51 @@ record Reopening(
               + name
               + " cannot be asked; if it has been promoted, all writes that it has taken are lost");
     }
+    return successor.filter(this::isTakenBack).map(Reopening::lossOf);
+  }
+
+  static String lossOf(Site successor) {
+    return "the successor "
+        + successor.name()
+        + " has taken "
+        + successor.link().writesSince(successor.promotion().orElseThrow().getStart())
+        + "; these and its later ones are lost, until flotilla mirror saves them with --lost-writes";
+  }
+
+  /**
+   * The standby that was promoted without demoting {@code primary}. It is the named or a noted one.
+   */
+  static Optional<Site> unnoticedSuccessor(Site primary, OtherClusters others) {
+    Link link = primary.link();
+    Stream<Site> standbys =
+        others
+            .named()
+            .map(client -> Stream.of(new Link(client, link.seams(), "").look()))
+            .orElseGet(
+                () ->
+                    link.await(link.client().admin().sites()).stream()
+                        .filter(note -> note.getRelation() == SiteNote.Relation.STANDBY)
+                        .map(
+                            note ->
+                                others.at(
+                                    link.seams(), note.getCluster(), note.getEndpointsList())));
+    return standbys
+        .filter(site -> site.succeeds(primary) && isPromotedFrom(site, primary))
+        .findFirst();
+  }
+
+  private static boolean isPromotedFrom(Site successor, Site old) {
     return successor
-        .filter(this::isTakenBack)
-        .map(
-            site ->
-                "the successor "
-                    + name
-                    + " has taken "
-                    + site.link().writesSince(site.promotion().orElseThrow().getStart())
-                    + "; these and its later ones are lost, until flotilla mirror saves them with --lost-writes");
+        .promotion()
+        .filter(state -> state.getPrimary().equals(old.name()) && !state.getStart().isEmpty())
+        .isPresent();
   }
 
   /** A successor that has handed over to a third cluster is not the only one that has gone on. */
   private boolean isTakenBack(Site successor) {
     String next = successor.lineage().getSuccessor();
     return takesBack
-        && successor
-            .promotion()
-            .filter(
-                state -> state.getPrimary().equals(demoted.name()) && !state.getStart().isEmpty())
-            .isPresent()
+        && isPromotedFrom(successor, demoted)
         && (next.isEmpty() || next.equals(demoted.name()));
   }
 

@@ -133,6 +133,17 @@ final class PromotionTest extends TwoSites {
     assertThat(lost).containsExactly("b=west");
   }
 
+  @Test
+  void anUndoFindsTheSuccessorOfAPrimaryThatWasNeverDemoted() {
+    follow().kill();
+    promoteWithout(east, west);
+
+    await(commands.undoPromotion(east, this).end());
+
+    assertThat(isOpen(west)).isFalse();
+    put(east, "a", "east");
+  }
+
   /** The table "When a command is killed" of docs/run/standby.md. */
   @ParameterizedTest
   @EnumSource(Command.class)
