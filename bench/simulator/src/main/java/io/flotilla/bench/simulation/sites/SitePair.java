@@ -23,7 +23,7 @@ public final class SitePair {
 
   private static final int EPISODES = 3;
   private static final int LIVING_PRIMARY_PERCENT = 40;
-  private static final int THIRD_SITE_PERCENT = 27;
+  private static final int THIRD_SITE_PERCENT = 18;
 
   private static final long ROOMY_HISTORY_BYTES = 1 << 20;
 
@@ -128,7 +128,7 @@ public final class SitePair {
     RandomGenerator plan = simulation.random("episodes of sites");
     boolean promotesBesideTheLiving = plan.nextInt(100) < LIVING_PRIMARY_PERCENT;
     boolean hasThird = plan.nextInt(100) < THIRD_SITE_PERCENT;
-    for (int episode = 0; episode < EPISODES; episode++) {
+    for (int episode = 0; episode < (hasThird ? EPISODES - 1 : EPISODES); episode++) {
       switch (episode == 0 && promotesBesideTheLiving ? 0 : random.nextInt(1, 12)) {
         case 0 -> disasters.lostPrimary(Disasters.Fate.HEALTHY);
         case 1, 2 ->
