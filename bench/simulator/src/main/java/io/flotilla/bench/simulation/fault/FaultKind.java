@@ -84,6 +84,8 @@ public enum FaultKind {
   REWRITES(false),
   /** The run ends with a cluster whose controller is lost and rebuilt. */
   LOST_CONTROLLER(false),
+  /** The run ends with a small scene of one part, whose answers are all predicted. */
+  SIDE_SCENES(false),
   /** {@link ClusterWideFaults} strike all nodes at once. */
   CLUSTER_WIDE(false),
   /** Shards and replicas move, and groups join and leave. */

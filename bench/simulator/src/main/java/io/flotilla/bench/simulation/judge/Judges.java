@@ -40,6 +40,7 @@ public final class Judges {
                 new LeaderAppendOnly(),
                 new LeaderCompleteness(),
                 new SnapshotBehindCommit(),
+                new MembershipInForce(),
                 new OverlappingQuorums())),
         new StateMachineSafety(),
         new EqualChains());

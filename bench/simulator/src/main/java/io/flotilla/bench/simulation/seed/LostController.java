@@ -11,7 +11,6 @@ import io.flotilla.shardctrler.rebuild.RebuildPlan;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
-import io.flotilla.v1.JoinRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,11 +47,7 @@ final class LostController {
   }
 
   private void begin() {
-    scene.cluster().bootstrap();
-    JoinRequest.Builder join = JoinRequest.newBuilder();
-    List.of(1, 2).forEach(gid -> join.addGroupsBuilder().setGid(gid).addAllNodes(SURVIVORS));
-    scene.await(scene.operator().admin().join(join.build()));
-    scene.settle();
+    scene.beginWithGroups(List.of(1, 2), SURVIVORS);
     scene.load();
     scene.pass(SECOND / 4);
   }

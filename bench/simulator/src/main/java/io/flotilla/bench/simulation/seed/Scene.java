@@ -20,6 +20,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.JoinRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,15 @@ public final class Scene {
   public void begin() {
     cluster.bootstrap();
     new Liveness(cluster, watch, truth).await(LONG_NANOS);
+  }
+
+  /** The same for a cluster that starts without groups. All {@code gids} join on {@code nodes}. */
+  void beginWithGroups(List<Integer> gids, List<Integer> nodes) {
+    cluster.bootstrap();
+    JoinRequest.Builder join = JoinRequest.newBuilder();
+    gids.forEach(gid -> join.addGroupsBuilder().setGid(gid).addAllNodes(nodes));
+    await(operator().admin().join(join.build()));
+    settle();
   }
 
   /** Waits for the cluster to settle, which every scenario must allow, and checks the history. */

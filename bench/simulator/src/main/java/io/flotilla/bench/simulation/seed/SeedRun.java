@@ -231,6 +231,9 @@ public final class SeedRun {
       LostController.judge(simulation.seed());
       run.reached("controller rebuilt", 1);
     }
+    if (exclusions.has(FaultKind.SIDE_SCENES)) {
+      SideScenes.judge(simulation.seed(), run);
+    }
   }
 
   /** A delayed request may have begun another change, during which a group may need every node. */

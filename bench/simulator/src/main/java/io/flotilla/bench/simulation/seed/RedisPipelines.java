@@ -1,0 +1,258 @@
+package io.flotilla.bench.simulation.seed;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.sim.Simulation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A side scene in which one client sends random pipelines, transactions and scripts to a healthy
+ * cluster. Nobody else writes, so a {@link RedisModel} predicts every reply.
+ */
+final class RedisPipelines {
+  private static final int ROUNDS = 60;
+  private static final long HOUR_MILLIS = 3_600_000;
+
+  /**
+   * The scene is shorter than this. Smaller numbers than an hour are no times, and must be equal.
+   */
+  private static final long SLACK_MILLIS = HOUR_MILLIS / 4;
+
+  private static final List<String> KEYS = List.of("a", "b", "c", "d", "{t}e", "{t}f");
+
+  /** A pipeline often stays in one family, because the port joins similar neighbours. */
+  private static final List<String> FAMILIES =
+      List.of(
+          "INCR key|INCRBY key 7|INCRBY key 30",
+          "INCR key|DECR key|DECRBY key 5|INCRBY key -2|INCRBY key 9223372036854775807|GET key",
+          "SET key value|SET key 12|DEL key|SET key value lifetime|MSET key 1 key value",
+          "GET key|MGET key key key|STRLEN key|EXISTS key key|TOUCH key|TYPE key|GETRANGE key 1 2|GETRANGE key 0 -1|PTTL key|PEXPIRETIME key",
+          "SET key value NX|SET key 3 XX|SET key value NX GET|SET key value GET|SET key 4 KEEPTTL|SET key 5 NX lifetime|SET key 6 XX GET lifetime|SETNX key value|MSETNX key 1 key 2|SET key 1 IFEQ 12|SET key 12 IFNE 1",
+          "APPEND key value|SETRANGE key 2 value|GETSET key 8|GETDEL key|DELIFEQ key 12|DEL key key|UNLINK key|DELEX key IFNE 12",
+          "SETBIT key 14 1|SETBIT key 3 0|SETBIT key 30 1|GETBIT key 3|GETBIT key 14|BITCOUNT key|BITCOUNT key 1 2",
+          "EXPIRE key seconds when|PEXPIRE key millis|EXPIREAT key time|PEXPIREAT key moment when|PEXPIREAT key 1|EXPIRE key -5|PERSIST key|GETEX key lifetime|GETEX key PERSIST|SETEX key seconds 9|PSETEX key millis value|PTTL key",
+          "RENAME key key|RENAMENX key key|COPY key key|COPY key key REPLACE|SET key 2 lifetime");
+
+  private final Scene scene;
+  private final RandomGenerator random;
+  private final long startMillis;
+  private final RedisModel model;
+  private final List<List<String>> requests = new ArrayList<>();
+  private final List<Reply> predicted = new ArrayList<>();
+  private long deadlines;
+
+  private RedisPipelines(long seed) {
+    this.scene = new Scene(new Simulation(seed), ClusterConfig.smallest().with(3, 0));
+    this.random = scene.simulation().random("redis pipelines");
+    this.startMillis = scene.cluster().trueMillis();
+    this.model = new RedisModel(startMillis);
+  }
+
+  /** Throws unless each reply is the predicted one. */
+  static void judge(long seed) {
+    new RedisPipelines(seed).play();
+  }
+
+  private void play() {
+    for (ClusterNode node : scene.cluster().nodes()) {
+      node.serveRedis(node.id() != 3);
+      node.process().crash(false);
+      node.restart();
+    }
+    scene.beginWithGroups(List.of(1, 2), List.of(1, 2, 3));
+    scene.cluster().awaitLatestLevel();
+    List<RedisLink> links =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(node -> new RedisLink(scene.simulation(), "redis" + node, node, false))
+            .toList();
+    for (int round = 0; round < ROUNDS; round++) {
+      RedisLink link = pick(links);
+      if (random.nextInt(4) == 0) {
+        watch(link, pick(links));
+      } else {
+        pipeline();
+      }
+      for (String key : KEYS) {
+        if (random.nextInt(4) == 0) {
+          add(List.of("PEXPIRETIME", key));
+        }
+      }
+      if (random.nextBoolean()) {
+        flush(link);
+      }
+      add(Stream.concat(Stream.of("MGET"), KEYS.stream()).toList());
+      flush(link);
+      if (random.nextInt(15) == 0) {
+        add(List.of("DBSIZE"), Reply.of(KEYS.stream().filter(model::has).count()));
+        flush(link);
+      }
+    }
+  }
+
+  private void pipeline() {
+    boolean isMixed = random.nextBoolean();
+    String family = pick(FAMILIES);
+    for (int left = 1 + random.nextInt(1 << random.nextInt(5)); left > 0; left--) {
+      switch (isMixed ? random.nextInt(10) : -1) {
+        case -1 -> add(command(family));
+        case 0 -> add(List.of("EXEC"), executed(queue()));
+        case 1 -> script();
+        case 2 -> discard();
+        default -> add(command(pick(FAMILIES)));
+      }
+    }
+  }
+
+  private void discard() {
+    queue();
+    add(List.of("DISCARD"), Reply.OK);
+  }
+
+  private List<List<String>> commands() {
+    return Stream.generate(() -> command(pick(FAMILIES))).limit(1 + random.nextInt(4)).toList();
+  }
+
+  private List<List<String>> queue() {
+    List<List<String>> commands = commands();
+    add(List.of("MULTI"), Reply.OK);
+    commands.forEach(command -> add(command, new Reply.Status("QUEUED")));
+    return commands;
+  }
+
+  private Reply executed(List<List<String>> commands) {
+    return new Reply.Array(commands.stream().map(model::execute).toList());
+  }
+
+  private void script() {
+    List<List<String>> commands = commands();
+    String source =
+        commands.stream()
+            .map(words -> "redis.pcall('" + String.join("','", words) + "')")
+            .collect(Collectors.joining(",", "return {", "}"));
+    List<String> keys = KEYS.stream().filter(key -> source.contains("'" + key + "'")).toList();
+    add(
+        Stream.concat(Stream.of("EVAL", source, "" + keys.size()), keys.stream()).toList(),
+        executed(commands));
+  }
+
+  /** Watches present and absent keys. Some key is then written, and perhaps deleted again. */
+  private void watch(RedisLink link, RedisLink other) {
+    List<String> watched = List.of(pick(KEYS), pick(KEYS), pick(KEYS));
+    String written = random.nextBoolean() ? watched.get(0) : pick(KEYS);
+    if (random.nextBoolean()) {
+      add(List.of("DEL", written));
+      flush(link);
+    }
+    add(List.of("WATCH", watched.get(0), watched.get(1)), Reply.OK);
+    add(List.of("WATCH", watched.get(2)), Reply.OK);
+    flush(link);
+    add(List.of("SET", written, "1"));
+    flush(other);
+    if (random.nextBoolean()) {
+      add(List.of("DEL", written));
+      flush(other);
+    }
+    boolean isUnwatched = random.nextInt(8) == 0;
+    add(isUnwatched ? List.of("UNWATCH") : List.of("WATCH", watched.get(0)), Reply.OK);
+    List<List<String>> commands = queue();
+    boolean fails = watched.contains(written) && !isUnwatched;
+    add(List.of("EXEC"), fails ? Reply.NIL_ARRAY : executed(commands));
+    flush(link);
+  }
+
+  private void add(List<String> command) {
+    add(command, model.execute(command));
+  }
+
+  private void add(List<String> command, Reply reply) {
+    requests.add(command);
+    predicted.add(reply);
+  }
+
+  private void flush(RedisLink link) {
+    if (requests.isEmpty()) {
+      return;
+    }
+    CompletableFuture<List<Reply>> answer = new CompletableFuture<>();
+    link.send(
+        requests.stream().map(words -> Request.of(words.toArray(String[]::new))).toList(),
+        answer::complete);
+    List<Reply> replies = scene.await(answer);
+    for (int i = 0; i < replies.size(); i++) {
+      Check.that(
+          matches(predicted.get(i), replies.get(i)),
+          "redis model: request %d of %s is answered with %s, and not with %s",
+          i,
+          requests,
+          replies.get(i),
+          predicted.get(i));
+    }
+    requests.clear();
+    predicted.clear();
+  }
+
+  private static boolean matches(Reply expected, Reply reply) {
+    if (expected instanceof Reply.Array all && reply instanceof Reply.Array found) {
+      return all.items().size() == found.items().size()
+          && IntStream.range(0, all.items().size())
+              .allMatch(i -> matches(all.items().get(i), found.items().get(i)));
+    }
+    if (expected instanceof Reply.Int time
+        && reply instanceof Reply.Int found
+        && (time.value() >= HOUR_MILLIS || time.value() <= -HOUR_MILLIS)) {
+      // A script's numbers are doubles, which round the largest counters or wrap them.
+      return time.value() > 1L << 53
+          || time.value() < -(1L << 53)
+          || Math.abs(time.value() - found.value()) < SLACK_MILLIS;
+    }
+    return expected instanceof Reply.Failure
+        ? reply instanceof Reply.Failure failure && failure.line().startsWith("ERR ")
+        : expected.equals(reply);
+  }
+
+  private List<String> command(String family) {
+    return expand(pick(List.of(family.split("\\|", -1)))).toList();
+  }
+
+  /** Replaces each word in lower case by a random one of its kind. */
+  private Stream<String> expand(String template) {
+    return Stream.of(template.split(" ", -1))
+        .flatMap(
+            word ->
+                word.equals("lifetime")
+                    ? expand(pick(List.of("EX seconds", "PX millis", "EXAT time", "PXAT moment")))
+                    : Stream.of(word(word)));
+  }
+
+  private String word(String kind) {
+    return switch (kind) {
+      case "key" -> pick(KEYS);
+      case "value" -> "v" + random.nextInt(1_000);
+      case "when" -> pick(List.of("NX", "XX", "GT", "LT"));
+      case "seconds" -> Long.toString(nextMillis() / 1_000);
+      case "millis" -> Long.toString(nextMillis());
+      case "time" -> Long.toString((startMillis + nextMillis()) / 1_000);
+      case "moment" -> Long.toString(startMillis + nextMillis());
+      default -> kind;
+    };
+  }
+
+  /** Lifetimes come in no order, and differ by at least an hour. */
+  private long nextMillis() {
+    return (1 + ++deadlines * 3_571 % 10_007) * HOUR_MILLIS;
+  }
+
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}

@@ -1,0 +1,31 @@
+package io.flotilla.bench.simulation.seed;
+
+import io.flotilla.bench.simulation.mix.Run;
+
+/**
+ * Chooses the side scene of a seed. Each has a simulation of its own, in which one part meets its
+ * rare paths far more often than in a whole run, and in which every answer is predicted.
+ */
+final class SideScenes {
+  private static final int PERIOD = 16;
+
+  private SideScenes() {}
+
+  static void judge(long seed, Run run) {
+    switch (Math.floorMod(seed, PERIOD)) {
+      case 2, 10 -> {
+        SmallStore.judge(seed);
+        run.reached("side scene of a store", 1);
+      }
+      case 4 -> {
+        RedisPipelines.judge(seed);
+        run.reached("side scene of Redis", 1);
+      }
+      case 6 -> {
+        RaftMishaps.judge(seed);
+        run.reached("side scene of Raft", 1);
+      }
+      default -> {}
+    }
+  }
+}
