@@ -82,13 +82,14 @@ final class RedisPipelines {
       } else {
         pipeline();
       }
+      if (random.nextBoolean()) {
+        // The port takes some shortcuts only if no other command follows.
+        flush(link);
+      }
       for (String key : KEYS) {
         if (random.nextInt(4) == 0) {
           add(List.of("PEXPIRETIME", key));
         }
-      }
-      if (random.nextBoolean()) {
-        flush(link);
       }
       add(Stream.concat(Stream.of("MGET"), KEYS.stream()).toList());
       flush(link);
@@ -100,7 +101,7 @@ final class RedisPipelines {
   }
 
   private void pipeline() {
-    boolean isMixed = random.nextBoolean();
+    boolean isMixed = random.nextInt(3) == 0;
     String family = pick(FAMILIES);
     for (int left = 1 + random.nextInt(1 << random.nextInt(5)); left > 0; left--) {
       switch (isMixed ? random.nextInt(10) : -1) {
@@ -211,7 +212,7 @@ final class RedisPipelines {
         && reply instanceof Reply.Int found
         && (time.value() >= HOUR_MILLIS || time.value() <= -HOUR_MILLIS)) {
       // A script's numbers are doubles, which round the largest counters or wrap them.
-      return time.value() > 1L << 53
+      return time.value() > (1L << 53)
           || time.value() < -(1L << 53)
           || Math.abs(time.value() - found.value()) < SLACK_MILLIS;
     }

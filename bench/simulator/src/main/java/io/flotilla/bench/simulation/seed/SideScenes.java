@@ -17,13 +17,17 @@ final class SideScenes {
         SmallStore.judge(seed);
         run.reached("side scene of a store", 1);
       }
-      case 4 -> {
+      case 4, 12 -> {
         RedisPipelines.judge(seed);
         run.reached("side scene of Redis", 1);
       }
       case 6 -> {
         RaftMishaps.judge(seed);
         run.reached("side scene of Raft", 1);
+      }
+      case 8 -> {
+        FickleNodes.judge(seed);
+        run.reached("side scene of the client", 1);
       }
       default -> {}
     }

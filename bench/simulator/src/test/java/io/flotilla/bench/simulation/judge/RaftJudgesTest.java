@@ -187,6 +187,15 @@ final class RaftJudgesTest {
   }
 
   @Test
+  void aMembershipThatIsNotTheLastOfTheLogIsNoticed() {
+    Judge judge = new Logs(List.of(new MembershipInForce()));
+
+    holds(() -> one.logged(1).becomes(judge, FOLLOWER, 1, 0, 0));
+    two.changing(Membership.of(List.of(1, 2, 3)));
+    broken("membership in force", () -> two.becomes(judge, FOLLOWER, 1, 0, 0));
+  }
+
+  @Test
   void differentEntriesAppliedAtOneIndexAreNoticed() {
     Judge judge = new StateMachineSafety();
     one.logged(1, 1).becomes(judge, FOLLOWER, 2, 2, 2);
