@@ -74,7 +74,7 @@ final class Scout {
       Runnable ifUnknown) {
     Futures.continueOn(
         core.seams.loop(),
-        core.keys.call(options, 0, () -> request, answer::apply),
+        core.keys.call(options, 0, () -> request, answer),
         found -> report.accept(Optional.of(found)),
         failure -> {
           if (failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.PERMISSION_DENIED) {

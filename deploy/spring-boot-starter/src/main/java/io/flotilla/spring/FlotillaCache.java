@@ -172,7 +172,13 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   }
 
   private static boolean nowAndAfterCommit(BooleanSupplier eviction) {
-    CurrentRun.get().ifPresent(run -> run.afterCommit(eviction::getAsBoolean));
+    CurrentRun.get()
+        .ifPresent(
+            run ->
+                run.afterCommit(
+                    () -> {
+                      var unused = eviction.getAsBoolean();
+                    }));
     return CurrentRun.apart(eviction::getAsBoolean);
   }
 

@@ -21,7 +21,6 @@ import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.DecideResponse;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.LookRequest;
-import io.flotilla.v1.LookResponse;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -135,7 +134,7 @@ public final class TransactionRun implements PendingWork.Work {
           new TransactionParts(request, context.router().map().get().shardCount());
       int earlier = tries++;
       if (earlier == 0 && !parts.hasWrites()) {
-        read(parts);
+        new ReadTry(this, parts).start();
       } else {
         current = Optional.of(new CommitTry(this, parts, earlier));
         current.get().start();
@@ -164,55 +163,9 @@ public final class TransactionRun implements PendingWork.Work {
     return !isOver && current.filter(attempt::equals).isPresent();
   }
 
-  /** Reads without a log entry. One group is read in one step. Several are read twice. */
-  private void read(TransactionParts parts) {
-    List<List<Integer>> groups = parts.byOwner(context.router()::ownerOf);
-    look(
-        parts,
-        groups,
-        first -> {
-          // SAFETY groups-are-read-twice: each answers at its own moment
-          if (groups.size() > 1) {
-            look(parts, groups, second -> confirm(first, second));
-            return;
-          }
-          confirm(first, first);
-        });
-  }
-
-  private void look(
-      TransactionParts parts, List<List<Integer>> groups, Consumer<List<LookResponse>> then) {
-    askAll(
-        parts,
-        groups.stream().map(shards -> lookAt(shards.get(0), parts.in(shards))).toList(),
-        outcomes -> {
-          List<LookResponse> looks = outcomes.stream().map(Outcome::getLook).toList();
-          // SAFETY every-look-has-a-vote: a locked or moved key would count as absent
-          if (looks.stream().allMatch(LookResponse::hasVote)) {
-            then.accept(looks);
-          } else {
-            start();
-          }
-        });
-  }
-
   static Request lookAt(int shard, TransactRequest part) {
     return new Request(
         shard, Operation.newBuilder().setLook(LookRequest.newBuilder().setPart(part)));
-  }
-
-  private void confirm(List<LookResponse> first, List<LookResponse> second) {
-    List<TransactResponse> votes = second.stream().map(LookResponse::getVote).toList();
-    TransactResponse.Builder found = TransactResponse.newBuilder();
-    votes.forEach(vote -> add(vote, found));
-    // SAFETY both-looks-agree: only unchanged keys were all current at one moment
-    if (!marks(first).equals(marks(second))) {
-      start();
-      return;
-    }
-    if (admits(found.getRowsList())) {
-      succeed(votes.stream().allMatch(TransactResponse::getSucceeded), found);
-    }
   }
 
   /** Adds the vote of some shards to those of others. */
@@ -221,10 +174,6 @@ public final class TransactionRun implements PendingWork.Work {
     if (vote.hasFailed()) {
       found.setFailed(vote.getFailed());
     }
-  }
-
-  private static List<List<Long>> marks(List<LookResponse> looks) {
-    return looks.stream().map(LookResponse::getMarksList).toList();
   }
 
   /** Whether the rows are within the limit. If not, the transaction has failed. */
@@ -387,7 +336,7 @@ public final class TransactionRun implements PendingWork.Work {
     }
   }
 
-  private void succeed(boolean succeeded, TransactResponse.Builder found) {
+  void succeed(boolean succeeded, TransactResponse.Builder found) {
     if (end()) {
       List<KeyValue> rows = new ArrayList<>(found.getRowsList());
       rows.sort(Comparator.comparingInt(row -> request.getReadsList().indexOf(row.getKey())));

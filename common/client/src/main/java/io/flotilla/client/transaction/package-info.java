@@ -2,7 +2,8 @@
  * Coordinates a transaction: it locks the keys of other shards, and has the home shard decide.
  *
  * <pre>
- * TransactionRun       tries until there is an outcome, and reads without locks if it can
+ * TransactionRun       tries until there is an outcome
+ * ├ ReadTry            one try to read without locks
  * ├ CommitTry          one try to prepare and decide
  * └ TransactionParts   divides the transaction among its shards
  * </pre>

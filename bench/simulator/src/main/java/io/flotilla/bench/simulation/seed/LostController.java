@@ -54,7 +54,8 @@ final class LostController {
 
   private void loseDuringAMove() {
     int shard = random.nextInt(scene.shards());
-    MoveStep step = MoveStep.values()[random.nextInt(MoveStep.values().length)];
+    List<MoveStep> steps = List.of(MoveStep.values());
+    MoveStep step = steps.get(random.nextInt(steps.size()));
     scene.trigger(
         step,
         random.nextBoolean(),
