@@ -32,7 +32,10 @@ final class Probes {
             .whenComplete(
                 (outcome, failure) -> {
                   // The view explains a lasting failure better, such as that of an old release.
-                  if (failure instanceof FlotillaException known && known.isTransient()) {
+                  // But a level that is too low has used up the time, as a transient failure has.
+                  if (failure instanceof FlotillaException known
+                      && (known.isTransient()
+                          || known.code() == FlotillaException.Code.UNSUPPORTED)) {
                     result.completeExceptionally(known);
                     return;
                   }
