@@ -154,18 +154,40 @@ public final class Truth implements Judge {
       return;
     }
     Group group = group(replica.group);
-    // A machine that has stopped at damage may hold half of a command.
-    if (replica.applied() > group.applied && !replica.view.isDamaged()) {
+    if (replica.applied() <= group.applied) {
+      return;
+    }
+    if (replica.view.isDamaged()) {
+      takeFreezes(group, replica);
+    } else {
       group.applied = replica.applied();
-      take(group, replica.view);
+      group.expireBefore = replica.view.expireBefore();
+      take(group, replica.view, replica.view.shards());
     }
   }
 
-  private void take(Group group, ReplicaView view) {
+  /**
+   * A machine that has stopped at damage may hold half of a command. But no command changes a
+   * frozen shard, and its destination may hear of the freeze before an intact replica applies it.
+   */
+  private void takeFreezes(Group group, ObservedReplica damaged) {
+    List<ShardState> shards = new ArrayList<>(group.shards);
+    for (int shard = 0; shard < shards.size(); shard++) {
+      ShardState state = damaged.view.shards().get(shard);
+      if (shards.get(shard).phase() == Phase.EXPORTING && state.phase() == Phase.FROZEN) {
+        shards.set(shard, state);
+      }
+    }
+    if (!shards.equals(group.shards)) {
+      group.applied = damaged.applied() - 1;
+      take(group, damaged.view, shards);
+    }
+  }
+
+  private void take(Group group, ReplicaView view, List<ShardState> shards) {
     List<ShardState> before = List.copyOf(group.shards);
     group.shards.clear();
-    group.shards.addAll(view.shards());
-    group.expireBefore = view.expireBefore();
+    group.shards.addAll(shards);
     group.furthest = Optional.of(view);
     listeners.forEach(listener -> listener.advanced(group, before));
   }
