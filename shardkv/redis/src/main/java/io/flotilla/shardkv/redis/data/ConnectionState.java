@@ -25,7 +25,6 @@ final class ConnectionState implements DataConnection {
 
   private final Store store;
   private final Keyspace keyspace;
-
   private final CommandOrder order;
   private WatchedKeys watched;
   private Optional<Multi> multi = Optional.empty();
@@ -36,7 +35,6 @@ final class ConnectionState implements DataConnection {
   ConnectionState(Store store, CommandOrder order, Keyspace keyspace) {
     this.store = store;
     this.keyspace = keyspace;
-
     this.order = order;
     this.watched = new WatchedKeys(store);
   }
