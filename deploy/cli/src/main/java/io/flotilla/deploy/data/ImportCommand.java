@@ -125,6 +125,11 @@ public final class ImportCommand extends DataCommand {
     OnConflict others = overwritesConflicts ? OnConflict.OVERWRITE : OnConflict.REFUSE;
     LostReplay replay = new LostReplay(client, lost, skipsConflicts ? OnConflict.SKIP : others);
     shell().say("%s: %s", file, lost.origin());
+    if (lost.mayBeOlder()) {
+      shell()
+          .warn(
+              "that cluster may have lost writes itself, as in a forced recovery; a line may be an older state, which would undo a later write");
+    }
     replay.check();
     if (isDryRun) {
       new ImportPreview(shell()).ofReplay(replay.steps());

@@ -52,6 +52,11 @@ record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
     return new LostLine.Write(later.change(), later.time(), earlier.expect(), later.isConflict());
   }
 
+  /** Whether a line may be a state that the cluster has passed. */
+  boolean mayBeOlder() {
+    return header.filter(LostLine.Header::mayBeOlder).isPresent();
+  }
+
   /** Says where the writes come from. */
   String origin() {
     return header

@@ -34,6 +34,9 @@ final class LostReplay {
 
   private static final String CHOICES = "give --skip-conflicts or --overwrite-conflicts";
 
+  private static final String OLDER_STATES =
+      "remove all lines that you do not know to be newer, and give --overwrite-conflicts";
+
   enum OnConflict {
     REFUSE,
     SKIP,
@@ -151,12 +154,21 @@ final class LostReplay {
     if (onConflict == OnConflict.REFUSE && !conflicts.isEmpty()) {
       throw CommandFailure.of(
           Exit.NO,
-          "%d of the keys conflict, such as %s; %s; --dry-run lists them; to go on, %s",
+          "%d of the keys conflict, such as %s%s; %s; --dry-run lists them; to go on, %s",
           conflicts.size(),
           KeyText.of(conflicts.get(0).change().key()),
+          doubtAbout(conflicts),
           written == 0 ? "nothing was written" : written + " keys were written before that",
-          CHOICES);
+          file.mayBeOlder() ? OLDER_STATES : CHOICES);
     }
+  }
+
+  private String doubtAbout(List<ImportStep> conflicts) {
+    long unknown =
+        conflicts.stream().filter(step -> !expected.containsKey(step.change().key())).count();
+    return unknown == 0
+        ? ""
+        : "; the file does not say what " + unknown + " of these held, so they may be unchanged";
   }
 
   private CommandFailure stopped(int exit, String why) {

@@ -101,6 +101,17 @@ final class LostReplayTest {
   }
 
   @Test
+  void statesThatMayBeOlderAreNotReplayedUnasked() throws IOException {
+    String header = HEADER.replace("}}", ",'may_be_older':true}}");
+
+    CommandResult refused = run(header + "{'key':'ada','value':'older'}\n");
+
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.err()).contains("may be an older state", "remove all lines");
+    assertThat(rows()).isEqualTo(BEFORE);
+  }
+
+  @Test
   void aReplayThatWasKilledCanBeRepeatedAndMayBeLarge() throws IOException {
     StringBuilder file = new StringBuilder(HEADER + WRITES);
     for (int i = 0; i < 1_500; i++) {

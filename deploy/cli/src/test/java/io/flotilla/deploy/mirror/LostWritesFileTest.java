@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LostWritesFileTest {
-  private static final LostLine.Header HEADER = new LostLine.Header("east", "west", Instant.EPOCH);
+  private static final LostLine.Header HEADER =
+      new LostLine.Header("east", "west", Instant.EPOCH, false);
 
   @TempDir Path temp;
 

@@ -19,6 +19,7 @@ import java.util.TreeMap;
  */
 public final class LostLine {
   private static final String HEADER = "lost_writes";
+  private static final String MAY_BE_OLDER = "may_be_older";
 
   private LostLine() {}
 
@@ -28,8 +29,10 @@ public final class LostLine {
    * @param cluster the id of the cluster that took the writes
    * @param successor the id of the cluster that lacks them
    * @param since the moment of the last cut that the successor had
+   * @param mayBeOlder whether a line may be no lost write, but a state that the successor has
+   *     passed
    */
-  public record Header(String cluster, String successor, Instant since) {}
+  public record Header(String cluster, String successor, Instant since, boolean mayBeOlder) {}
 
   /** What a key holds. It is absent if it has no value. */
   public record State(Optional<ByteString> value) {}
@@ -53,6 +56,9 @@ public final class LostLine {
           json.writeStringField("cluster", header.cluster());
           json.writeStringField("successor", header.successor());
           json.writeStringField("since", header.since().toString());
+          if (header.mayBeOlder()) {
+            json.writeBooleanField(MAY_BE_OLDER, true);
+          }
           json.writeEndObject();
         });
   }
@@ -118,7 +124,8 @@ public final class LostLine {
     if (cluster == null || successor == null || since == null || !endsHere) {
       throw badHeader();
     }
-    return new Header(cluster, successor, instant("since", since));
+    return new Header(
+        cluster, successor, instant("since", since), "true".equals(fields.get(MAY_BE_OLDER)));
   }
 
   private static BadRecord badHeader() {

@@ -190,7 +190,8 @@ final class Following {
   private LostList listAtFork() {
     StandbyState state = standby.state();
     Instant cut = Instant.ofEpochMilli(state.getCutMs());
-    LostLine.Header header = new LostLine.Header(standby.site.name(), state.getPrimary(), cut);
+    LostLine.Header header =
+        new LostLine.Header(standby.site.name(), state.getPrimary(), cut, /* mayBeOlder= */ false);
     return new LostList(
         setting,
         header,

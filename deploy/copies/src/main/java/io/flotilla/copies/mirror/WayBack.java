@@ -82,26 +82,27 @@ final class WayBack {
             .addAllSharedUsers(known.getSharedUsersList())
             .build());
     standby.recover();
-    parting.ifPresentOrElse(this::rewind, () -> compare(any -> true));
+    parting.ifPresentOrElse(this::rewind, () -> compare(any -> true, true));
   }
 
   private void rewind(Parting fork) {
-    LostList lost = newList();
+    LostList lost = newList(false);
     if (Link.gapOf(() -> old.link().changesSince(fork.ofOld(), batch -> list(batch, lost)))
         .isPresent()) {
       // A primary that has gone back has issued some versions twice, so any of its keys may be new.
-      boolean isUndone =
-          old.link().await(Gaps.isUndone(old.link().client(), WatchToken.parse(fork.ofOld())));
+      WatchToken token = WatchToken.parse(fork.ofOld());
+      boolean isUndone = old.link().await(Gaps.isUndone(old.link().client(), token));
       compare(
           fork.lostWrites()
-              .or(found -> isUndone && found.copy().isPresent() && !found.isOfServer()));
+              .or(found -> isUndone && found.copy().isPresent() && !found.isOfServer()),
+          Forks.hasForked(old.link(), token, old.link().await(old.link().client().cut())));
       return;
     }
     lost.finish(standby);
     if (fork.ofSuccessor().isEmpty()
         || changedBytes > CHANGED_BYTES_MAX
         || Link.gapOf(this::copyChanged).isPresent()) {
-      compare(listed -> false);
+      compare(listed -> false, false);
     }
   }
 
@@ -138,24 +139,38 @@ final class WayBack {
                     .build());
   }
 
-  private void compare(Predicate<Differences.Difference> isLost) {
-    successor.link().withView(view -> following.repair(view, newList(), isLost));
+  private void compare(Predicate<Differences.Difference> isLost, boolean mayBeOlder) {
+    successor.link().withView(view -> following.repair(view, newList(mayBeOlder), isLost));
   }
 
-  private LostList newList() {
+  /**
+   * A state that may be older than the successor's gets no expected value, because a replay would
+   * find that value, and undo the successor's write.
+   */
+  private LostList newList(boolean mayBeOlder) {
     // It is demoted, so it has taken all its writes before now.
     Instant time = setting.seams().now();
     Optional<Conflicts> conflicts =
-        parting.flatMap(Parting::ofSuccessor).map(start -> new Conflicts(successor.link(), start));
+        parting
+            .filter(any -> !mayBeOlder)
+            .flatMap(Parting::ofSuccessor)
+            .map(start -> new Conflicts(successor.link(), start));
     return new LostList(
         setting,
         new LostLine.Header(
-            old.name(), successor.name(), parting.map(Parting::time).orElse(Instant.EPOCH)),
+            old.name(),
+            successor.name(),
+            parting.map(Parting::time).orElse(Instant.EPOCH),
+            mayBeOlder),
         writes ->
             conflicts
                 .map(known -> known.review(writes, time))
                 .orElseGet(() -> Conflicts.unknown(writes, time)),
         standby.state().getUndoneWith(),
-        "the old primary " + old.name() + " is demoted, and has writes that its successor lacks;");
+        "the old primary "
+            + old.name()
+            + (mayBeOlder
+                ? " is demoted, and has keys that may be newer or older than its successor's;"
+                : " is demoted, and has writes that its successor lacks;"));
   }
 }

@@ -16,7 +16,7 @@ class LostLineTest {
 
   @Test
   void theHeaderIsReadAsItWasWritten() throws Exception {
-    Header header = new Header("a1", "b2", NOON);
+    Header header = new Header("a1", "b2", NOON, false);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     LostLine.write(out, header);
 

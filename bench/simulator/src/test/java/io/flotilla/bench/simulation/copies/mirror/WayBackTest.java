@@ -171,6 +171,28 @@ final class WayBackTest extends TwoSites {
   }
 
   @Test
+  void theOlderStatesOfAPrimaryThatWentBackHaveNoExpectedValue() {
+    put(east, "a", "older");
+    stop(east);
+    DiskImage copy = east.nodes().get(0).process().disk().image();
+    restart(east);
+    put(east, "a", "newer");
+    put(east, "b", "newer");
+    follow().kill();
+    stop(east);
+    await(promote(west, false).end());
+    east.nodes().get(0).restore(copy);
+    restart(east);
+
+    assertRefused(commands.mirror(INTERVAL, this), "newer or older");
+    mirrorAndUndo(west, east);
+    awaitCuts();
+
+    assertThat(lines.stream().map(WayBackTest::review)).containsExactlyInAnyOrder("a", "b");
+    assertThat(rows(east)).containsExactly("a=newer", "b=newer");
+  }
+
+  @Test
   void aPermissionAllowsOneWayBack() {
     diverge();
     goBack();
