@@ -6,6 +6,7 @@ import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.Checkup;
@@ -15,15 +16,19 @@ import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.Problem;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.ReservedStatus;
-import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.SiteNote;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
@@ -74,26 +79,65 @@ final class HealthCommand extends ListingCommand {
         controller.filter(got -> got.status().getFeatureLevel() < FeatureLevel.FOURTH).isPresent();
     Optional<ReservationResponse> own =
         hasNoRoles ? Optional.of(ReservationResponse.getDefaultInstance()) : answerOf(role);
-    return new Checkup(reports, controller, own, own.flatMap(this::askPrimary), Instant.now());
+    List<SiteNote> notes = Checkup.notes(reports, controller);
+    Map<String, ReservationResponse> ofOthers =
+        askRoles(own.map(known -> partners(known, notes)).orElseGet(TreeMap::new));
+    if (ofOthers.values().stream().anyMatch(HealthCommand::isOpen)
+        && own.filter(HealthCommand::isOpen).isPresent()) {
+      // A switch-over between the two answers must not look like two primaries.
+      own = answerOf(client.reservations().first());
+    }
+    return new Checkup(reports, controller, own, ofOthers, Instant.now());
   }
 
-  /** Only the primary knows that a switch-over has demoted it. It may not accept this login. */
-  private Optional<ReservationResponse> askPrimary(ReservationResponse own) {
-    List<String> primary =
-        ReservedStatus.of(own, Instant.now())
-            .flatMap(ReservedStatus::standby)
-            .<List<String>>map(StandbyState::getPrimaryEndpointsList)
-            .orElse(List.of());
-    if (primary.isEmpty()) {
-      return Optional.empty();
+  private static boolean isOpen(ReservationResponse role) {
+    return role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED;
+  }
+
+  /** The endpoints of the clusters that may have changed their role unnoticed, by their ids. */
+  private static Map<String, List<String>> partners(ReservationResponse own, List<SiteNote> notes) {
+    Map<String, List<String>> partners = new TreeMap<>();
+    if (isOpen(own)) {
+      notes.stream()
+          .filter(note -> note.getRelation() == SiteNote.Relation.STANDBY)
+          .forEach(note -> partners.put(note.getCluster(), note.getEndpointsList()));
+    } else if (own.getPurpose() == Purpose.DEMOTED) {
+      partners.put(own.getLineage().getSuccessor(), own.getLineage().getSuccessorEndpointsList());
+    } else {
+      ReservedStatus.of(own, Instant.now())
+          .flatMap(ReservedStatus::standby)
+          .ifPresent(state -> partners.put(state.getPrimary(), state.getPrimaryEndpointsList()));
     }
-    ClientConfig config =
-        ClientConfig.of(primary)
-            .withTls(tls())
-            .withDeadline(MonitorClient.TIMEOUT)
-            .withoutFollowing();
-    try (FlotillaClient client = FlotillaClient.connect(config)) {
-      return answerOf(client.reservations().role());
+    return partners;
+  }
+
+  /** Asks all at once, and leaves out those that are silent or do not accept this login. */
+  private Map<String, ReservationResponse> askRoles(Map<String, List<String>> partners) {
+    List<FlotillaClient> clients = new ArrayList<>();
+    try {
+      Map<String, CompletableFuture<ReservationResponse>> calls = new TreeMap<>();
+      partners.forEach((id, endpoints) -> calls.put(id, askRole(endpoints, clients)));
+      Map<String, ReservationResponse> roles = new TreeMap<>();
+      calls.forEach((id, call) -> answerOf(call).ifPresent(role -> roles.put(id, role)));
+      return roles;
+    } finally {
+      clients.forEach(FlotillaClient::close);
+    }
+  }
+
+  private CompletableFuture<ReservationResponse> askRole(
+      List<String> endpoints, List<FlotillaClient> toClose) {
+    try {
+      FlotillaClient client =
+          FlotillaClient.connect(
+              ClientConfig.of(endpoints)
+                  .withTls(tls())
+                  .withDeadline(MonitorClient.TIMEOUT)
+                  .withoutFollowing());
+      toClose.add(client);
+      return client.reservations().role();
+    } catch (FlotillaException noUsableEndpoints) {
+      return CompletableFuture.failedFuture(noUsableEndpoints);
     }
   }
 

@@ -16,7 +16,9 @@ import io.flotilla.v1.SiteNote.Relation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Proxy;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,9 +39,17 @@ final class OtherSitesCommandTest {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
+  /** Stands for the sites that never answer. */
+  private final ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+
+  private final String nowhere = "127.0.0.1:" + silent.getLocalPort();
+
+  OtherSitesCommandTest() throws IOException {}
+
   @AfterEach
-  void stopMirrors() {
+  void stop() throws IOException {
     threads.shutdownNow();
+    silent.close();
   }
 
   @Test
@@ -50,8 +60,9 @@ final class OtherSitesCommandTest {
       note(east, site("north", Relation.PREDECESSOR));
 
       assertThat(run(east, "ctl status").out())
-          .containsPattern("standby west at west:1 has reached .*, and is 6\\d\\d.* s behind")
-          .contains("north:1 is NOT FENCED");
+          .containsPattern(
+              "standby west at " + nowhere + " has reached .*, and is 6\\d\\d.* s behind")
+          .contains("north at " + nowhere + " is NOT FENCED");
       CommandResult health = run(east, "ctl health");
       assertThat(health.exit()).isOne();
       assertThat(health.out())
@@ -105,6 +116,33 @@ final class OtherSitesCommandTest {
   }
 
   @Test
+  void anOldPrimaryFindsThePromotionThatItHasMissedAndNamesWhatWorks() throws Exception {
+    try (RealCluster east = start("east", 1);
+        RealCluster west = start("west", 1)) {
+      mirror(east, west);
+      until(() -> run(west, "ctl status").out().contains("STANDBY at"));
+      threads.shutdownNow();
+      note(east, standby(west).setMomentMs(System.currentTimeMillis()));
+      run(east, "ctl health").succeeded();
+      east.kill(1);
+      run(west, "ctl promote").succeeded();
+      east.restart(1);
+      run(east, "put lost a").succeeded();
+
+      String demote = "ctl promote --from " + endpoint(east) + " --endpoints " + endpoint(west);
+      CommandResult split = run(east, "ctl health");
+      assertThat(split.exit()).isOne();
+      assertThat(split.out()).contains("critical: the standby", "both sites take writes", demote);
+
+      CommandResult.run(demote.split(" ")).succeeded();
+      assertThat(run(east, "ctl health").out())
+          .contains("mirror --from " + endpoint(west) + " --endpoints " + endpoint(east))
+          .contains("--lost-writes FILE")
+          .doesNotContain("both sites", "switch-over", "--if-demoted");
+    }
+  }
+
+  @Test
   void thePlansOfRecoveriesCountWhatTheStandbyHasBeyondTheSurvivor() throws Exception {
     try (RealCluster east = start("east", 3);
         RealCluster west = start("west", 1)) {
@@ -145,7 +183,7 @@ final class OtherSitesCommandTest {
       // As a mirror does, whose note is refused at this level.
       client.admin().noteSite(west.build()).exceptionally(refused -> null).get();
       assertThat(east.run("ctl", "upgrade").out())
-          .contains("standby west at west:1 does not use feature level");
+          .contains("standby west at " + nowhere + " does not use feature level");
       CommandResult refused = east.run("ctl", "upgrade", "finish");
       assertThat(refused.err()).contains("finish its upgrade first", "--before-standbys");
       assertThat(refused.exit()).isOne();
@@ -158,7 +196,7 @@ final class OtherSitesCommandTest {
   }
 
   /** Leaves the two as a switch-over does that is killed after its first change. */
-  private static void demoteInFavourOf(RealCluster successor, RealCluster old) throws Exception {
+  private void demoteInFavourOf(RealCluster successor, RealCluster old) throws Exception {
     Lineage lineage =
         Lineage.newBuilder()
             .setSuccessor(standby(successor).getCluster())
@@ -183,15 +221,15 @@ final class OtherSitesCommandTest {
             () -> run(to, "mirror --interval 200ms --from " + String.join(",", from.endpoints())));
   }
 
-  private static SiteNote.Builder site(String id, Relation relation) {
+  private SiteNote.Builder site(String id, Relation relation) {
     return SiteNote.newBuilder()
         .setCluster(id)
-        .addEndpoints(id + ":1")
+        .addEndpoints(nowhere)
         .setRelation(relation)
         .setFeatureLevel(FeatureLevel.LATEST);
   }
 
-  private static SiteNote.Builder standby(RealCluster cluster) throws Exception {
+  private SiteNote.Builder standby(RealCluster cluster) throws Exception {
     try (FlotillaClient client =
         FlotillaClient.connect(ClientConfig.of(cluster.endpoints()).withoutFollowing())) {
       return site(client.admin().clusterId().get(), Relation.STANDBY)

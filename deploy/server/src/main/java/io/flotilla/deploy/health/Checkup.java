@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -41,6 +42,7 @@ public final class Checkup implements JsonText {
   private final ClusterHealth health;
   private final Optional<ReservedStatus> reserved;
   private final List<SiteStatus> sites;
+  private final SiteCheck siteCheck;
   private final Instant now;
   private final List<Problem> problems = new ArrayList<>();
 
@@ -52,23 +54,21 @@ public final class Checkup implements JsonText {
    * Judges what the nodes and the controller have answered.
    *
    * @param role the reservation of shard 0; empty if its group does not say
-   * @param ofPrimary the role of the primary, if this is a standby whose primary has answered
+   * @param ofOthers the roles of the other clusters that have answered, by their ids
    */
   public Checkup(
       NodeReports reports,
       Optional<Controller> controller,
       Optional<ReservationResponse> role,
-      Optional<ReservationResponse> ofPrimary,
+      Map<String, ReservationResponse> ofOthers,
       Instant now) {
     this.reports = reports;
     this.health = new ClusterHealth(reports);
     this.reserved = role.flatMap(first -> ReservedStatus.of(first, now));
-    List<SiteNote> notes =
-        controller.map(known -> known.status().getSitesList()).or(reports::sites).orElse(List.of());
-    this.sites = SiteStatus.of(notes, reserved, now);
+    this.sites = SiteStatus.of(notes(reports, controller), reserved, now);
     this.now = now;
     problems.addAll(health.remedies());
-    SiteCheck siteCheck = new SiteCheck(reports, reserved, ofPrimary);
+    this.siteCheck = new SiteCheck(reports, role, reserved, ofOthers);
     siteCheck.ofRole().ifPresent(problems::add);
     sites.forEach(site -> siteCheck.of(site, health).ifPresent(problems::add));
     reports.byNode().values().forEach(this::checkSpace);
@@ -82,6 +82,14 @@ public final class Checkup implements JsonText {
       unchecked("shard 0 does not say whether this cluster is a primary");
     }
     problems.sort(Comparator.comparing(Problem::urgency));
+  }
+
+  /** The other sites that the controller knows, or else those that its replicas know. */
+  public static List<SiteNote> notes(NodeReports reports, Optional<Controller> controller) {
+    return controller
+        .map(known -> known.status().getSitesList())
+        .or(reports::sites)
+        .orElse(List.of());
   }
 
   /** The verdict. Notes leave it at {@code OK}. */
@@ -111,7 +119,7 @@ public final class Checkup implements JsonText {
         backup().map(cut -> "the last backup is " + age(cut) + " old").orElse("no backup"),
         archive().map(cut -> ", the archive is " + age(cut) + " behind").orElse(""),
         reserved.map(found -> "; " + found.line()).orElse(""),
-        sites.stream().map(site -> "; " + site.line()).collect(Collectors.joining()));
+        sites.stream().map(site -> "; " + siteCheck.line(site)).collect(Collectors.joining()));
   }
 
   @Override

@@ -8,19 +8,22 @@ import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * What is amiss with the role of a cluster, and with the other sites that it knows. Pure.
  *
+ * @param own the reservation of shard 0; empty if its group does not say
  * @param reserved empty if the cluster takes all writes, or does not say
- * @param ofPrimary the role of this standby's primary, if that has answered
+ * @param ofOthers the roles of the other clusters that have answered, by their ids
  */
 record SiteCheck(
     NodeReports reports,
+    Optional<ReservationResponse> own,
     Optional<ReservedStatus> reserved,
-    Optional<ReservationResponse> ofPrimary) {
+    Map<String, ReservationResponse> ofOthers) {
   /** A remedy names this many nodes of this cluster. */
   private static final int ENDPOINTS_MAX = 3;
 
@@ -40,6 +43,15 @@ record SiteCheck(
             });
   }
 
+  /**
+   * One line on another site. The note of a standby outlasts a promotion that this cluster missed.
+   */
+  String line(SiteStatus site) {
+    return site.isStandby() && hasTakenOver(site.note().getCluster())
+        ? site.name() + " has been PROMOTED, so both sites take writes"
+        : site.line();
+  }
+
   /** The problem with another site, beside a cluster in this health. */
   Optional<Problem> of(SiteStatus site, ClusterHealth health) {
     String forget = "; if it is gone for good: flotilla ctl sites forget " + site.id();
@@ -51,6 +63,16 @@ record SiteCheck(
               "keep applications away from it, and run what demotes it when it answers: flotilla mirror"
                   + pair(site.endpoints(), here())
                   + forget));
+    }
+    if (hasTakenOver(site.note().getCluster())) {
+      return Optional.of(
+          new Problem(
+              Urgency.CRITICAL,
+              line(site),
+              "keep applications away from this cluster, and demote it: flotilla ctl promote"
+                  + pair(here(), site.endpoints())
+                  + "; or also make it the standby: "
+                  + wayBack(site.endpoints())));
     }
     if (health.hasLostGroup()) {
       return Optional.of(
@@ -97,6 +119,12 @@ record SiteCheck(
           "make it the standby of a promoted cluster with flotilla mirror; or open it again: flotilla ctl promote --if-demoted");
     }
     String successor = Printable.of(String.join(",", lineage.getSuccessorEndpointsList()));
+    if (hasTakenOver(lineage.getSuccessor())) {
+      return new Problem(
+          Urgency.WARNING,
+          role.line() + ", which takes writes already",
+          "make this cluster its standby: " + wayBack(successor));
+    }
     return new Problem(
         Urgency.WARNING,
         "a change of roles is not finished: " + role.line(),
@@ -119,6 +147,8 @@ record SiteCheck(
               "run the interrupted ctl switch-over again, or: flotilla ctl promote --endpoints "
                   + here()));
     }
+    Optional<ReservationResponse> ofPrimary =
+        role.standby().map(state -> ofOthers.get(state.getPrimary()));
     if (ofPrimary.filter(its -> its.getPurpose() == Purpose.DEMOTED).isPresent()) {
       String successor = ofPrimary.get().getLineage().getSuccessor();
       return Optional.of(
@@ -154,6 +184,25 @@ record SiteCheck(
             new Problem(
                 Urgency.WARNING, role.line(), "read the output of flotilla mirror, or start it"))
         : Optional.empty();
+  }
+
+  /**
+   * Whether that cluster takes writes as a successor of this one, by the rule of the mirror. A
+   * detached standby has no predecessors, and an undone promotion has the lower count.
+   */
+  private boolean hasTakenOver(String cluster) {
+    ReservationResponse its = ofOthers.get(cluster);
+    return its != null
+        && own.isPresent()
+        && its.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+        && its.getLineage().getPredecessorsList().contains(reports.cluster())
+        && its.getLineage().getPromotions() > own.get().getLineage().getPromotions();
+  }
+
+  private String wayBack(String successor) {
+    return "flotilla mirror"
+        + pair(successor, here())
+        + "; it needs --lost-writes FILE if this cluster has writes that the successor lacks";
   }
 
   private static String finishOrUndo(String primary, String standby) {

@@ -7,6 +7,7 @@ import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,6 +61,12 @@ public final class StandbyComparison {
    */
   public List<String> with(String endpoints, ReservationResponse first) {
     String standby = "the standby at " + endpoints;
+    if (first.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+        && first.getLineage().getPredecessorsList().contains(cluster)) {
+      return List.of(
+          standby
+              + " has been PROMOTED, and takes writes; recover nothing here while applications can reach this cluster");
+    }
     Optional<StandbyState> found =
         ReservedStatus.of(first, Instant.EPOCH)
             .flatMap(ReservedStatus::standby)

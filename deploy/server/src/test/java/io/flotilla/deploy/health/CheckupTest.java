@@ -14,9 +14,11 @@ import io.flotilla.v1.SiteNote;
 import io.flotilla.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** One node holds the controller and one group. Each test spoils one fact of a sound cluster. */
@@ -26,6 +28,7 @@ final class CheckupTest {
   private final NodeHealth.Builder node =
       NodeHealth.newBuilder()
           .setNode(1)
+          .setCluster("east")
           .setDiskSizeBytes(100)
           .setDiskAvailableBytes(50)
           .setBackupMs(ago(Duration.ofHours(3)))
@@ -34,6 +37,7 @@ final class CheckupTest {
       PlacementResponse.newBuilder().setEnabled(true);
   private final ReservationResponse.Builder role = ReservationResponse.newBuilder();
   private final StatusResponse.Builder status = StatusResponse.newBuilder();
+  private final Map<String, ReservationResponse> ofOthers = new TreeMap<>();
   private int level = 5;
 
   CheckupTest() {
@@ -150,6 +154,55 @@ final class CheckupTest {
   }
 
   @Test
+  void aStandbyIsASecondPrimaryOnlyIfItHasTakenOverFromThisCluster() {
+    for (String id : List.of("north", "west")) {
+      status
+          .addSitesBuilder()
+          .setCluster(id)
+          .addEndpoints(id + ":1")
+          .setRelation(SiteNote.Relation.STANDBY)
+          .setFeatureLevel(level)
+          .setMomentMs(ago(Duration.ofSeconds(38)));
+    }
+    ofOthers.put("north", other(Purpose.STANDBY, 0));
+    ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1, "east"));
+    assertThat(checkup().line()).startsWith("degraded").endsWith("both sites take writes");
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains(
+            "CRITICAL",
+            "west:1 has been PROMOTED",
+            "ctl promote --from n1 --endpoints west:1",
+            "mirror --from west:1 --endpoints n1");
+
+    ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1));
+    assertThat(checkup().problems()).as("detached").isEmpty();
+    ofOthers.put("west", other(Purpose.DEMOTED, 1, "east"));
+    assertThat(checkup().problems()).as("demoted again").isEmpty();
+    ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1, "east"));
+    role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
+    assertThat(checkup().problems()).as("switched over").isEmpty();
+    role.clear().getLineageBuilder().setPromotions(2);
+    assertThat(checkup().problems()).as("undone since its answer").isEmpty();
+  }
+
+  @Test
+  void aDemotedClusterWhoseSuccessorTakesWritesNamesOnlyTheMirror() {
+    role.setPurpose(Purpose.DEMOTED);
+    role.getLineageBuilder().setSuccessor("west").addSuccessorEndpoints("west:1");
+    ofOthers.put("west", other(Purpose.STANDBY, 0));
+    assertThat(checkup().problems().get(0).remedy()).contains("switch-over", "--if-demoted");
+
+    ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1, "east"));
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("flotilla mirror --from west:1 --endpoints n1", "--lost-writes FILE")
+        .doesNotContain("not finished", "switch-over", "promote");
+  }
+
+  @Test
   void aDeadNodeIsToBeDrainedOnlyWhileEveryGroupHasAMajority() {
     node.getTopologyBuilder().putNodes(2, "n2");
     assertThat(checkup().problems()).anyMatch(each -> each.remedy().endsWith("ctl drain 2"));
@@ -161,9 +214,7 @@ final class CheckupTest {
 
   @Test
   void silenceDoesNotPassForHealth() {
-    assertThat(
-            new Checkup(reports(), Optional.empty(), Optional.empty(), Optional.empty(), NOW)
-                .status())
+    assertThat(new Checkup(reports(), Optional.empty(), Optional.empty(), ofOthers, NOW).status())
         .isEqualTo(Status.DEGRADED);
   }
 
@@ -176,8 +227,14 @@ final class CheckupTest {
         Optional.of(
             new Checkup.Controller(status.clone().build(), nodes.build(), placement.build())),
         Optional.of(role.build()),
-        Optional.empty(),
+        ofOthers,
         NOW);
+  }
+
+  private static ReservationResponse other(Purpose purpose, int promotions, String... replaced) {
+    ReservationResponse.Builder other = ReservationResponse.newBuilder().setPurpose(purpose);
+    other.getLineageBuilder().setPromotions(promotions).addAllPredecessors(List.of(replaced));
+    return other.build();
   }
 
   private static ByteString memo(StandbyState.Builder state) {

@@ -54,9 +54,16 @@ final class StandbyComparisonTest {
     assertThat(compare("north", 50, 50)).contains("is no standby of this one");
   }
 
+  @Test
+  void aPromotedStandbyIsNamedAsSuchButADetachedOneIsNot() {
+    ReservationResponse.Builder open = ReservationResponse.newBuilder();
+    open.getLineageBuilder().setPromotions(1);
+    assertThat(compare(open.build())).contains("is no standby of this one");
+    open.getLineageBuilder().addPredecessors("east");
+    assertThat(compare(open.build())).contains("west:1 has been PROMOTED", "recover nothing");
+  }
+
   private String compare(String primary, long... positions) {
-    NodeHealth.Builder node = NodeHealth.newBuilder().setCluster("east");
-    node.getTopologyBuilder().addGroupsBuilder().setGid(1).setShards(2);
     StandbyState state =
         StandbyState.newBuilder()
             .setPrimary(primary)
@@ -67,6 +74,12 @@ final class StandbyComparisonTest {
             .setPurpose(Purpose.STANDBY)
             .setMemo(ByteString.copyFromUtf8("standby:").concat(state.toByteString()))
             .build();
+    return compare(standby);
+  }
+
+  private String compare(ReservationResponse standby) {
+    NodeHealth.Builder node = NodeHealth.newBuilder().setCluster("east");
+    node.getTopologyBuilder().addGroupsBuilder().setGid(1).setShards(2);
     StandbyComparison comparison =
         new StandbyComparison(
             new NodeReports(Map.of("n1", node.build()), Set.of()),
