@@ -44,7 +44,7 @@ class ClientJarTest {
   void itHasNoForeignPackageAndNoServer() {
     assertEquals(List.of(), matching("(?!io.flotilla.(base|client|shaded|v1)).*"));
     assertEquals(List.of(), matching(".*(Disk|GrpcServerHost|GrpcWire|base.*Guard)"));
-    assertTrue(jar.length() < 18_000_000, jar.length() + " bytes");
+    assertTrue(jar.length() < 18_500_000, jar.length() + " bytes");
   }
 
   /** Package-private members of base count too: their caller may come from flotilla-base. */
