@@ -132,7 +132,7 @@ public final class ImportCommand extends DataCommand {
     }
     replay.check();
     if (isDryRun) {
-      new ImportPreview(shell()).ofReplay(replay.steps());
+      new ImportPreview(shell()).ofReplay(replay.steps(), overwritesConflicts);
       replay.refuseConflicts();
       return Exit.DONE;
     }

@@ -40,9 +40,18 @@ final class ImportPreview {
     sum();
   }
 
-  void ofReplay(List<ImportStep> steps) {
+  void ofReplay(List<ImportStep> steps, boolean overwritesConflicts) {
     steps.forEach(this::print);
     sum();
+    long deletes =
+        steps.stream()
+            .filter(step -> step.kind() == Kind.CONFLICT && step.change().value().isEmpty())
+            .count();
+    if (overwritesConflicts && counts.contains(Kind.CONFLICT)) {
+      shell.say(
+          "dry run: of the keys in conflict, %d would be overwritten and %d deleted",
+          counts.count(Kind.CONFLICT) - deletes, deletes);
+    }
   }
 
   private void print(ImportStep step) {

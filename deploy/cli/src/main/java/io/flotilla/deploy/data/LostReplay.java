@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Replays lost writes. It reads all their keys first, and then writes them in transactions which
@@ -47,6 +49,7 @@ final class LostReplay {
   private final LostFile file;
   private final OnConflict onConflict;
   private final Map<ByteString, LostLine.State> expected = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Set<ByteString> unknownKeys = new TreeSet<>(KeyOrder.UNSIGNED);
   private List<ImportStep> steps = List.of();
   private long written;
   private long skipped;
@@ -57,6 +60,9 @@ final class LostReplay {
     this.onConflict = onConflict;
     for (LostLine.Write write : file.writes()) {
       write.expect().ifPresent(state -> expected.put(write.change().key(), state));
+      if (write.expect().isEmpty() && !write.isConflict()) {
+        unknownKeys.add(write.change().key());
+      }
     }
   }
 
@@ -165,7 +171,7 @@ final class LostReplay {
 
   private String doubtAbout(List<ImportStep> conflicts) {
     long unknown =
-        conflicts.stream().filter(step -> !expected.containsKey(step.change().key())).count();
+        conflicts.stream().filter(step -> unknownKeys.contains(step.change().key())).count();
     return unknown == 0
         ? ""
         : "; the file does not say what " + unknown + " of these held, so they may be unchanged";

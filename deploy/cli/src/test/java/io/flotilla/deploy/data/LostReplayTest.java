@@ -101,6 +101,16 @@ final class LostReplayTest {
   }
 
   @Test
+  void aKnownConflictIsNotCalledUnchangedAndAPreviewCountsItsLoss() throws IOException {
+    String known = HEADER + "{'key':'ada','value':null,'conflict':true}\n";
+
+    assertThat(run(known).err()).contains("1 of the keys conflict").doesNotContain("unchanged");
+    assertThat(run(known + "{'key':'bob','value':'1'}\n").err()).contains("what 1 of these held");
+    assertThat(run(known, "--dry-run", "--overwrite-conflicts").succeeded().err())
+        .contains("0 would be overwritten and 1 deleted");
+  }
+
+  @Test
   void statesThatMayBeOlderAreNotReplayedUnasked() throws IOException {
     String header = HEADER.replace("}}", ",'may_be_older':true}}");
 
