@@ -30,6 +30,9 @@ public final class SitePair {
   /** About twice the time of a promotion without faults. */
   private static final long PROMOTION_NANOS = 60_000_000;
 
+  /** At its end, a promotion removes its note at the primary, whose faults may delay that. */
+  private static final long NOTIFYING_NANOS = 4_000_000_000L;
+
   private final Simulation simulation;
   private final RandomGenerator random;
   private final Site home;
@@ -67,7 +70,8 @@ public final class SitePair {
   /** Starts a promotion that leaves the primary alone, and kills it soon. */
   public void beginToDetach() {
     Job<?> job = operator.detach(judge.standby());
-    simulation.at(random.nextLong(PROMOTION_NANOS), "kill a promotion", job::kill);
+    long lifeNanos = random.nextInt(3) == 0 ? NOTIFYING_NANOS : PROMOTION_NANOS;
+    simulation.at(random.nextLong(lifeNanos), "kill a promotion", job::kill);
     var unused = job.end().thenRun(() -> endedPromotions++);
   }
 
