@@ -142,7 +142,7 @@ final class MergeRules {
     LayerEntry oldest = layers.get(layers.size() - 1);
     long deltaBytes = layers.stream().mapToLong(LayerEntry::rowBytes).sum() - oldest.rowBytes();
     if (free == layers.size()
-        && oldest.size() <= Math.min(sizes.fileBytes(), OLDEST_TIMES_LARGER * freshBytes)
+        && oldest.size() <= Math.min(sizes.smallStoreBytes(), OLDEST_TIMES_LARGER * freshBytes)
         && isMuch(deltaBytes + freshBytes, oldest.rowBytes())) {
       // A new delta would be merged at once.
       return layers.size();
@@ -230,7 +230,7 @@ final class MergeRules {
         }
       }
     }
-    int share = size(rows, bytes) <= sizes.fileBytes() ? STALE_SHARE : 1;
+    int share = size(rows, bytes) <= sizes.smallStoreBytes() ? STALE_SHARE : 1;
     return staleRows > 0 && (staleRows * share >= rows || staleBytes * share >= bytes);
   }
 

@@ -46,6 +46,11 @@ public record StoreSizes(
     return new StoreSizes(memoryBytes, fileBytes, smallBytes, format, lookups);
   }
 
+  /** A store of up to this size is small: it costs little to rewrite it, or to cache all rows. */
+  long smallStoreBytes() {
+    return fileBytes / 4;
+  }
+
   /** The budget for the filters of all tables, beside that of the rows. */
   long filterBytes() {
     return memoryBytes / 2;

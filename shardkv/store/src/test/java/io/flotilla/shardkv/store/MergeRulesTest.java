@@ -43,8 +43,9 @@ final class MergeRulesTest {
     assertThat(MergeRules.absorbed(layers(2, 10, 1_000), 3 * MEGA, 3, SIZES)).isZero();
     assertThat(MergeRules.absorbed(layers(2, 10, 1_000), 12 * MEGA, 3, SIZES)).isEqualTo(1);
     assertThat(MergeRules.absorbed(layers(2, 10, 1_000), 300 * MEGA, 3, SIZES)).isEqualTo(2);
-    assertThat(MergeRules.absorbed(layers(2, 50), 12 * MEGA, 2, SIZES)).isEqualTo(2);
-    assertThat(MergeRules.absorbed(layers(2, 50), 12 * MEGA, 0, SIZES)).as("reserved").isZero();
+    assertThat(MergeRules.absorbed(layers(2, 15), 12 * MEGA, 2, SIZES)).isEqualTo(2);
+    assertThat(MergeRules.absorbed(layers(2, 50), 12 * MEGA, 2, SIZES)).isOne();
+    assertThat(MergeRules.absorbed(layers(2, 15), 12 * MEGA, 0, SIZES)).as("reserved").isZero();
   }
 
   @Test
@@ -60,8 +61,9 @@ final class MergeRulesTest {
   @Test
   void aSmallStoreIsMergedWhenAQuarterMayBeStaleAndALargeOneWhenAllMayBe() {
     assertThat(due(layers())).isEmpty();
-    assertThat(due(layers(5, 5, 50))).isEmpty();
-    assertThat(due(layers(5, 10, 50))).contains(new Run(0, 3));
+    assertThat(due(layers(1, 2, 15))).isEmpty();
+    assertThat(due(layers(1, 3, 15))).contains(new Run(0, 3));
+    assertThat(due(layers(5, 10, 50))).isEmpty();
     assertThat(due(layers(100, 800, 1_000))).isEmpty();
     assertThat(due(layers(200, 800, 1_000))).contains(new Run(0, 3));
   }

@@ -14,10 +14,14 @@ final class BlockSink {
   /** Compression finds most of what rows have in common among this many. */
   private static final int ROWS_ENOUGH = 16;
 
+  /** While blocks do not compress, only one of so many is tried. */
+  private static final int TRIED_OF = 8;
+
   private final BiConsumer<byte[], byte[]> map;
   private final TableFormat format;
   private final ByteBuffer block = ByteBuffer.allocate(Block.BYTES_MAX);
   private int rows;
+  private int blocks;
   private boolean isCompressing = true;
   private byte[] start = UNBOUNDED;
   private byte[] last = UNBOUNDED;
@@ -44,7 +48,8 @@ final class BlockSink {
   }
 
   private void end(byte[] next) {
-    byte[] value = Block.encode(start, next, block, format);
+    boolean isTried = isCompressing || ++blocks % TRIED_OF == 0;
+    byte[] value = Block.encode(start, next, block, isTried ? format : TableFormat.BLOCKS);
     map.accept(start, value);
     isCompressing = value.length < block.position();
     rows = 0;

@@ -25,8 +25,7 @@ public final class Parity {
   private final int pages;
   private final int columns;
   private final ByteBuffer bytes;
-  private final byte[] added = new byte[PAGE_BYTES];
-  private final byte[] sum = new byte[PAGE_BYTES];
+
   private int pagesAdded;
 
   /** The parity of a file of this length, before any page is added. */
@@ -92,15 +91,15 @@ public final class Parity {
     }
   }
 
-  /** The compiler uses vector instructions only for arrays with the same index, so this copies. */
   private void xor(int page, ByteBuffer content) {
-    int length = content.limit();
-    content.get(0, added, 0, length);
-    bytes.get(columnAt(page), sum, 0, length);
-    for (int at = 0; at < length; at++) {
-      sum[at] ^= added[at];
+    int column = columnAt(page);
+    int at = 0;
+    for (; at + Long.BYTES <= content.limit(); at += Long.BYTES) {
+      bytes.putLong(column + at, bytes.getLong(column + at) ^ content.getLong(at));
     }
-    bytes.put(columnAt(page), sum, 0, length);
+    for (; at < content.limit(); at++) {
+      bytes.put(column + at, (byte) (bytes.get(column + at) ^ content.get(at)));
+    }
   }
 
   private int lengthOf(int page) {
