@@ -8,6 +8,7 @@ import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.store.row.HeadHint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
 final class ChangeCodec {
   private static final int SWAP_PRESENT = 4;
   private static final int SWAP_ABSENT = 5;
+  private static final int HINTED_PUT = 14;
 
   /** The tag of each change, and how its arguments are written and read. They never change. */
   private static final Form<?>[] FORMS = {
@@ -61,6 +63,7 @@ final class ChangeCodec {
         Change.Replace.class,
         (put, out) -> out.number(put.ifVersion().orElse(-1) + 1).bytes(put.value()),
         in -> new Change.Replace(condition(in.readUInt64()), in.readBytes())),
+    new Form<>(HINTED_PUT, Change.Put.class, ChangeCodec::writeHinted, ChangeCodec::readHinted),
   };
 
   private record Form<C extends Change>(int tag, Class<C> type, Writer<C> writer, Reader reader) {
@@ -126,19 +129,40 @@ final class ChangeCodec {
     return Optional.empty();
   }
 
+  private static void writeHinted(Change.Put put, Fields out) throws IOException {
+    HeadHint hint = put.hint().orElseThrow();
+    out.number(hint.index()).number(hint.epoch()).number(hint.counter()).number(hint.valueBytes());
+    out.bytes(put.value());
+  }
+
+  private static Change readHinted(CodedInputStream in) throws IOException {
+    HeadHint hint =
+        new HeadHint(in.readUInt64(), in.readUInt64(), in.readUInt64(), in.readUInt32());
+    return new Change.Put(in.readBytes(), Optional.of(hint));
+  }
+
   private static OptionalLong condition(long versionPlusOne) {
     return versionPlusOne == 0 ? OptionalLong.empty() : OptionalLong.of(versionPlusOne - 1);
   }
 
   private static Form<?> formOf(Change change) {
-    boolean expectsAbsent =
-        change instanceof Change.CompareAndSet swap && swap.expected().isEmpty();
+    int tag = secondTagOf(change);
     for (Form<?> form : FORMS) {
-      if (expectsAbsent ? form.tag() == SWAP_ABSENT : form.type().isInstance(change)) {
+      if (tag != 0 ? form.tag() == tag : form.type().isInstance(change)) {
         return form;
       }
     }
     throw new AssertionError("ChangeCodec has no form for " + change.getClass());
+  }
+
+  /** Two types have a second form. This is its tag if the change needs it, and otherwise 0. */
+  private static int secondTagOf(Change change) {
+    if (change instanceof Change.Put put && put.hint().isPresent()) {
+      return HINTED_PUT;
+    }
+    return change instanceof Change.CompareAndSet swap && swap.expected().isEmpty()
+        ? SWAP_ABSENT
+        : 0;
   }
 
   /** Adds up the sizes of fields, and also writes them once it has a stream. */

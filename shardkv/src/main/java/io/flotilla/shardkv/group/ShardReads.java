@@ -17,6 +17,7 @@ import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -71,6 +72,14 @@ public final class ShardReads {
       return true;
     }
     return store.read(state.namespace(shard), RowKind.DATA, key, reader);
+  }
+
+  /** See {@link KvStore#hint}. */
+  public Optional<HeadHint> hint(int shard, ByteString key, long applied) {
+    ShardState state = states.get().get(shard);
+    return state.phase().serves() && guard.damage().isEmpty()
+        ? store.hint(state.namespace(shard), key, applied)
+        : Optional.empty();
   }
 
   /** Whether an operation of a served shard may have been executed, and will not be again. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.digest.EffectChain;
 import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -41,6 +42,12 @@ final class StoreRows implements ShardRows {
   @Override
   public Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
     return store.head(namespace, key);
+  }
+
+  @Override
+  public Optional<RowHead> head(Namespace namespace, ByteString key, HeadHint hint)
+      throws StoreDamage {
+    return store.head(namespace, key, hint);
   }
 
   @Override

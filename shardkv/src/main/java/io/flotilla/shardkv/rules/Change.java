@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.Answer.Kind;
 import io.flotilla.shardkv.rules.ChangeRules.Place;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -30,11 +31,19 @@ public sealed interface Change {
   /** A change to a lease. Its key only names the lease, and is not written. */
   sealed interface OfLease extends Timed {}
 
-  /** Sets the value. */
-  record Put(ByteString value) implements Change {
+  /**
+   * Sets the value.
+   *
+   * @param hint what the leader has read of the old row, from feature level 6. It changes no result
+   */
+  record Put(ByteString value, Optional<HeadHint> hint) implements Change {
+    public Put(ByteString value) {
+      this(value, Optional.empty());
+    }
+
     @Override
     public Answer apply(Place place) throws StoreDamage {
-      return place.replace(value);
+      return place.replace(value, hint);
     }
   }
 

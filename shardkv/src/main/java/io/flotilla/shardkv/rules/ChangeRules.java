@@ -6,6 +6,7 @@ import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.Answer.Kind;
 import io.flotilla.shardkv.rules.LeaseRows.Held;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -89,10 +90,10 @@ final class ChangeRules {
     }
 
     /** Sets the value without reading the old one. */
-    Answer replace(ByteString value) throws StoreDamage {
+    Answer replace(ByteString value, Optional<HeadHint> hint) throws StoreDamage {
       return value.size() > KeyLimits.VALUE_BYTES_MAX
           ? Answer.of(Kind.VALUE_LIMIT)
-          : new Answer(Kind.WRITTEN, keys.put(shard, key, value, Lifetime.FOREVER));
+          : new Answer(Kind.WRITTEN, keys.put(shard, key, value, hint));
     }
 
     /** Sets value and lifetime, and answers {@code kind} with the new version. */

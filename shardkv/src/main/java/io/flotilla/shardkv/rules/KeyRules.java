@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -59,6 +60,16 @@ final class KeyRules {
   /** Writes a key without reading its old value, and returns its new version. */
   long put(int shard, ByteString key, ByteString value, Lifetime lifetime) throws StoreDamage {
     return replace(shard, key, head(shard, key), value, lifetime.writtenAt(0));
+  }
+
+  /** The same without a lifetime, and with what the leader has read of the old row. */
+  long put(int shard, ByteString key, ByteString value, Optional<HeadHint> hint)
+      throws StoreDamage {
+    Optional<RowHead> before =
+        hint.isPresent()
+            ? rows.head(states.get(shard).namespace(shard), key, hint.get())
+            : head(shard, key);
+    return replace(shard, key, before, value, Lifetime.FOREVER);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -24,6 +25,12 @@ public interface ShardRows extends RowSource {
   /** The {@link RowHead#of head} of a data row. */
   default Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
     return RowHead.of(get(namespace, RowKind.DATA, key));
+  }
+
+  /** The same head, which the leader's hint may make cheaper to find. */
+  default Optional<RowHead> head(Namespace namespace, ByteString key, HeadHint hint)
+      throws StoreDamage {
+    return head(namespace, key);
   }
 
   /** The first {@code max} live data rows of a range. */

@@ -7,6 +7,8 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Now;
@@ -19,6 +21,7 @@ import io.flotilla.shardkv.service.message.ReservedCalls;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
@@ -63,10 +66,25 @@ final class Writes {
     // An older replica would record no checksum, and so differ from the others.
     int check = level.getAsInt() >= FeatureLevel.SIXTH ? RequestChecks.of(request) : 0;
     if (request.hasPut() && check == 0) {
-      return Intake.command(request, now);
+      return hinted(group.machine(), Intake.command(request, now));
     }
-    KvCommand command = expiry.dated(group, now, undated(operation, now));
+    KvCommand command = expiry.dated(group, now, hinted(group.machine(), undated(operation, now)));
     return check != 0 && command instanceof KvCommand.Dated dated ? dated.checked(check) : command;
+  }
+
+  /** A put must know the row that it replaces. One read at the leader serves all replicas. */
+  private KvCommand hinted(KvMachine machine, KvCommand command) {
+    if (level.getAsInt() >= FeatureLevel.SIXTH
+        && command instanceof KvCommand.Mutate write
+        && write.change() instanceof Change.Put put) {
+      Optional<HeadHint> hint =
+          machine.reads().hint(write.shard(), write.key(), machine.applied().index());
+      if (hint.isPresent()) {
+        Change hinted = new Change.Put(put.value(), hint);
+        return new KvCommand.Mutate(write.shard(), write.id(), write.key(), hinted);
+      }
+    }
+    return command;
   }
 
   void propose(OpenGroup group, PendingOperation operation, KvCommand dated) {

@@ -12,6 +12,7 @@ import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.rules.TestGroup;
+import io.flotilla.shardkv.store.row.HeadHint;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -32,6 +33,11 @@ class KvCommandCodecTest {
           new KvCommand.Mutate(
               0, ID, bytes("k"), new Change.CompareAndSet(Optional.empty(), bytes(""))),
           new KvCommand.Mutate(1, ID, bytes("k"), new Change.PutIfVersion(1L << 50, bytes("v"))),
+          new KvCommand.Mutate(
+              1,
+              ID,
+              bytes("k"),
+              new Change.Put(bytes("v"), Optional.of(new HeadHint(900, 2, 1L << 50, 300)))),
           new KvCommand.BeginImport(List.of(STAMP, STAMP), 0),
           new KvCommand.BeginExport(STAMP, 4, 6),
           new KvCommand.Freeze(STAMP),
@@ -110,7 +116,7 @@ class KvCommandCodecTest {
 
   @Test
   void pieceWithCorruptRowsIsRejected() {
-    var request = MoveMessages.toProto((KvCommand.Piece) COMMANDS.get(9)).toBuilder();
+    var request = MoveMessages.toProto((KvCommand.Piece) COMMANDS.get(10)).toBuilder();
     request.getRowsBuilder(0).setValue(bytes("w"));
     assertThat(MoveMessages.piece(request.build())).isEmpty();
   }

@@ -6,6 +6,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
@@ -32,9 +33,6 @@ final class FiledRows {
   private static final int SMALL_ENTRY_BYTES = 512;
 
   private static final long PAUSED_BYTES_A_SECOND = 2 << 20;
-
-  /** A store is small while its files are within this part of a full table. */
-  private static final int SMALL_SHARE = 4;
 
   /** A larger store caches one of so many rows. */
   private static final int CACHED_OF = 7;
@@ -107,6 +105,27 @@ final class FiledRows {
     return known != null ? known : newest.head(row);
   }
 
+  /**
+   * See {@link KvStore#hint}. An absent key gets none: filters answer for it, and a leader that has
+   * lost a row must differ from the other replicas, and not mislead them.
+   */
+  Optional<HeadHint> hint(RowKey row, long index) {
+    if (!seams.cache().isWarm()) {
+      return Optional.empty();
+    }
+    try {
+      return newest
+          .head(row)
+          .filter(head -> !head.lifetime().isLimited())
+          .map(
+              head ->
+                  new HeadHint(index, row.namespace().epoch(), head.counter(), head.valueBytes()));
+    } catch (StoreDamage damage) {
+      // The put finds it too when it is applied, and reports it.
+      return Optional.empty();
+    }
+  }
+
   /** Whether {@link #head} may have to wait for the disk. */
   boolean lacksHead(RowKey row) {
     return !seams.cache().isWarm()
@@ -143,7 +162,7 @@ final class FiledRows {
    * some, and a row that is read often is soon among them.
    */
   boolean isWorthCaching() {
-    return diskBytes() <= seams.sizes().fileBytes() / SMALL_SHARE || ++rowsRead % CACHED_OF == 0;
+    return diskBytes() <= seams.sizes().smallStoreBytes() || ++rowsRead % CACHED_OF == 0;
   }
 
   /** Receives rows. */

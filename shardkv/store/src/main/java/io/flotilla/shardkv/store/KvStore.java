@@ -9,6 +9,7 @@ import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -106,6 +107,22 @@ public interface KvStore {
   /** The {@link RowHead#of head} of a data row. Reads no large value. */
   default Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
     return RowHead.of(get(namespace, RowKind.DATA, key));
+  }
+
+  /** The same, without a read of the files if a replica's {@link #hint} for the key still holds. */
+  default Optional<RowHead> head(Namespace namespace, ByteString key, HeadHint hint)
+      throws StoreDamage {
+    return head(namespace, key);
+  }
+
+  /**
+   * What other replicas would have to read for a {@link #head}. Empty if that is cheap for them, or
+   * if this store would have to wait for the disk.
+   *
+   * @param index the position in the log that this store has reached
+   */
+  default Optional<HeadHint> hint(Namespace namespace, ByteString key, long index) {
+    return Optional.empty();
   }
 
   /**

@@ -14,6 +14,7 @@ import io.flotilla.shardkv.store.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.memory.BriefRows;
 import io.flotilla.shardkv.store.memory.RecentRows;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -216,6 +217,23 @@ public final class SortedFileStore implements KvStore {
   @Override
   public Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
     return recent.head(namespace, key, filedHeads);
+  }
+
+  @Override
+  public Optional<RowHead> head(Namespace namespace, ByteString key, HeadHint hint)
+      throws StoreDamage {
+    // SAFETY hints-are-newer-than-files: only memory can show that the row has changed since
+    if (hint.index() < files.header().position().index() || hint.epoch() != namespace.epoch()) {
+      return head(namespace, key);
+    }
+    return recent.head(namespace, key, row -> Optional.of(hint.head()));
+  }
+
+  @Override
+  public Optional<HeadHint> hint(Namespace namespace, ByteString key, long index) {
+    return recent.knows(namespace, key)
+        ? Optional.empty()
+        : files.hint(new RowKey(namespace, RowKind.DATA, key), index);
   }
 
   /** The read loop asks the filters again, so one hit is enough to pass on all unknown rows. */

@@ -5,11 +5,16 @@ import io.flotilla.bench.simulation.judge.Judge;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
 import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Replacement;
+import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.TransactionRows;
@@ -19,6 +24,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -48,7 +54,8 @@ final class Coverage implements Judge, Truth.Listener {
     NEWCOMER_GIVEN_UP,
     SNAPSHOT_RESUMED,
     SNAPSHOT_LENT,
-    PAGE_MENDED;
+    PAGE_MENDED,
+    PUT_WITH_A_HINT;
 
     /** The name in reports. */
     String label() {
@@ -98,6 +105,20 @@ final class Coverage implements Judge, Truth.Listener {
     if (message instanceof Message.LentChunk lent && lent.chunk().offset() == 0) {
       reached(Place.SNAPSHOT_LENT);
     }
+    if (message instanceof Message.AppendEntries append
+        && !group.equals(ControllerRole.GROUP)
+        && append.entries().stream().anyMatch(Coverage::isHintedPut)) {
+      counts.put(Place.PUT_WITH_A_HINT, 1L);
+    }
+  }
+
+  private static boolean isHintedPut(Entry entry) {
+    Optional<KvCommand> command =
+        entry.kind() == Entry.Kind.COMMAND ? KvCommandCodec.decode(entry.data()) : Optional.empty();
+    return command.isPresent()
+        && command.get().bare() instanceof KvCommand.Mutate write
+        && write.change() instanceof Change.Put put
+        && put.hint().isPresent();
   }
 
   @Override

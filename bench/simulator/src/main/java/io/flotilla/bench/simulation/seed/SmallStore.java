@@ -96,6 +96,8 @@ final class SmallStore {
     int dice = random.nextInt(1_000);
     if (dice < 520) {
       rows.change();
+    } else if (dice < 560) {
+      rows.hint(index);
     } else if (dice < 700) {
       rows.read();
     } else if (dice < 760) {

@@ -7,6 +7,7 @@ import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -16,6 +17,7 @@ import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,7 @@ final class StoreRows implements KvStore.LiveRows {
   private final TreeMap<RowKey, Row> model;
   private final RandomGenerator random;
   private final int keys;
+  private final List<Map.Entry<RowKey, HeadHint>> hints = new ArrayList<>();
   private int waiting;
   private boolean isClosed;
 
@@ -110,6 +113,24 @@ final class StoreRows implements KvStore.LiveRows {
           waiting--;
         }
       }
+    }
+  }
+
+  /**
+   * Takes a hint as a leader does, and uses one of any age as a replica does.
+   *
+   * @param index that of the last checkpoint that has begun
+   */
+  void hint(long index) throws StoreDamage {
+    RowKey asked = key(random.nextInt(keys), RowKind.DATA);
+    store
+        .hint(asked.namespace(), asked.key(), index)
+        .ifPresent(hint -> hints.add(Map.entry(asked, hint)));
+    if (!hints.isEmpty()) {
+      Map.Entry<RowKey, HeadHint> used = hints.get(random.nextInt(hints.size()));
+      RowKey key = used.getKey();
+      Optional<RowHead> head = store.head(key.namespace(), key.key(), used.getValue());
+      require(head.equals(RowHead.of(Optional.ofNullable(model.get(key)))), "a hinted head");
     }
   }
 

@@ -89,6 +89,16 @@ public final class RecentRows implements TableMemory.Holder {
     return files.head(new RowKey(namespace, RowKind.DATA, key));
   }
 
+  /** Whether {@link #head} needs no files. */
+  public boolean knows(Namespace namespace, ByteString key) {
+    for (int i = 0; i < frozen.size() + 3; i++) {
+      if (overlay(i).knows(namespace, RowKind.DATA, key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Counts all overlays from the newest. */
   private Overlay overlay(int number) {
     if (number <= frozen.size()) {

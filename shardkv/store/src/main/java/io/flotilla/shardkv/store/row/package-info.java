@@ -5,6 +5,7 @@
  * Namespace, RowKind     a shard's rows and their tables
  * Row, RowKey, KeyRange  a row, its full key, a range of keys
  * RowHead                a row without its value
+ * HeadHint               the leader's copy of that, for other replicas
  * Lifetime               when a row ends
  * RowSource, RowCursor   iterate rows
  * StoreDamage            a failure that damage would explain
