@@ -19,6 +19,7 @@ import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.sim.Simulation;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationHandler;
@@ -26,6 +27,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,21 @@ final class ApplyCostTest {
     apply(machine, puts(2));
 
     assertThat(calls).isEqualTo(Map.of("fetch", 1, "get", PUTS, "head", PUTS, "put", 2 * PUTS));
+  }
+
+  /** Only a hint that is wrong can show that no replica has looked for the row in its files. */
+  @Test
+  void aPutCountsWithTheLeadersHint() {
+    KvMachine machine = serving(store);
+    long bytes = machine.shard(0).tally().bytes();
+    HeadHint hint = new HeadHint(index, machine.shard(0).rowEpoch(), 1, VALUE.size() - 12);
+    Change put = new Change.Put(VALUE, Optional.of(hint));
+    apply(
+        machine,
+        entries(
+            List.of(new KvCommand.Mutate(0, OpId.NONE, ByteString.copyFromUtf8("filed"), put))));
+
+    assertThat(machine.shard(0).tally().bytes()).isEqualTo(bytes + 12);
   }
 
   @Test
