@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -176,11 +177,19 @@ final class ProcessTest {
     }
   }
 
+  /** A status names no leader during an election, or if that has answered late. */
   private static int leader(FlotillaClient client) {
-    return client.admin().status().join().getGroupsList().stream()
-        .max(Comparator.comparingInt(GroupStatusMessage::getShards))
-        .orElseThrow()
-        .getLeader();
+    Instant end = Instant.now().plus(PATIENCE);
+    int leader = 0;
+    while (leader == 0) {
+      assertThat(Instant.now()).as("a status with a leader").isBefore(end);
+      leader =
+          client.admin().status().join().getGroupsList().stream()
+              .max(Comparator.comparingInt(GroupStatusMessage::getShards))
+              .orElseThrow()
+              .getLeader();
+    }
+    return leader;
   }
 
   private static void end(long pid) throws Exception {
