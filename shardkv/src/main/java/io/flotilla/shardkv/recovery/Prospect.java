@@ -26,6 +26,9 @@ public final class Prospect {
 
   private final GroupMembers group;
 
+  /** The nodes that have answered, with or without a replica. */
+  private final TreeSet<Integer> running;
+
   /** By node, without empty replicas. */
   private final TreeMap<Integer, ReplicaState> reachable = new TreeMap<>();
 
@@ -40,6 +43,7 @@ public final class Prospect {
    */
   Prospect(GroupMembers group, Map<Integer, List<ReplicaState>> byNode) {
     this.group = group;
+    this.running = new TreeSet<>(byNode.keySet());
     for (NodeAddress member : group.nodes()) {
       byNode.getOrDefault(member.node(), List.of()).stream()
           .filter(replica -> replica.gid() == group.gid())
@@ -74,6 +78,11 @@ public final class Prospect {
     return reachable.isEmpty()
         ? LogPosition.ZERO
         : new LogPosition(newest().lastTerm(), newest().lastIndex());
+  }
+
+  /** Whether a node has answered. One with an empty disk does, and has no replica. */
+  public boolean isRunning(int node) {
+    return running.contains(node);
   }
 
   /** Its replica on a node, if that was reached. */

@@ -175,6 +175,7 @@ final class RecoverCommand extends ListingCommand {
             "group",
             "node",
             "reachable",
+            "has_replica",
             "leader",
             "term",
             "last_term",
@@ -191,6 +192,7 @@ final class RecoverCommand extends ListingCommand {
         table.row(
             group.gid(),
             node,
+            prospect.isRunning(node),
             replica.isPresent(),
             replica.map(ReplicaState::isLeader).orElse(false),
             replica.map(ReplicaState::term).orElse(0L),

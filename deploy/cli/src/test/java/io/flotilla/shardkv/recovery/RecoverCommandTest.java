@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -88,6 +89,24 @@ final class RecoverCommandTest {
 
       assertThat(expect(0, "export")).isEqualTo(before);
       expect(0, "put", "key1", "new");
+    }
+  }
+
+  @Test
+  void aReplacementWithAnEmptyDiskIsReachableAndHasNoReplica() throws Exception {
+    try (RealCluster cluster = start()) {
+      endpoint = cluster.endpoints().get(0);
+      cluster.kill(4);
+      cluster.kill(5);
+      Files.move(cluster.nodeDir(4), temp.resolve("lost disk"));
+      cluster.restart(4);
+
+      Instant end = Instant.now().plusSeconds(60);
+      String plan;
+      do {
+        plan = expect(1, "ctl", "recover").replaceAll(" +", " ");
+      } while (!plan.contains("2 4 true") && Instant.now().isBefore(end));
+      assertThat(plan).contains("reachable has_replica", "2 4 true false", "2 5 false false");
     }
   }
 
