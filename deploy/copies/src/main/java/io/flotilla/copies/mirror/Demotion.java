@@ -85,6 +85,7 @@ public final class Demotion {
             PrimaryFacts.highestEpoch(promoted.link().map()),
             now);
     demoted.link().await(writer.release(floor));
+    SiteNotes.noteDemoted(demoted.link(), promoted);
   }
 
   private static ReservedWriter take(Site demoted) {

@@ -79,6 +79,9 @@ record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
         .anyMatch(note -> note.getCluster().equals(old.name()))) {
       SiteNotes.forget(primary.link(), old.name());
     }
+    if (old.role() != ClusterRole.STANDBY) {
+      SiteNotes.noteDemoted(primary.link(), old);
+    }
     listener.tell("the old primary " + old.name() + " takes no writes");
   }
 

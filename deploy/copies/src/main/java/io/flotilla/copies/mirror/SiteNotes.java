@@ -1,5 +1,6 @@
 package io.flotilla.copies.mirror;
 
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.SiteNote;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,22 +11,32 @@ final class SiteNotes {
 
   /** Notes a standby at its primary. The answer is whether that has worked, and never a failure. */
   static CompletableFuture<Boolean> noteStandby(MirrorSetting setting, Standby standby) {
-    SiteNote.Builder note =
-        SiteNote.newBuilder()
-            .setCluster(standby.site.name())
-            .setRelation(SiteNote.Relation.STANDBY)
-            .setMomentMs(standby.state().getCutMs());
-    return setting
-        .standby()
+    return note(
+        setting.primary(),
+        standby.site,
+        SiteNote.newBuilder().setMomentMs(standby.state().getCutMs()));
+  }
+
+  /** Notes that {@code old} should follow {@code successor}, and does not yet. It never fails. */
+  static void noteDemoted(Link successor, Site old) {
+    successor.await(
+        note(successor.client(), old, SiteNote.newBuilder().setLapse(SiteNote.Lapse.DEMOTED)));
+  }
+
+  private static CompletableFuture<Boolean> note(
+      FlotillaClient primary, Site standby, SiteNote.Builder note) {
+    FlotillaClient client = standby.link().client();
+    note.setCluster(standby.name()).setRelation(SiteNote.Relation.STANDBY);
+    return client
         .admin()
         .query(-1)
         .thenCombine(
-            setting.standby().reservations().first(),
+            client.reservations().first(),
             (map, first) ->
                 note.addAllEndpoints(Lineages.endpoints(map))
                     .setFeatureLevel(first.getFeatureLevel())
                     .build())
-        .thenCompose(setting.primary().admin()::noteSite)
+        .thenCompose(primary.admin()::noteSite)
         .handle((done, failure) -> failure == null);
   }
 
@@ -61,6 +72,7 @@ final class SiteNotes {
         .anyMatch(note -> note.getCluster().equals(old.name()))) {
       forget(successor.link(), old.name());
     }
+    noteDemoted(successor.link(), old);
     forget(old.link(), successor.name());
     predecessorsOf(old.link()).forEach(note -> forget(old.link(), note.getCluster()));
   }

@@ -54,6 +54,17 @@ final class KnownSitesTest extends TwoSites {
   }
 
   @Test
+  void aDemotedPrimaryIsNotedUntilItFollows() {
+    follow().kill();
+    await(promote(west, false).end());
+    assertThat(notes(west)).containsExactly("DEMOTED " + east.id());
+
+    follow();
+
+    assertThat(notes(west)).containsExactly("STANDBY " + east.id());
+  }
+
+  @Test
   void aSecondStandbyFollowsPlannedSwitchesAndCanTakeOver() {
     put(east, "a", "east");
     SimStandby.Job<Void> second = follow();
@@ -77,7 +88,7 @@ final class KnownSitesTest extends TwoSites {
 
     await(promote(west, false).end());
     assertThat(isOpen(north)).isFalse();
-    assertThat(notes(west)).isEmpty();
+    assertThat(notes(west)).containsExactly("DEMOTED " + north.id());
   }
 
   @Test
@@ -111,7 +122,8 @@ final class KnownSitesTest extends TwoSites {
     await(commands.naming(east, () -> promote(north, false)).end());
 
     assertThat(isOpen(east)).isFalse();
-    assertThat(notes(north)).containsExactly("STANDBY " + west.id());
+    assertThat(notes(north))
+        .containsExactlyInAnyOrder("STANDBY " + west.id(), "DEMOTED " + east.id());
     mirrorAndUndo(north, east);
     until(() -> !lost.isEmpty());
     assertThat(lost).containsExactly("a=lost");

@@ -146,7 +146,11 @@ abstract class TwoSites implements MirrorListener, LostWrites {
   /** The notes of a cluster about others. */
   List<String> notes(SimCluster cluster) {
     return await(cluster.operator().admin().sites()).stream()
-        .map(note -> note.getRelation() + " " + note.getCluster())
+        .map(
+            note ->
+                (note.getLapseValue() == 0 ? note.getRelation() : note.getLapse())
+                    + " "
+                    + note.getCluster())
         .toList();
   }
 
