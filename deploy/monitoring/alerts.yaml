@@ -257,8 +257,17 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A standby of this cluster is more than a minute behind"
-          description: Run flotilla ctl health, and check that flotilla mirror runs.
+          summary: "A standby of this cluster has reported no progress for more than a minute"
+          description: Its mirror may have stopped, or it may have been promoted. Run flotilla ctl health.
+      - alert: FlotillaStandbyPromoted
+        expr: |
+          max by (job, namespace) (flotilla_cluster_promoted_standbys > 0)
+          unless on (job, namespace) flotilla_cluster_demoted > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A standby of this cluster has been promoted, so both sites take writes"
+          description: Keep applications away from this cluster, and run flotilla ctl health.
       - alert: FlotillaPredecessorNotFenced
         expr: max by (job, namespace) (flotilla_cluster_unfenced_predecessors > 0)
         for: 2m

@@ -611,8 +611,25 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
-              summary: A standby of this cluster is more than a minute behind
-              description: Run flotilla ctl health, and check that flotilla mirror runs.
+              summary: A standby of this cluster has reported no progress for more than a minute
+              description: Its mirror may have stopped, or it may have been promoted. Run flotilla ctl health.
+  - name: FlotillaStandbyPromoted, until this cluster is demoted
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_promoted_standbys{job="flotilla",instance="a"}'
+        values: 0x4 1x10
+      - series: 'flotilla_cluster_demoted{job="flotilla",instance="b"}'
+        values: 0x9 1x5
+    alert_rule_test:
+      - {alertname: FlotillaStandbyPromoted, eval_time: 4m, exp_alerts: []}
+      - alertname: FlotillaStandbyPromoted
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: A standby of this cluster has been promoted, so both sites take writes
+              description: Keep applications away from this cluster, and run flotilla ctl health.
+      - {alertname: FlotillaStandbyPromoted, eval_time: 11m, exp_alerts: []}
   - name: FlotillaPredecessorNotFenced, but not while a promotion fences it
     interval: 1m
     input_series:

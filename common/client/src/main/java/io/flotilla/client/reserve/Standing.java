@@ -46,6 +46,14 @@ public record Standing(List<ReservationResponse> shards) {
     return shards.get(0).getLineage();
   }
 
+  /** Whether this cluster is a primary that has replaced {@code other}, whose lineage is given. */
+  public boolean succeeds(String other, Lineage its) {
+    // A detached standby has no predecessors, and an undone promotion has the lower count.
+    return purpose().isEmpty()
+        && lineage().getPredecessorsList().contains(other)
+        && lineage().getPromotions() > its.getPromotions();
+  }
+
   /** Whether the newest writer came from {@link Reservations#nextBrief}. */
   public boolean hasBriefWriter() {
     return (writer() & Reservations.BRIEF) != 0;

@@ -50,7 +50,8 @@ final class HealthCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     Checkup checkup;
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
-      checkup = examine(client, reports(new MonitorClient(rpc, timeout().dividedBy(2))));
+      NodeReports reports = reports(new MonitorClient(rpc, timeout().dividedBy(2)));
+      checkup = examine(client, reports, new MonitorClient(rpc, MonitorClient.TIMEOUT));
     }
     if (isJson()) {
       JsonText.print(shell().out(), checkup);
@@ -68,7 +69,7 @@ final class HealthCommand extends ListingCommand {
     };
   }
 
-  private Checkup examine(FlotillaClient client, NodeReports reports) {
+  private Checkup examine(FlotillaClient client, NodeReports reports, MonitorClient otherSite) {
     ClusterHealth health = new ClusterHealth(reports);
     boolean serves = health.status() != ClusterHealth.Status.UNAVAILABLE;
     CompletableFuture<ReservationResponse> role =
@@ -80,14 +81,19 @@ final class HealthCommand extends ListingCommand {
     Optional<ReservationResponse> own =
         hasNoRoles ? Optional.of(ReservationResponse.getDefaultInstance()) : answerOf(role);
     List<SiteNote> notes = Checkup.notes(reports, controller);
-    Map<String, ReservationResponse> ofOthers =
-        askRoles(own.map(known -> partners(known, notes)).orElseGet(TreeMap::new));
+    Map<String, List<String>> partners =
+        own.map(known -> partners(known, notes)).orElseGet(TreeMap::new);
+    boolean isStandby = own.filter(known -> known.getPurpose() == Purpose.STANDBY).isPresent();
+    CompletableFuture<NodeReports> ofPrimary =
+        otherSite.reports(
+            isStandby ? partners.values().stream().flatMap(List::stream).toList() : List.of());
+    Map<String, ReservationResponse> ofOthers = askRoles(partners);
     if (ofOthers.values().stream().anyMatch(HealthCommand::isOpen)
         && own.filter(HealthCommand::isOpen).isPresent()) {
       // A switch-over between the two answers must not look like two primaries.
       own = answerOf(client.reservations().first());
     }
-    return new Checkup(reports, controller, own, ofOthers, Instant.now());
+    return new Checkup(reports, controller, own, ofOthers, await(ofPrimary), Instant.now());
   }
 
   private static boolean isOpen(ReservationResponse role) {

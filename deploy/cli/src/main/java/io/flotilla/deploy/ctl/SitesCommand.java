@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "sites",
     header = "List the other sites, or forget one.",
     description =
-        "List the standbys of this cluster with the moment that their mirrors have last reported, and the former primaries that may still take writes. The lag is -1 for a site without a moment.")
+        "List the standbys of this cluster with the moment that their mirrors have last reported, and the former primaries that may still take writes. A standby that does not follow is listed as promoted or demoted. The lag is -1 for a site without a moment.")
 final class SitesCommand extends ListingCommand {
   SitesCommand(Shell shell) {
     super(shell);

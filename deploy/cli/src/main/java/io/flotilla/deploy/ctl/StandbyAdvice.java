@@ -17,6 +17,7 @@ import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.StandbyComparison;
 import io.flotilla.deploy.view.SiteStatus;
+import io.flotilla.v1.SiteNote.Lapse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +70,7 @@ final class StandbyAdvice {
       List<String> lines = new ArrayList<>();
       for (SiteStatus site :
           SiteStatus.of(reports.sites().orElse(List.of()), Optional.empty(), Instant.now())) {
-        if (site.isStandby()) {
+        if (site.isStandby() && site.note().getLapse() != Lapse.DEMOTED) {
           lines.add(site.name() + " may have writes that the surviving replicas lack");
           lines.addAll(compare(comparison, site.note().getEndpointsList(), tls, own.deadline()));
         }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,9 @@ final class OtherSitesCommandTest {
 
       assertThat(run(east, "ctl status").out())
           .containsPattern(
-              "standby west at " + nowhere + " has reached .*, and is 6\\d\\d.* s behind")
+              "standby west at "
+                  + nowhere
+                  + " has reported NO PROGRESS since .*, for 6\\d\\d.* s, and may have been promoted")
           .contains("north at " + nowhere + " is NOT FENCED");
       CommandResult health = run(east, "ctl health");
       assertThat(health.exit()).isOne();
@@ -108,6 +111,9 @@ final class OtherSitesCommandTest {
       CommandResult.run(switchOver.split(" ")).succeeded();
       until(() -> get(west, "/primary").startsWith("200"));
       until(() -> run(east, "ctl health").exit() == 0);
+      assertThat(run(east, "ctl status").out())
+          .contains("its primary is")
+          .doesNotContain("successor");
       note(west, standby(east));
       assertThat(run(west, "ctl events").err())
           .contains("flotilla ctl events --endpoints " + endpoint(east));
@@ -121,7 +127,7 @@ final class OtherSitesCommandTest {
         RealCluster west = start("west", 1)) {
       mirror(east, west);
       until(() -> run(west, "ctl status").out().contains("STANDBY at"));
-      threads.shutdownNow();
+      stopMirror();
       note(east, standby(west).setMomentMs(System.currentTimeMillis()));
       run(east, "ctl health").succeeded();
       east.kill(1);
@@ -134,11 +140,26 @@ final class OtherSitesCommandTest {
       assertThat(split.exit()).isOne();
       assertThat(split.out()).contains("critical: the standby", "both sites take writes", demote);
 
+      // Nobody tells the old primary, so it asks by itself once the last report is old.
+      note(east, standby(west).setMomentMs(Instant.now().minusSeconds(40).toEpochMilli()));
+      until(() -> get(east, "/metrics").contains("flotilla_cluster_promoted_standbys 1"));
+      assertThat(get(east, "/metrics")).contains("flotilla_cluster_standbys 0");
+      assertThat(run(east, "ctl status").out()).contains("PROMOTED, so both sites take writes");
+      assertThat(get(east, "/api/status")).contains("\"promoted\"");
+
       CommandResult.run(demote.split(" ")).succeeded();
+      CommandResult alone = run(west, "ctl health");
+      assertThat(alone.exit()).isOne();
+      assertThat(alone.out())
+          .contains("is demoted, and is no standby of this cluster yet")
+          .contains("mirror --from " + endpoint(west) + " --endpoints " + endpoint(east));
       assertThat(run(east, "ctl health").out())
           .contains("mirror --from " + endpoint(west) + " --endpoints " + endpoint(east))
           .contains("--lost-writes FILE")
           .doesNotContain("both sites", "switch-over", "--if-demoted");
+
+      run(east, "ctl promote --undo").succeeded();
+      assertThat(run(east, "ctl status").out()).contains("is demoted").doesNotContain("PROMOTED");
     }
   }
 
@@ -155,7 +176,7 @@ final class OtherSitesCommandTest {
         write(client, 24, 100);
       }
       until(() -> run(west, "count").out().strip().equals("100"));
-      threads.shutdownNow();
+      stopMirror();
       east.kill(1);
       east.kill(2);
       east.restart(3);
@@ -171,6 +192,9 @@ final class OtherSitesCommandTest {
       }
       assertThat(CommandResult.run(("ctl health" + survivor).split(" ")).out())
           .contains("may have writes that the surviving replicas lack");
+      until(() -> run(west, "ctl health").out().contains("has no majority"));
+      east.kill(3);
+      assertThat(run(west, "ctl health").out()).contains("does not answer, or refuses this login");
     }
   }
 
@@ -219,6 +243,11 @@ final class OtherSitesCommandTest {
     var unused =
         threads.submit(
             () -> run(to, "mirror --interval 200ms --from " + String.join(",", from.endpoints())));
+  }
+
+  private void stopMirror() throws InterruptedException {
+    threads.shutdownNow();
+    assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
   }
 
   private SiteNote.Builder site(String id, Relation relation) {

@@ -39,9 +39,7 @@ record Site(Link link, String name, Standing standing) {
 
   /** Whether this cluster is a primary that has replaced {@code other}. */
   boolean succeeds(Site other) {
-    return role() == ClusterRole.PRIMARY
-        && lineage().getPredecessorsList().contains(other.name())
-        && lineage().getPromotions() > other.lineage().getPromotions();
+    return standing.succeeds(other.name(), other.lineage());
   }
 
   /** Whether it can store a lineage, and be demoted. */

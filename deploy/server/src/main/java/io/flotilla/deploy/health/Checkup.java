@@ -42,7 +42,7 @@ public final class Checkup implements JsonText {
   private final ClusterHealth health;
   private final Optional<ReservedStatus> reserved;
   private final List<SiteStatus> sites;
-  private final SiteCheck siteCheck;
+
   private final Instant now;
   private final List<Problem> problems = new ArrayList<>();
 
@@ -55,20 +55,30 @@ public final class Checkup implements JsonText {
    *
    * @param role the reservation of shard 0; empty if its group does not say
    * @param ofOthers the roles of the other clusters that have answered, by their ids
+   * @param nodesOfPrimary what the nodes of a standby's primary have answered
    */
   public Checkup(
       NodeReports reports,
       Optional<Controller> controller,
       Optional<ReservationResponse> role,
       Map<String, ReservationResponse> ofOthers,
+      NodeReports nodesOfPrimary,
       Instant now) {
     this.reports = reports;
     this.health = new ClusterHealth(reports);
     this.reserved = role.flatMap(first -> ReservedStatus.of(first, now));
-    this.sites = SiteStatus.of(notes(reports, controller), reserved, now);
+    List<SiteNote> notes = new ArrayList<>();
+    for (SiteNote note : notes(reports, controller)) {
+      ReservationResponse its = ofOthers.get(note.getCluster());
+      notes.add(
+          its == null || role.isEmpty()
+              ? note
+              : SiteStatus.corrected(note, its, reports.cluster(), role.get()));
+    }
+    this.sites = SiteStatus.of(notes, reserved, now);
     this.now = now;
     problems.addAll(health.remedies());
-    this.siteCheck = new SiteCheck(reports, role, reserved, ofOthers);
+    SiteCheck siteCheck = new SiteCheck(reports, reserved, ofOthers, nodesOfPrimary);
     siteCheck.ofRole().ifPresent(problems::add);
     sites.forEach(site -> siteCheck.of(site, health).ifPresent(problems::add));
     reports.byNode().values().forEach(this::checkSpace);
@@ -119,7 +129,7 @@ public final class Checkup implements JsonText {
         backup().map(cut -> "the last backup is " + age(cut) + " old").orElse("no backup"),
         archive().map(cut -> ", the archive is " + age(cut) + " behind").orElse(""),
         reserved.map(found -> "; " + found.line()).orElse(""),
-        sites.stream().map(site -> "; " + siteCheck.line(site)).collect(Collectors.joining()));
+        sites.stream().map(site -> "; " + site.line()).collect(Collectors.joining()));
   }
 
   @Override

@@ -2,12 +2,15 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
+import io.flotilla.client.reserve.Standing;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.SiteNote.Lapse;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -15,17 +18,19 @@ import java.util.stream.Collectors;
 /**
  * What is amiss with the role of a cluster, and with the other sites that it knows. Pure.
  *
- * @param own the reservation of shard 0; empty if its group does not say
  * @param reserved empty if the cluster takes all writes, or does not say
  * @param ofOthers the roles of the other clusters that have answered, by their ids
+ * @param nodesOfPrimary what the nodes of a standby's primary have answered
  */
 record SiteCheck(
     NodeReports reports,
-    Optional<ReservationResponse> own,
     Optional<ReservedStatus> reserved,
-    Map<String, ReservationResponse> ofOthers) {
+    Map<String, ReservationResponse> ofOthers,
+    NodeReports nodesOfPrimary) {
   /** A remedy names this many nodes of this cluster. */
   private static final int ENDPOINTS_MAX = 3;
+
+  private static final String MEND_MIRROR = "read the output of flotilla mirror, or start it";
 
   /** The problem with this cluster's own role. */
   Optional<Problem> ofRole() {
@@ -43,15 +48,6 @@ record SiteCheck(
             });
   }
 
-  /**
-   * One line on another site. The note of a standby outlasts a promotion that this cluster missed.
-   */
-  String line(SiteStatus site) {
-    return site.isStandby() && hasTakenOver(site.note().getCluster())
-        ? site.name() + " has been PROMOTED, so both sites take writes"
-        : site.line();
-  }
-
   /** The problem with another site, beside a cluster in this health. */
   Optional<Problem> of(SiteStatus site, ClusterHealth health) {
     String forget = "; if it is gone for good: flotilla ctl sites forget " + site.id();
@@ -64,15 +60,22 @@ record SiteCheck(
                   + pair(site.endpoints(), here())
                   + forget));
     }
-    if (hasTakenOver(site.note().getCluster())) {
+    if (site.note().getLapse() == Lapse.PROMOTED) {
       return Optional.of(
           new Problem(
               Urgency.CRITICAL,
-              line(site),
+              site.line(),
               "keep applications away from this cluster, and demote it: flotilla ctl promote"
                   + pair(here(), site.endpoints())
                   + "; or also make it the standby: "
-                  + wayBack(site.endpoints())));
+                  + wayBack(site.endpoints(), here())));
+    }
+    if (site.note().getLapse() == Lapse.DEMOTED) {
+      return Optional.of(
+          new Problem(
+              Urgency.WARNING,
+              site.line(),
+              "make it one: " + wayBack(here(), site.endpoints()) + forget));
     }
     if (health.hasLostGroup()) {
       return Optional.of(
@@ -86,7 +89,11 @@ record SiteCheck(
           new Problem(
               Urgency.WARNING,
               site.line(),
-              "read the output of flotilla mirror, or start it" + forget));
+              "see its role: flotilla ctl status --endpoints "
+                  + site.endpoints()
+                  + "; "
+                  + MEND_MIRROR
+                  + forget));
     }
     return Optional.empty();
   }
@@ -119,11 +126,12 @@ record SiteCheck(
           "make it the standby of a promoted cluster with flotilla mirror; or open it again: flotilla ctl promote --if-demoted");
     }
     String successor = Printable.of(String.join(",", lineage.getSuccessorEndpointsList()));
-    if (hasTakenOver(lineage.getSuccessor())) {
+    ReservationResponse its = ofOthers.get(lineage.getSuccessor());
+    if (its != null && new Standing(List.of(its)).succeeds(reports.cluster(), lineage)) {
       return new Problem(
           Urgency.WARNING,
           role.line() + ", which takes writes already",
-          "make this cluster its standby: " + wayBack(successor));
+          "make this cluster its standby: " + wayBack(successor, here()));
     }
     return new Problem(
         Urgency.WARNING,
@@ -179,30 +187,36 @@ record SiteCheck(
               role.line(),
               "run the interrupted command again; or start flotilla mirror, which keeps the roles"));
     }
+    return ofLag(role, primary, ofPrimary.isPresent());
+  }
+
+  /** This command may reach less of the primary than the mirror does, so only lag is a warning. */
+  private Optional<Problem> ofLag(ReservedStatus role, String primary, boolean hasAnswered) {
+    Urgency urgency = role.isBehind() ? Urgency.WARNING : Urgency.NOTE;
+    if (new ClusterHealth(nodesOfPrimary).hasLostGroup()) {
+      return Optional.of(
+          new Problem(
+              urgency,
+              "a group of the primary at " + primary + " has no majority",
+              "start its nodes; before you promote or force anything, compare both with: flotilla ctl recover --endpoints "
+                  + primary));
+    }
+    if (!hasAnswered && role.standby().isPresent()) {
+      return Optional.of(
+          new Problem(
+              urgency,
+              "the primary at " + primary + " does not answer, or refuses this login",
+              "if it serves, " + MEND_MIRROR + "; if it is lost: flotilla ctl promote --dry-run"));
+    }
     return role.isBehind()
-        ? Optional.of(
-            new Problem(
-                Urgency.WARNING, role.line(), "read the output of flotilla mirror, or start it"))
+        ? Optional.of(new Problem(urgency, role.line(), MEND_MIRROR))
         : Optional.empty();
   }
 
-  /**
-   * Whether that cluster takes writes as a successor of this one, by the rule of the mirror. A
-   * detached standby has no predecessors, and an undone promotion has the lower count.
-   */
-  private boolean hasTakenOver(String cluster) {
-    ReservationResponse its = ofOthers.get(cluster);
-    return its != null
-        && own.isPresent()
-        && its.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
-        && its.getLineage().getPredecessorsList().contains(reports.cluster())
-        && its.getLineage().getPromotions() > own.get().getLineage().getPromotions();
-  }
-
-  private String wayBack(String successor) {
+  private static String wayBack(String successor, String old) {
     return "flotilla mirror"
-        + pair(successor, here())
-        + "; it needs --lost-writes FILE if this cluster has writes that the successor lacks";
+        + pair(successor, old)
+        + "; it needs --lost-writes FILE if the old primary has writes that its successor lacks";
   }
 
   private static String finishOrUndo(String primary, String standby) {

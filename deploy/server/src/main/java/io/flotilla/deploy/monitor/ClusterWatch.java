@@ -7,6 +7,7 @@ import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.v1.SiteNote;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -30,8 +31,10 @@ final class ClusterWatch {
     this.askedNanos = node.seams().loop().nanoTime();
   }
 
-  void sample(long nowNanos, boolean leadsController) {
-    if (!leadsController) {
+  /** The notes of other sites are empty unless this node leads the controller. */
+  void sample(long nowNanos, Optional<List<SiteNote>> sites) {
+    SiteGauges.export(node.seams().meter(), sites);
+    if (sites.isEmpty()) {
       askedNanos = nowNanos;
       export(Optional.empty());
     } else if (nowNanos - askedNanos >= INTERVAL_NANOS) {
@@ -40,6 +43,7 @@ final class ClusterWatch {
           new MonitorClient(node.seams().rpc(), MonitorClient.TIMEOUT)
               .reports(List.of(node.self().client()));
       reports.thenAccept(found -> node.seams().loop().execute(() -> judge(found)));
+      StandbyWatch.ask(node, sites.get());
     }
   }
 

@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Samples a running node once a second. It changes nothing and wakes no group. Owned by the loop.
+ * Samples a running node once a second. A sample changes nothing and wakes no group. Owned by the
+ * loop.
  */
 public final class NodeMonitor {
   private static final long INTERVAL_NANOS = 1_000_000_000L;
@@ -169,7 +170,9 @@ public final class NodeMonitor {
     disk.sampleQuota(host.space().shortage());
     disk.sampleStall(
         groups.keySet().stream().map(host.space()::stall).flatMap(Optional::stream).findFirst());
-    cluster.sample(now, controller.leads());
+    cluster.sample(
+        now,
+        controller.state().filter(any -> controller.leads()).map(state -> state.sites().all()));
     sampleController();
     export(groups.values());
     updateReadiness();
@@ -219,9 +222,7 @@ public final class NodeMonitor {
     }
     int queued = data.map(running -> running.operations().room().queued()).orElse(0);
     meter.gauge("flotilla_shard_operations_waiting", "SLOT", queued);
-    SiteGauges.export(
-        meter,
-        controller.state().filter(any -> controller.leads()).map(state -> state.sites().all()));
+
     meter.gauge("flotilla_controller_leader", controller.leads() ? 1 : 0);
     meter.gauge(
         "flotilla_controller_moves",

@@ -2,6 +2,7 @@ package io.flotilla.deploy.monitor;
 
 import io.flotilla.base.Meter;
 import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteNote.Lapse;
 import io.flotilla.v1.SiteNote.Relation;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,13 @@ final class SiteGauges {
    * @param sites empty unless this node leads the controller
    */
   static void export(Meter meter, Optional<List<SiteNote>> sites) {
-    meter.gauge("flotilla_cluster_standbys", count(sites, Relation.STANDBY));
-    meter.gauge("flotilla_cluster_unfenced_predecessors", count(sites, Relation.PREDECESSOR));
+    meter.gauge(
+        "flotilla_cluster_standbys", count(sites, Relation.STANDBY, Lapse.LAPSE_UNSPECIFIED));
+    meter.gauge(
+        "flotilla_cluster_promoted_standbys", count(sites, Relation.STANDBY, Lapse.PROMOTED));
+    meter.gauge(
+        "flotilla_cluster_unfenced_predecessors",
+        count(sites, Relation.PREDECESSOR, Lapse.LAPSE_UNSPECIFIED));
     meter.gauge(
         "flotilla_cluster_standby_timestamp_seconds",
         with(sites, Relation.STANDBY)
@@ -27,8 +33,10 @@ final class SiteGauges {
             .orElse(Double.NaN));
   }
 
-  private static double count(Optional<List<SiteNote>> sites, Relation relation) {
-    return sites.isPresent() ? (double) with(sites, relation).count() : Double.NaN;
+  private static double count(Optional<List<SiteNote>> sites, Relation relation, Lapse lapse) {
+    return sites.isPresent()
+        ? (double) with(sites, relation).filter(note -> note.getLapse() == lapse).count()
+        : Double.NaN;
   }
 
   private static Stream<SiteNote> with(Optional<List<SiteNote>> sites, Relation relation) {

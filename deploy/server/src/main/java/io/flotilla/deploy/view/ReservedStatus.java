@@ -92,7 +92,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
     return successor().isEmpty()
         ? role
         : role
-            + "; its successor is cluster "
+            + (isStandby() ? "; its primary is cluster " : "; its successor is cluster ")
             + Printable.of(successor())
             + " at "
             + Printable.of(String.join(",", first.getLineage().getSuccessorEndpointsList()));

@@ -1,7 +1,11 @@
 package io.flotilla.deploy.view;
 
 import io.flotilla.base.text.Printable;
+import io.flotilla.client.reserve.Standing;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteNote.Lapse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +25,25 @@ public record SiteStatus(SiteNote note, Instant now) {
         .toList();
   }
 
+  /**
+   * The note of a standby, with the lapse that the roles of both clusters show.
+   *
+   * @param cluster the id of the cluster that has the note
+   * @param own its role, which must not have been read before that of the standby
+   */
+  public static SiteNote corrected(
+      SiteNote note, ReservationResponse its, String cluster, ReservationResponse own) {
+
+    Lapse lapse = Lapse.LAPSE_UNSPECIFIED;
+    if (its.getPurpose() == Purpose.DEMOTED) {
+      lapse = Lapse.DEMOTED;
+    } else if (own.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+        && new Standing(List.of(its)).succeeds(cluster, own.getLineage())) {
+      lapse = Lapse.PROMOTED;
+    }
+    return note.toBuilder().setLapse(lapse).build();
+  }
+
   /** The sites with one row each. */
   public static Table table(List<SiteStatus> sites) {
     Table table =
@@ -28,7 +51,7 @@ public record SiteStatus(SiteNote note, Instant now) {
     for (SiteStatus site : sites) {
       table.row(
           site.note.getCluster(),
-          site.note.getRelation().name().toLowerCase(Locale.ROOT),
+          site.relation().toLowerCase(Locale.ROOT),
           site.note.getEndpointsList(),
           site.hasMoment() ? site.moment().toString() : "",
           site.hasMoment() ? site.lagSeconds() : -1.0,
@@ -37,7 +60,7 @@ public record SiteStatus(SiteNote note, Instant now) {
     return table;
   }
 
-  /** Whether it is a standby; otherwise it is a predecessor. */
+  /** Whether it is a standby, or should be one; otherwise it is an unfenced predecessor. */
   public boolean isStandby() {
     return note.getRelation() == SiteNote.Relation.STANDBY;
   }
@@ -59,7 +82,8 @@ public record SiteStatus(SiteNote note, Instant now) {
 
   /** Such as "the standby west at west1:7101". */
   public String name() {
-    return (isStandby() ? "the standby " : "the former primary ") + id() + " at " + endpoints();
+    boolean wasPrimary = !isStandby() || note.getLapse() == Lapse.DEMOTED;
+    return (wasPrimary ? "the former primary " : "the standby ") + id() + " at " + endpoints();
   }
 
   /** One line for an operator. */
@@ -67,14 +91,32 @@ public record SiteStatus(SiteNote note, Instant now) {
     if (!isStandby()) {
       return name() + " is NOT FENCED, so both sites may take writes";
     }
-    return hasMoment()
-        ? String.format(
-            Locale.ROOT, "%s has reached %s, and is %.1f s behind", name(), moment(), lagSeconds())
-        : name() + " has not finished its full copy";
+    return name()
+        + switch (note.getLapse()) {
+          case PROMOTED -> " has been PROMOTED, so both sites take writes";
+          case DEMOTED -> " is demoted, and is no standby of this cluster yet";
+          default -> hasMoment() ? lastReport() : " has not reported the end of its full copy";
+        };
+  }
+
+  /** A report comes with a recent cut, so an old moment means that the reports have stopped. */
+  private String lastReport() {
+    return String.format(
+        Locale.ROOT,
+        isBehind()
+            ? " has reported NO PROGRESS since %s, for %.1f s, and may have been promoted"
+            : " has last reported %s, which is %.1f s ago",
+        moment(),
+        lagSeconds());
+  }
+
+  private String relation() {
+    boolean hasLapsed = isStandby() && note.getLapse() != Lapse.LAPSE_UNSPECIFIED;
+    return hasLapsed ? note.getLapse().name() : note.getRelation().name();
   }
 
   private boolean hasMoment() {
-    return isStandby() && note.getMomentMs() != 0;
+    return isStandby() && note.getLapse() == Lapse.LAPSE_UNSPECIFIED && note.getMomentMs() != 0;
   }
 
   private Instant moment() {

@@ -113,7 +113,8 @@ function showRole({status: {reserved}}) {
     const lag = reserved.lag_seconds;
     const age = lag === undefined ? 'in a full copy' : `${duration(lag)} behind`;
     const role = {standby: `standby, ${age}`, restore: 'being restored', demoted: 'demoted'}[reserved.for];
-    const successor = reserved.successor ? `; successor at ${reserved.successor_endpoints.join(', ')}` : '';
+    const other = reserved.for === 'standby' ? 'primary' : 'successor';
+    const successor = reserved.successor ? `; ${other} at ${reserved.successor_endpoints.join(', ')}` : '';
     at('role').textContent = role + (reserved.changing_role ? '; a change of roles is not finished' : '') + successor;
     at('role').className = `pill ${lag > LAG_SECONDS_MAX || reserved.changing_role || reserved.for === 'demoted' ? 'bad' : 'open'}`;
   }
@@ -121,9 +122,15 @@ function showRole({status: {reserved}}) {
 
 /** The standbys of this cluster, and the former primaries that may still take writes. */
 function showSites({status: {sites = []}}) {
-  const words = ({cluster, relation, moment, lag_seconds: lag}) => relation === 'standby'
-    ? `standby ${cluster} is ${moment ? `${duration(lag)} behind` : 'in a full copy'}`
-    : `former primary ${cluster} is not fenced, so both may take writes`;
+  const report = lag => lag > LAG_SECONDS_MAX
+    ? `has reported no progress for ${duration(lag)}, and may have been promoted`
+    : `is at most ${duration(lag)} behind`;
+  const words = ({cluster, relation, moment, lag_seconds: lag}) => ({
+    standby: `standby ${cluster} ${moment ? report(lag) : 'is in a full copy'}`,
+    promoted: `standby ${cluster} has been promoted, so both take writes`,
+    demoted: `former primary ${cluster} is demoted, and is no standby yet`,
+    predecessor: `former primary ${cluster} is not fenced, so both may take writes`,
+  })[relation];
   const isBad = site => site.relation !== 'standby' || site.lag_seconds > LAG_SECONDS_MAX;
   at('sites').hidden = sites.length === 0;
   at('sites').textContent = sites.map(words).join('; ');

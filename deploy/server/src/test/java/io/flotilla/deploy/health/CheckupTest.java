@@ -38,6 +38,7 @@ final class CheckupTest {
   private final ReservationResponse.Builder role = ReservationResponse.newBuilder();
   private final StatusResponse.Builder status = StatusResponse.newBuilder();
   private final Map<String, ReservationResponse> ofOthers = new TreeMap<>();
+  private final Map<String, NodeHealth> nodesOfPrimary = new TreeMap<>();
   private int level = 5;
 
   CheckupTest() {
@@ -132,6 +133,35 @@ final class CheckupTest {
   }
 
   @Test
+  void aStandbyNamesThePrimarysOutageAndWarnsOnceItIsBehind() {
+    role.setPurpose(Purpose.STANDBY)
+        .setMomentMs(ago(Duration.ofSeconds(2)))
+        .setMemo(memo(StandbyState.newBuilder().setPrimary("west").addPrimaryEndpoints("west:1")));
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("NOTE", "west:1 does not answer");
+    role.setMomentMs(ago(Duration.ofSeconds(61)));
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("WARNING", "west:1 does not answer", "ctl promote --dry-run");
+
+    ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 0));
+    NodeHealth.Builder primary = node.clone().setCluster("west");
+    nodesOfPrimary.put("west:1", primary.build());
+    assertThat(checkup().problems().get(0).remedy())
+        .startsWith("read the output of flotilla mirror");
+
+    primary.getTopologyBuilder().putNodes(2, "west:2").addGroupsBuilder().setGid(2).addReplicas(2);
+    nodesOfPrimary.put("west:1", primary.build());
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("has no majority", "ctl recover --endpoints west:1");
+  }
+
+  @Test
   void theLagOfAStandbyGrowsWithoutNewNotesButCountsOnlyAtAPrimary() {
     SiteNote.Builder west =
         status
@@ -140,8 +170,11 @@ final class CheckupTest {
             .setRelation(SiteNote.Relation.STANDBY)
             .setFeatureLevel(level);
     west.setMomentMs(ago(Duration.ofSeconds(15)));
-    assertThat(checkup().line()).startsWith("ok").contains("standby west", "15.0 s behind");
+    assertThat(checkup().line())
+        .startsWith("ok")
+        .contains("standby west", "has last reported", "15.0 s ago");
     west.setMomentMs(ago(Duration.ofSeconds(61)));
+    assertThat(checkup().line()).contains("NO PROGRESS", "may have been promoted");
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
 
     role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
@@ -179,7 +212,10 @@ final class CheckupTest {
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1));
     assertThat(checkup().problems()).as("detached").isEmpty();
     ofOthers.put("west", other(Purpose.DEMOTED, 1, "east"));
-    assertThat(checkup().problems()).as("demoted again").isEmpty();
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("WARNING", "west:1 is demoted", "mirror --from n1 --endpoints west:1");
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1, "east"));
     role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
     assertThat(checkup().problems()).as("switched over").isEmpty();
@@ -214,7 +250,9 @@ final class CheckupTest {
 
   @Test
   void silenceDoesNotPassForHealth() {
-    assertThat(new Checkup(reports(), Optional.empty(), Optional.empty(), ofOthers, NOW).status())
+    assertThat(
+            new Checkup(reports(), Optional.empty(), Optional.empty(), ofOthers, reports(), NOW)
+                .status())
         .isEqualTo(Status.DEGRADED);
   }
 
@@ -228,6 +266,7 @@ final class CheckupTest {
             new Checkup.Controller(status.clone().build(), nodes.build(), placement.build())),
         Optional.of(role.build()),
         ofOthers,
+        new NodeReports(nodesOfPrimary, Set.of()),
         NOW);
   }
 

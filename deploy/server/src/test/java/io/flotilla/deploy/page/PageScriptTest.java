@@ -68,13 +68,17 @@ final class PageScriptTest {
       showSites({status: {sites: [
         {cluster: 'west', relation: 'standby', moment: '', lag_seconds: -1},
         {cluster: 'north', relation: 'predecessor', moment: '', lag_seconds: -1},
+        {cluster: 'south', relation: 'promoted', moment: '', lag_seconds: -1},
+        {cluster: 'old', relation: 'demoted', moment: '', lag_seconds: -1},
+        {cluster: 'far', relation: 'standby', moment: '2030-01-31T12:00:00Z', lag_seconds: 61},
       ]}});
       console.log(byId.sites.className, byId.sites.textContent);
       """;
     Process node = start(Files.writeString(dir.resolve("page.js"), DOCUMENT + page + sites));
 
     assertThat(new String(node.getInputStream().readAllBytes(), UTF_8))
-        .startsWith("pill bad standby west is in a full copy; former primary north is not fenced");
+        .startsWith("pill bad standby west is in a full copy; former primary north is not fenced")
+        .contains("south has been promoted", "old is demoted", "far has reported no progress");
   }
 
   private static Process start(Path script) {
