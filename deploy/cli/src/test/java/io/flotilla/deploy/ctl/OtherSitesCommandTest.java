@@ -21,6 +21,7 @@ import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -164,6 +165,27 @@ final class OtherSitesCommandTest {
   }
 
   @Test
+  void aNodeAsksASiteOfItsCaAndPassesOverANoteWithoutEndpoints() throws Exception {
+    try (RealCluster east = startSecure("east")) {
+      Path certs = Files.createDirectories(temp.resolve("west/certs"));
+      for (String name : List.of("ca.crt", "ca.key")) {
+        Files.copy(east.adminFiles().ca().resolveSibling(name), certs.resolve(name));
+      }
+      try (RealCluster west = startSecure("west");
+          FlotillaClient client = connect(east)) {
+        demoteInFavourOf(east, west);
+        note(east, site("north", Relation.STANDBY).clearEndpoints().setMomentMs(1));
+        note(east, standby(west).setMomentMs(1));
+
+        until(
+            () ->
+                client.admin().sites().get().stream()
+                    .anyMatch(note -> note.getLapse() == SiteNote.Lapse.DEMOTED));
+      }
+    }
+  }
+
+  @Test
   void thePlansOfRecoveriesCountWhatTheStandbyHasBeyondTheSurvivor() throws Exception {
     try (RealCluster east = start("east", 3);
         RealCluster west = start("west", 1)) {
@@ -226,8 +248,7 @@ final class OtherSitesCommandTest {
             .setSuccessor(standby(successor).getCluster())
             .addSuccessorEndpoints(endpoint(successor))
             .build();
-    try (FlotillaClient client =
-        FlotillaClient.connect(ClientConfig.of(old.endpoints()).withoutFollowing())) {
+    try (FlotillaClient client = connect(old)) {
       Reservations shards = client.reservations();
       shards.nextBrief(shards.look().get()).get().with(lineage).reserve(Purpose.DEMOTED, 0).get();
     }
@@ -259,17 +280,25 @@ final class OtherSitesCommandTest {
   }
 
   private SiteNote.Builder standby(RealCluster cluster) throws Exception {
-    try (FlotillaClient client =
-        FlotillaClient.connect(ClientConfig.of(cluster.endpoints()).withoutFollowing())) {
+    try (FlotillaClient client = connect(cluster)) {
       return site(client.admin().clusterId().get(), Relation.STANDBY)
           .setEndpoints(0, endpoint(cluster));
     }
   }
 
   private static void note(RealCluster cluster, SiteNote.Builder note) throws Exception {
-    try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(cluster.endpoints()))) {
+    try (FlotillaClient client = connect(cluster)) {
       client.admin().noteSite(note.build()).get();
     }
+  }
+
+  private static FlotillaClient connect(RealCluster cluster) {
+    return FlotillaClient.connect(
+        ClientConfig.of(cluster.endpoints()).withTls(cluster.tls()).withoutFollowing());
+  }
+
+  private RealCluster startSecure(String name) throws IOException {
+    return new RealCluster(1, 1, 1, 2, temp.resolve(name)).withTls(true).start();
   }
 
   private RealCluster start(String name, int nodes) throws IOException {

@@ -35,7 +35,7 @@ public record SiteStatus(SiteNote note, Instant now) {
       SiteNote note, ReservationResponse its, String cluster, ReservationResponse own) {
 
     Lapse lapse = Lapse.LAPSE_UNSPECIFIED;
-    if (its.getPurpose() == Purpose.DEMOTED) {
+    if (its.getPurpose() == Purpose.DEMOTED && its.getLineage().getSuccessor().equals(cluster)) {
       lapse = Lapse.DEMOTED;
     } else if (own.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
         && new Standing(List.of(its)).succeeds(cluster, own.getLineage())) {

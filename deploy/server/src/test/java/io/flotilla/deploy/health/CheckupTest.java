@@ -211,7 +211,12 @@ final class CheckupTest {
 
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1));
     assertThat(checkup().problems()).as("detached").isEmpty();
-    ofOthers.put("west", other(Purpose.DEMOTED, 1, "east"));
+    ReservationResponse.Builder demoted = other(Purpose.DEMOTED, 1, "east").toBuilder();
+    demoted.getLineageBuilder().setSuccessor("south");
+    ofOthers.put("west", demoted.build());
+    assertThat(checkup().line()).as("it must not follow this cluster").doesNotContain("demoted");
+    demoted.getLineageBuilder().setSuccessor("east");
+    ofOthers.put("west", demoted.build());
     assertThat(checkup().problems())
         .singleElement()
         .asString()
