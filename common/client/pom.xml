@@ -380,6 +380,7 @@
                 <sourceFileExclude>io/flotilla/client/GroupBackup.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/KnownMap.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/MapWatch.java</sourceFileExclude>
+                <sourceFileExclude>io/flotilla/client/RangeDelete.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/ReplicaClient.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/ReplicaState.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/ShardMaps.java</sourceFileExclude>

@@ -9,13 +9,12 @@ import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.cut.PinRequest;
+import io.flotilla.client.delivery.BufferedWatch;
 import io.flotilla.client.feed.BufferedFeed;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.ResourceFuture;
-import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.FirstRows;
-import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
@@ -205,7 +204,9 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return ResourceFuture.of(
-        core.seams.loop(), core.watchers.watch(spec, options.deadlineNanos()), Watch::close);
+        core.seams.loop(),
+        BufferedWatch.open(core.watchers, spec, options.deadlineNanos()),
+        Watch::close);
   }
 
   /**

@@ -5,8 +5,6 @@ import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
-import io.flotilla.client.request.Bulk;
-import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;

@@ -3,6 +3,7 @@
  * client and the fake share it.
  *
  * <pre>
+ * BufferedWatch    fills a ChangeBuffer from a Watcher
  * ChangeBuffer     offers the changes to the futures that are awaited
  * ├ Backlog        the changes that are not read yet, and the tokens around them
  * └ NextCall       one call of Watch.next

@@ -38,7 +38,7 @@ public final class RangeRequests {
   }
 
   /** The delete of all keys that a scan finds on all its pages. */
-  static DeleteRangeRequest delete(Range range) {
+  public static DeleteRangeRequest delete(Range range) {
     ScanRequest scan = range.request();
     Requests.checkScanLimits(scan);
     if (scan.getLimit() != Range.all().request().getLimit() || scan.getLimitBytes() != 0) {
@@ -125,7 +125,7 @@ public final class RangeRequests {
     return tagged(scan.getPrefix(), scan.getFrom(), scan.getTo());
   }
 
-  static ByteString tagged(ByteString prefix, ByteString from, ByteString to) {
+  public static ByteString tagged(ByteString prefix, ByteString from, ByteString to) {
     ByteString shared = sharedPrefix(prefix, from, to);
     boolean isBetter =
         !KeySlot.hasTag(prefix)

@@ -7,8 +7,6 @@
  * WriteOptions    checks the bounds and reports of a transaction's writes
  * FirstRows       reads the first rows of a range, from as many pages as they need
  * Utf8            encodes text, and refuses what UTF-8 cannot hold
- * RangeDelete     sends the steps of a range delete
- * Bulk            makes one call for each of many keys, at the pace of the cluster
  * PublicApi       declares the methods of the gRPC API
  * RetriedCall     ends a future with the outcome of a repeated request
  * </pre>

@@ -122,7 +122,8 @@ public final class Watcher {
   }
 
   /** Polls without waiting until each shard has reached {@code goal}, the token of a scan. */
-  void hurry(WatchToken goal) {
+  @Internal
+  public void hurry(WatchToken goal) {
     positions().aimAt(goal);
     for (int gid : List.copyOf(polls.keySet())) {
       Sent sent = polls.get(gid);

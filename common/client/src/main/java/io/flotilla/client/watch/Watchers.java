@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The watches of one client or node, and what they share. Not for applications. */
@@ -41,11 +40,6 @@ public final class Watchers {
     this.links = new PollLinks(seams, endpoints);
     // A watch must know every node that may hold history.
     maps.followWhile(() -> !open.isEmpty());
-  }
-
-  /** Starts a watch for an application. Any thread. */
-  public CompletableFuture<Watch> watch(WatchSpec spec, long deadlineNanos) {
-    return new BufferedWatch(this, spec, deadlineNanos).open();
   }
 
   /** Adopts a newer map. On the loop. */

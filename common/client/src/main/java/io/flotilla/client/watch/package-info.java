@@ -17,7 +17,7 @@ package io.flotilla.client.watch;
 // The map for contributors. All lasting state of a watch is here: one position for each shard.
 // Watchers holds the watches of a client or node. WatchStart finds the first Positions. A Watcher
 // polls the leaders that Routes names, over PollLinks, and gives the changes to a WatchSink such as
-// BufferedWatch. If a leader lacks a change, HistorySearch asks the other nodes. ChangeCheck
-// runs a Watcher between two positions, for the WATCH command of the Redis port, and
-// LateVersion one that finds the version that a transaction has given a key.
-// WatchMemory shares the memory for watches and polls among users.
+// delivery/BufferedWatch. If a leader lacks a change, HistorySearch asks the other nodes.
+// ChangeCheck runs a Watcher between two positions, for the WATCH command of the Redis port, and
+// LateVersion one that finds the version that a transaction has given a key. WatchMemory shares the
+// memory for watches and polls among users.

@@ -6,7 +6,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
-import io.flotilla.client.request.RangeDelete;
+import io.flotilla.client.RangeDelete;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;

@@ -1,13 +1,12 @@
-package io.flotilla.client.request;
+package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.KeyValueStore;
-import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.RangeRequests;
+import io.flotilla.client.request.Requests;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.Operation;
@@ -35,6 +34,7 @@ import java.util.function.IntSupplier;
  * <p>A step occupies the main loop of each replica. So short steps go one at a time, unless the
  * nodes keep answering that they have no other calls.
  */
+@Internal
 public final class RangeDelete {
   private static final int BUSY_SHARDS_AT_ONCE = 1;
   private static final int IDLE_SHARDS_AT_ONCE = 8;

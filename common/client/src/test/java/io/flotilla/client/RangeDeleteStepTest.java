@@ -1,10 +1,8 @@
-package io.flotilla.client.request;
+package io.flotilla.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.client.KeyValueStore;
-import io.flotilla.client.Range;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.Operation;
 import java.lang.reflect.Proxy;

@@ -1,11 +1,9 @@
-package io.flotilla.client.request;
+package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.KeyValueStore;
-import io.flotilla.client.VersionedValue;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -31,7 +29,7 @@ import java.util.function.Function;
  * @param <P> the result for one key
  * @param <T> the result for all
  */
-public final class Bulk<P, T> {
+final class Bulk<P, T> {
   /** Answers to reads may have 1 MiB each, and a node keeps 80 MiB of them for a client. */
   private static final int READS_MAX = 64;
 
@@ -54,7 +52,7 @@ public final class Bulk<P, T> {
     this.combine = combine;
   }
 
-  public static Bulk<?, Map<ByteString, VersionedValue>> get(Collection<ByteString> given) {
+  static Bulk<?, Map<ByteString, VersionedValue>> get(Collection<ByteString> given) {
     List<ByteString> keys = given.stream().distinct().toList();
     return new Bulk<>(
         false,
@@ -64,7 +62,7 @@ public final class Bulk<P, T> {
         values -> found(keys, values));
   }
 
-  public static Bulk<?, Void> put(Map<ByteString, ByteString> given) {
+  static Bulk<?, Void> put(Map<ByteString, ByteString> given) {
     Map<ByteString, ByteString> rows = new LinkedHashMap<>(given);
     Function<ByteString, ByteString> value = key -> Objects.requireNonNull(rows.get(key));
     return new Bulk<Void, Void>(
@@ -75,7 +73,7 @@ public final class Bulk<P, T> {
         done -> null);
   }
 
-  public static Bulk<?, Integer> delete(Collection<ByteString> keys) {
+  static Bulk<?, Integer> delete(Collection<ByteString> keys) {
     return new Bulk<Boolean, Integer>(
         true,
         keys.stream().distinct().toList(),
@@ -84,12 +82,12 @@ public final class Bulk<P, T> {
         existed -> Collections.frequency(existed, true));
   }
 
-  public boolean isWrite() {
+  boolean isWrite() {
     return isWrite;
   }
 
   /** Makes one call at a time. */
-  public CompletableFuture<T> run(KeyValueStore store) {
+  CompletableFuture<T> run(KeyValueStore store) {
     CompletableFuture<T> result = new CompletableFuture<>();
     run(store, () -> false, result);
     return result;
@@ -100,7 +98,7 @@ public final class Bulk<P, T> {
    *
    * @param hasRoom whether to start a further call while one is pending
    */
-  public void run(KeyValueStore store, BooleanSupplier hasRoom, CompletableFuture<T> result) {
+  void run(KeyValueStore store, BooleanSupplier hasRoom, CompletableFuture<T> result) {
     try {
       keys.forEach(check);
     } catch (FlotillaException invalid) {

@@ -1,8 +1,14 @@
-package io.flotilla.client.watch;
+package io.flotilla.client.delivery;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.delivery.ChangeBuffer;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSink;
+import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.client.watch.Watcher;
+import io.flotilla.client.watch.Watchers;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -13,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * Fills a {@link ChangeBuffer} from a {@link Watcher}. Any thread may call or fail the watch, even
  * after the loop has stopped.
  */
-final class BufferedWatch implements Watch, WatchSink {
+public final class BufferedWatch implements Watch, WatchSink {
   private static final int BUFFER_BYTES = 1 << 20;
 
   private final EventLoop loop;
@@ -28,15 +34,17 @@ final class BufferedWatch implements Watch, WatchSink {
   /** Owned by the loop. */
   private final List<Goal> goals = new ArrayList<>();
 
-  BufferedWatch(Watchers client, WatchSpec spec, long deadlineNanos) {
+  private BufferedWatch(Watchers client, WatchSpec spec, long deadlineNanos) {
     this.loop = client.loop();
     this.opened = loop.newFuture();
     this.watcher = new Watcher(client, spec, deadlineNanos, this);
   }
 
-  CompletableFuture<Watch> open() {
-    watcher.start();
-    return opened;
+  /** Starts a watch for an application. */
+  public static CompletableFuture<Watch> open(Watchers client, WatchSpec spec, long deadlineNanos) {
+    BufferedWatch watch = new BufferedWatch(client, spec, deadlineNanos);
+    watch.watcher.start();
+    return watch.opened;
   }
 
   @Override
@@ -56,7 +64,7 @@ final class BufferedWatch implements Watch, WatchSink {
         () -> {
           goals.add(new Goal(goal, reached));
           watcher.hurry(goal);
-          completeGoals(watcher.positions().token());
+          completeGoals(watcher.token());
         });
     return reached;
   }
