@@ -52,16 +52,72 @@
     <disallow pkg="io.flotilla.shardctrler"/>
     <disallow pkg="io.flotilla.shardkv"/>
     <disallow pkg="io.flotilla.bench"/>
-    <!-- No cycles: these use call, call uses the lower packages, and session uses routing. -->
-    <subpackage name="(atomically|transaction|scan|replica|watch)" regex="true">
-      <allow pkg="io.flotilla.client.transaction.TransactionRun"/>
-      <disallow pkg="io\.flotilla\.client\.(atomically|transaction|scan|replica)" regex="true"/>
+    <!--
+      The entrances of this package use all subpackages, and these use its public values, such as
+      FlotillaException. Releases have fixed both here. Apart from that, there is no cycle: a
+      subpackage may import those values, and the subpackages before it that its rule names.
+    -->
+    <allow local-only="true" pkg="io.flotilla.client"/>
+    <allow class="io\.flotilla\.client\.(ClientSeams|FlotillaException|GroupBackup|Internal|Lease|MapWatch|Nesting|PutOptions|PutResult|Range|ReadLevel|ReplicaDigest|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)(\..*)?" regex="true"/>
+    <disallow pkg="io.flotilla.client"/>
+    <file name="(ClientSeams|FlotillaException|GroupBackup|Internal|Lease|MapWatch|Nesting|PutOptions|PutResult|Range|ReadLevel|ReplicaDigest|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)" regex="true">
+      <allow pkg="io.flotilla.client.request"/>
+      <disallow pkg="io.flotilla.client"/>
+    </file>
+    <subpackage name="handoff">
+      <allow pkg="io\.flotilla\.client\.(handoff)" regex="true"/>
+    </subpackage>
+    <subpackage name="request">
+      <allow pkg="io\.flotilla\.client\.(request)" regex="true"/>
+    </subpackage>
+    <subpackage name="session">
+      <allow pkg="io\.flotilla\.client\.(session|request)" regex="true"/>
     </subpackage>
     <subpackage name="call">
-      <disallow pkg="io\.flotilla\.client\.(atomically|transaction|scan|replica|watch)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(call|handoff|routing|session)" regex="true"/>
     </subpackage>
-    <subpackage name="(session|routing|request|handoff|delivery)" regex="true">
-      <disallow pkg="io\.flotilla\.client\.(atomically|transaction|scan|replica|call|session)" regex="true"/>
+    <subpackage name="watch">
+      <allow pkg="io\.flotilla\.client\.(watch|request)" regex="true"/>
+    </subpackage>
+    <subpackage name="delivery">
+      <allow pkg="io\.flotilla\.client\.(delivery|watch)" regex="true"/>
+    </subpackage>
+    <subpackage name="cut">
+      <allow pkg="io\.flotilla\.client\.(cut|handoff|request|watch)" regex="true"/>
+    </subpackage>
+    <subpackage name="feed">
+      <allow pkg="io\.flotilla\.client\.(feed|handoff|watch|cut)" regex="true"/>
+    </subpackage>
+    <subpackage name="scan">
+      <allow pkg="io\.flotilla\.client\.(scan|handoff|request|routing|call|watch)" regex="true"/>
+    </subpackage>
+    <subpackage name="transaction">
+      <allow pkg="io\.flotilla\.client\.(transaction|handoff|routing|session|call|watch)" regex="true"/>
+    </subpackage>
+    <subpackage name="view">
+      <allow pkg="io\.flotilla\.client\.(view|handoff|request|call|cut|scan)" regex="true"/>
+    </subpackage>
+    <!-- These also use an entrance, which returns them or whose types they take. -->
+    <subpackage name="replica">
+      <allow class="io.flotilla.client.ReplicaClient"/>
+      <allow pkg="io\.flotilla\.client\.(replica|request)" regex="true"/>
+    </subpackage>
+    <subpackage name="reserve">
+      <allow class="io.flotilla.client.AdminClient"/>
+      <allow pkg="io\.flotilla\.client\.(reserve|handoff)" regex="true"/>
+    </subpackage>
+    <!-- These build on any KeyValueStore, such as the fake of the test kit. -->
+    <subpackage name="atomically">
+      <allow class="io\.flotilla\.client\.(KeyValueStore|TransactionScope)(\..*)?" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(atomically|handoff|request)" regex="true"/>
+    </subpackage>
+    <subpackage name="coordination">
+      <allow class="io.flotilla.client.KeyValueStore"/>
+      <allow pkg="io\.flotilla\.client\.(coordination|handoff|request|watch|atomically)" regex="true"/>
+    </subpackage>
+    <subpackage name="blocking">
+      <allow class="io\.flotilla\.client\.(FunctionRunner|KeyValueStore|TransactionScope|View)(\..*)?" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(blocking|request|watch|cut|feed|atomically|coordination)" regex="true"/>
     </subpackage>
   </subpackage>
 

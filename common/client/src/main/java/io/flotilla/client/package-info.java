@@ -55,23 +55,28 @@ package io.flotilla.client;
 // start the calls that Admission has room for. Flushes waits for the writes, and Listeners reports
 // the calls of a variant that is observed. LastRevokes frees the locks of a client that closes.
 // Follower chooses the cluster, by the rules of Ancestry and by what Survey, its Scouts and Probes
-// find out.
+// find out. Bulk and RangeDelete make one call out of many calls of a KeyValueStore.
 //
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
+//   coordination  builds locks, elections and caches from those calls
 //   atomically    runs an application's function until it commits
-//   transaction   commits one transaction across shards
-//   view          reads what the groups have pinned at a cut
-//   scan          reads a range from all shards
+//   reserve       writes to a cluster that is reserved for a restore or a standby
 //   replica       asks the replicas of one group, for ReplicaClient
+//   view          reads what the groups have pinned at a cut
+//   transaction   commits one transaction across shards
+//   scan          reads a range from all shards
+//   feed          makes a watch stop at each cut
 //   cut           asks for the positions of all shards at one instant
+//   delivery      hands the changes of a watch to the application
 //   watch         polls the leaders for changes
-//   delivery      hands those changes to the application
 //   call          sends one call, and retries it until its deadline
 //   session       gives each write its operation id
 //   routing       chooses the group and the node to ask
 //   request       checks arguments and builds requests
 //   handoff       passes work between the application's threads and the loop
 //
-// A subpackage uses the machinery only of those below it in this list. Some public classes serve
-// only the server, the command and the test kit. They stay where releases published them, and
-// pom.xml leaves them out of the Javadoc.
+// A subpackage uses only those below it in this list, and the values of this package, such as
+// FlotillaException. The first five also use the entrance that returns them, and none uses
+// FlotillaClient. .build/import-control.xml enforces that. Some public classes serve only the
+// server, the command and the test kit. They stay where releases published them, and pom.xml
+// leaves them out of the Javadoc.
