@@ -41,15 +41,37 @@ final class Follower implements MapWatch.Guide {
   private final CallOptions options;
   private Ancestry home;
   private CompletableFuture<?> lastProbe = CompletableFuture.completedFuture(true);
-  private long pausedNanos;
+  private State state = new Choosing(Optional.empty());
 
-  /** The cluster that the calls went to last. */
-  private Optional<Ancestry> used = Optional.empty();
+  /**
+   * What the calls do. A client begins to choose anew whenever another cluster replaces its nodes.
+   *
+   * <pre>
+   *          all sites heard         a refusal        a successor is ready
+   * Choosing ──────────────> Serving ────────> Waiting ──────────────────> Draining
+   *                             ^                 │ home takes writes again    │ no write is open
+   *                             └─────────────────┴────────────────────────────┘
+   * </pre>
+   *
+   * A client that finds the successor before a refusal goes from Serving straight to Draining.
+   */
+  private sealed interface State {}
 
-  private Optional<Long> drainsSinceNanos = Optional.empty();
+  /**
+   * The rest of the client gets no map yet.
+   *
+   * @param former the cluster that the calls went to last
+   */
+  private record Choosing(Optional<Ancestry> former) implements State {}
 
-  /** Whether the rest of the client gets the maps. */
-  private boolean isSettled;
+  /** The calls go to the home cluster. */
+  private record Serving() implements State {}
+
+  /** The calls are paused, because the home cluster has a successor that takes no writes yet. */
+  private record Waiting(long sinceNanos) implements State {}
+
+  /** The calls are paused, while the home cluster answers the open writes. */
+  private record Draining(long sinceNanos) implements State {}
 
   Follower(ClientCore core, Calls calls, ClientConfig config) {
     this.core = core;
@@ -63,13 +85,23 @@ final class Follower implements MapWatch.Guide {
     survey.add(config.endpoints());
   }
 
+  /** Whether the rest of the client gets the maps. */
   boolean isSettled() {
-    return isSettled;
+    return !(state instanceof Choosing);
+  }
+
+  private boolean isPaused() {
+    return state instanceof Waiting || state instanceof Draining;
+  }
+
+  /** The cluster that the calls went to last. */
+  private Optional<Ancestry> used() {
+    return state instanceof Choosing choosing ? choosing.former() : Optional.of(home);
   }
 
   /** Why the client uses none of the clusters that it has found. */
   Optional<String> objection() {
-    if (isSettled || survey.clusters().isEmpty()) {
+    if (isSettled() || survey.clusters().isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -98,7 +130,7 @@ final class Follower implements MapWatch.Guide {
       return false;
     }
     // This is the first answer, or another cluster has replaced the nodes. The choice begins anew.
-    isSettled = false;
+    state = new Choosing(used());
     survey.dismissScouts();
     // SAFETY named-clients-keep-their-cluster: any cluster may answer at an address
     if (!isNamed && !home.isRelated(cluster, Lineage.getDefaultInstance())) {
@@ -121,7 +153,7 @@ final class Follower implements MapWatch.Guide {
 
   /** Takes a map of the cluster that {@link #admits} has let in. */
   void take(ShardMap map) {
-    if (isSettled) {
+    if (isSettled()) {
       core.take(map);
     } else {
       nodes().forEach(address -> survey.found(address, core.watch.cluster()));
@@ -133,7 +165,8 @@ final class Follower implements MapWatch.Guide {
   void refused(Lineage lineage) {
     home.learn(lineage);
     survey.add(lineage.getSuccessorEndpointsList());
-    if (!calls.isPaused()) {
+    if (state instanceof Serving) {
+      state = new Waiting(scope.nanoTime());
       pauseFor(lineage.getSuccessor());
       // What the scouts have seen is older than this refusal.
       survey.dismissScouts();
@@ -142,7 +175,7 @@ final class Follower implements MapWatch.Guide {
   }
 
   private void pauseFor(String successor) {
-    pausedNanos = scope.nanoTime();
+
     calls.pause(
         Printable.of(
             "the cluster "
@@ -166,25 +199,31 @@ final class Follower implements MapWatch.Guide {
     sendScouts();
     survey.scouts().forEach(scout -> scout.role().ifPresent(role -> learn(scout.cluster, role)));
     // SAFETY new-clients-hear-all-sites: the first to answer may be a standby or an old primary
-    boolean mayChoose = isSettled || survey.isComplete();
+    boolean mayChoose = isSettled() || survey.isComplete();
     if (mayChoose) {
       successor().or(this::stranger).ifPresentOrElse(this::leaveFor, this::stay);
     }
-    if (isSettled) {
+    if (isSettled()) {
       core.useEndpoints(survey.endpointsOf(home.cluster));
     }
-    if (!mayChoose || (calls.isPaused() && scope.nanoTime() - pausedNanos < HURRY_NANOS)) {
+    if (!mayChoose || isInHurry()) {
       alarm.ringWithin(WAITING_LOOK_NANOS);
-    } else if (calls.isPaused() || !isSettled || !survey.hasOnly(home.cluster)) {
+    } else if (!(state instanceof Serving) || !survey.hasOnly(home.cluster)) {
       alarm.ringWithin(USUAL_LOOK_NANOS);
     }
+  }
+
+  private boolean isInHurry() {
+    return state instanceof Draining
+        || (state instanceof Waiting waiting
+            && scope.nanoTime() - waiting.sinceNanos() < HURRY_NANOS);
   }
 
   private void sendScouts() {
     Set<String> clusters = survey.clusters();
     clusters.add(core.watch.cluster());
-    boolean mayBeAtStandby = !isSettled && !isNamed && survey.hasSilentEndpoint();
-    if (calls.isPaused() || mayBeAtStandby || !clusters.stream().allMatch(home.cluster::equals)) {
+    boolean mayBeAtStandby = !isSettled() && !isNamed && survey.hasSilentEndpoint();
+    if (isPaused() || mayBeAtStandby || !clusters.stream().allMatch(home.cluster::equals)) {
       clusters.forEach(
           cluster ->
               survey.send(cluster, cluster.equals(core.watch.cluster()) ? nodes() : List.of()));
@@ -216,7 +255,7 @@ final class Follower implements MapWatch.Guide {
    * A client that names no cluster takes an unrelated one, if its own is only a copy or is gone.
    */
   private Optional<Scout> stranger() {
-    boolean isGone = isHomeSilent() && (!isSettled || survey.endpointsOf(home.cluster).isEmpty());
+    boolean isGone = isHomeSilent() && (!isSettled() || survey.endpointsOf(home.cluster).isEmpty());
     if (isNamed || !(isGone || homeRole().filter(Ancestry::isCopy).isPresent())) {
       return Optional.empty();
     }
@@ -230,36 +269,38 @@ final class Follower implements MapWatch.Guide {
   }
 
   private void stay() {
-    drainsSinceNanos = Optional.empty();
-    if (!isSettled) {
+    if (!isSettled()) {
       core.watch
           .mapOf(home.cluster)
           .or(() -> survey.scout(home.cluster).flatMap(Scout::map))
-          .ifPresent(this::settle);
+          .ifPresent(map -> settle(map, used()));
     } else if (homeRole().filter(role -> !Ancestry.isSuperseded(role)).isPresent()) {
+      state = new Serving();
       calls.unpause();
+    } else if (state instanceof Draining) {
+      state = new Waiting(scope.nanoTime());
     }
   }
 
   private void leaveFor(Scout next) {
     pauseFor(next.cluster);
-    long sinceNanos = drainsSinceNanos.orElse(scope.nanoTime());
-    drainsSinceNanos = Optional.of(sinceNanos);
+    long sinceNanos = state instanceof Draining draining ? draining.sinceNanos() : scope.nanoTime();
     // SAFETY open-writes-are-asked-for: only the old cluster knows whether it has taken them
     if (calls.hasOpenWrites() && !isHomeSilent() && scope.nanoTime() - sinceNanos < DRAIN_NANOS) {
+      state = new Draining(sinceNanos);
       return;
     }
-    drainsSinceNanos = Optional.empty();
+    Optional<Ancestry> left = used();
     home = new Ancestry(next.cluster);
     home.learn(lineageOf(next));
-    if (isSettled) {
+    if (isSettled()) {
       core.leaveCluster();
     }
-    settle(next.map().orElseThrow());
+    settle(next.map().orElseThrow(), left);
   }
 
-  private void settle(ShardMap map) {
-    isSettled = true;
+  private void settle(ShardMap map, Optional<Ancestry> left) {
+    state = new Serving();
     if (!isNamed
         && !survey.hasOnly(home.cluster)
         && homeRole().filter(Ancestry::isCopy).isPresent()) {
@@ -270,7 +311,7 @@ final class Follower implements MapWatch.Guide {
               + ", whose data may be old; ClientConfig.withCluster prevents that");
     }
     core.useEndpoints(survey.endpointsOf(home.cluster));
-    used.filter(former -> !former.cluster.equals(home.cluster))
+    left.filter(former -> !former.cluster.equals(home.cluster))
         .ifPresent(
             former ->
                 core.announce(
@@ -279,7 +320,7 @@ final class Follower implements MapWatch.Guide {
                     homeRole()
                         .filter(role -> former.isSucceededBy(home.cluster, role))
                         .isPresent()));
-    used = Optional.of(home);
+
     core.watch.goOnFrom(home.cluster, map);
     calls.unpause();
   }
