@@ -24,12 +24,16 @@ final class HeldValues {
     this.memory = memory;
   }
 
+  static FlotillaException noRoom() {
+    return new FlotillaException(FlotillaException.Code.BUSY, CallerMemory.FULL.message());
+  }
+
   /** Counts the value of a get when it arrives. Without room, it is dropped and the get fails. */
   CompletableFuture<Outcome> counting(CompletableFuture<Outcome> get) {
     return get.thenApply(
         outcome -> {
           if (!add(outcome.getGet().getValue().size())) {
-            throw new FlotillaException(FlotillaException.Code.BUSY, CallerMemory.FULL.message());
+            throw noRoom();
           }
           return outcome;
         });

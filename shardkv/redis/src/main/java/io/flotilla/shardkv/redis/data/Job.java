@@ -8,6 +8,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,11 @@ record Job(
 
   boolean isRead() {
     return rule.command().kind() == Command.Kind.READ;
+  }
+
+  /** Asks for room for the reply of a read, which can wait until its client has taken others. */
+  boolean lacksRoomFor(Reply reply) {
+    return isRead() && !memory.admit(ReplyWriter.bytesMax(reply)) && memory.mayWait();
   }
 
   String name() {

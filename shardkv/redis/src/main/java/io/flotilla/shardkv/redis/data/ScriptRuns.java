@@ -3,8 +3,8 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -24,56 +23,96 @@ final class ScriptRuns {
   private static final int FIRST_GUESSES = 8;
 
   private final Store store;
-  private final List<Job> jobs;
+  private final CommitJobs jobs;
+  private final CommitReads reads;
+  private final CommitEnd end;
   private final int keysMax;
   private final long seed;
-  private final Consumer<FlotillaException> failed;
+
   private final Map<Trial.Use, Reply> refusals = new LinkedHashMap<>();
   private int chargedUses;
   private int guessed;
 
-  ScriptRuns(Store store, List<Job> jobs, Consumer<FlotillaException> failed) {
+  /** The scripts go on in this lane when they have the rows that their last run lacked. */
+  private Lane lane = Lane.INLINE;
+
+  private boolean hasExceededSlowLane;
+
+  ScriptRuns(Store store, CommitJobs jobs, CommitReads reads, CommitEnd end) {
     this.store = store;
     this.jobs = jobs;
+    this.reads = reads;
+    this.end = end;
     this.seed = store.random().nextLong();
     this.keysMax = store.keysMax();
-    this.failed = failed;
+  }
+
+  void useLane(Lane next) {
+    lane = next;
+  }
+
+  boolean hasExceededSlowLane() {
+    return hasExceededSlowLane;
   }
 
   /**
-   * @param unchanged runs in the lane, so what it reads must not change meanwhile
+   * Runs the scripts until they have all their rows and enough time, or ends the commit. The lane
+   * reads the rows, so they must not change meanwhile.
+   *
+   * @param onSlow runs instead of {@code then} if a script needs the slow lane
    */
-  void draft(ScriptLanes.Lane lane, Function<Trial, Rows> unchanged, Consumer<Draft> then) {
-    Runnable again = () -> draft(lane, unchanged, then);
+  void draft(Consumer<Draft> then, Runnable onSlow) {
+    Runnable again = () -> draft(then, onSlow);
     store
         .lanes()
         .run(
             lane,
-            () -> draftInTime(lane, unchanged),
+            this::draftInTime,
             store.loop(),
             made ->
                 made.ifPresentOrElse(
-                    draft -> check(draft.trial().uses(), again, () -> then.accept(draft)),
-                    () -> refuse("the script has waited too long for others or for keys")));
+                    draft -> check(draft.trial().uses(), again, () -> follow(draft, then, onSlow)),
+                    () -> end.giveUp("the script has waited too long for others or for keys")));
   }
 
-  private Optional<Draft> draftInTime(ScriptLanes.Lane lane, Function<Trial, Rows> unchanged) {
-    return store.isTooLateFor(jobs.get(0).deadlineNanos())
+  private void follow(Draft draft, Consumer<Draft> then, Runnable onSlow) {
+    Trial trial = draft.trial();
+    jobs.learnKeys(trial);
+    if (trial.mustBeAlone()) {
+      end.handBack();
+    } else if (jobs.all.size() == 1 && jobs.keys().size() > store.keysMax()) {
+      end.answer(List.of(Multi.tooManyKeys(store.keysMax())));
+    } else if (draft.rows().lacksRows()) {
+      reads.addRows(
+          Stream.concat(jobs.keys().stream(), takeGuesses(trial)), () -> draft(then, onSlow));
+    } else if (trial.isExceeded() && lane == Lane.INLINE) {
+      lane = Lane.QUICK;
+      draft(then, onSlow);
+    } else if (trial.isExceeded() && lane == Lane.QUICK) {
+      onSlow.run();
+    } else {
+      hasExceededSlowLane |= trial.isExceeded();
+      then.accept(draft);
+    }
+  }
+
+  private Optional<Draft> draftInTime() {
+    return jobs.isTooLate()
         ? Optional.empty()
-        : Optional.of(Draft.of(jobs, () -> unchanged.apply(trialIn(lane))));
+        : Optional.of(Draft.of(jobs.all, () -> reads.rows(newTrial())));
   }
 
-  private Trial trialIn(ScriptLanes.Lane lane) {
+  private Trial newTrial() {
     int guessesMax = Math.min(FIRST_GUESSES + 2 * chargedUses - guessed, keysMax - chargedUses);
     return new Trial(
-        store.lanes().programs, lane, keysMax, guessesMax, seed, jobs.size() > 1, refusals);
+        store.lanes().programs, lane, keysMax, guessesMax, seed, jobs.all.size() > 1, refusals);
   }
 
   /** The keys that the next run will probably use, as far as the caller may use them. */
-  Stream<ByteString> takeGuesses(Trial trial) {
+  private Stream<ByteString> takeGuesses(Trial trial) {
     guessed += trial.guesses().size();
     return trial.guesses().stream()
-        .filter(use -> jobs.get(0).access().check(use.role(), use.key()).isEmpty())
+        .filter(use -> jobs.first().access().check(use.role(), use.key()).isEmpty())
         .map(Trial.Use::key);
   }
 
@@ -82,7 +121,7 @@ final class ScriptRuns {
    * are compared, as for any other reply.
    */
   private void check(Set<Trial.Use> uses, Runnable again, Runnable allowed) {
-    Access access = jobs.get(0).access();
+    Access access = jobs.first().access();
     for (Trial.Use use : uses) {
       Optional<RpcFailure> refusal = access.check(use.role(), use.key());
       // SAFETY redis-undeclared-keys-need-rights: the node's client may use all keys
@@ -95,10 +134,6 @@ final class ScriptRuns {
     Optional<RpcFailure> excess =
         uses.size() > chargedUses ? access.charge(uses.size() - chargedUses) : Optional.empty();
     chargedUses = Math.max(chargedUses, uses.size());
-    excess.map(RpcFailure::message).ifPresentOrElse(this::refuse, allowed);
-  }
-
-  private void refuse(String reason) {
-    failed.accept(new FlotillaException(FlotillaException.Code.BUSY, reason));
+    excess.map(RpcFailure::message).ifPresentOrElse(end::giveUp, allowed);
   }
 }

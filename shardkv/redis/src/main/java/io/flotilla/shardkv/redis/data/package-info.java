@@ -9,8 +9,9 @@
  * CommandOrder} is a {@code PipelineOrder}, which keeps all its commands in order, or a {@code
  * PerKeyOrder}. {@code KeyQueues} gathers the commands of one key from all connections. A {@code
  * Commit} reads their rows, runs them to a {@code Draft}, and writes if the rows are unchanged,
- * unless {@code Shortcuts} has a native operation that does the same. {@code SteadyRows} confirms
- * the reads of a pipeline.
+ * unless {@code Shortcuts} has a native operation that does the same. Its parts are {@code
+ * CommitJobs}, {@code CommitReads}, {@code CommitWrites} and {@code CommitEnd}. {@code SteadyRows}
+ * confirms the reads of a pipeline.
  *
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
  * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs.

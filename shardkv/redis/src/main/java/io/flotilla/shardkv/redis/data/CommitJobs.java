@@ -1,0 +1,65 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The jobs that share a {@link Commit}, their keys and their memory. Owned by the loop. */
+final class CommitJobs {
+  final List<Job> all;
+  final HeldValues held;
+  private final Store store;
+  private List<ByteString> keys;
+
+  /**
+   * @param all those of one key, or those of one connection. A job with absent keys is alone.
+   */
+  CommitJobs(Store store, List<Job> all) {
+    this.store = store;
+    this.all = all;
+    this.keys = Job.keysOf(all);
+    this.held = new HeldValues(all.get(0).memory());
+  }
+
+  /** The job with the earliest deadline. */
+  Job first() {
+    return all.get(0);
+  }
+
+  /** The keys of the jobs, and those that a script has used in its last run. */
+  List<ByteString> keys() {
+    return keys;
+  }
+
+  void learnKeys(Trial trial) {
+    if (!trial.uses().isEmpty()) {
+      keys =
+          Stream.concat(first().keys().stream(), trial.uses().stream().map(Trial.Use::key))
+              .distinct()
+              .toList();
+    }
+  }
+
+  /** Whether these are several commands of one connection, which need not be atomic. */
+  boolean isPipeline() {
+    return all.size() > 1 && keys.size() > 1;
+  }
+
+  boolean hasScript() {
+    for (Job job : all) {
+      if (job.rule().hasScript()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The store for the calls that start now. */
+  Store inTime() {
+    return store.until(first().deadlineNanos());
+  }
+
+  boolean isTooLate() {
+    return store.isTooLateFor(first().deadlineNanos());
+  }
+}

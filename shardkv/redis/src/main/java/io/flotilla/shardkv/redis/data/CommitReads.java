@@ -1,0 +1,119 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Reads the rows and the shards' clocks that the drafts of a {@link Commit} start from. Owned by
+ * the loop.
+ */
+final class CommitReads {
+  private final Store store;
+  private final CommitJobs jobs;
+  private final Consumer<FlotillaException> failed;
+  private final NavigableMap<ByteString, GetResponse> stored = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
+  private long beganNanos;
+  private long beganMillis;
+
+  /** When the last clock was read. */
+  private long clockNanos;
+
+  CommitReads(Store store, CommitJobs jobs, Consumer<FlotillaException> failed) {
+    this.store = store;
+    this.jobs = jobs;
+    this.failed = failed;
+  }
+
+  /** Reads the rows of all keys of the jobs. */
+  void begin(Runnable then) {
+    beganNanos = store.loop().nanoTime();
+    beganMillis = store.epochMillis().getAsLong();
+    clockNanos = beganNanos;
+    stored.clear();
+    read(jobs.keys(), then);
+  }
+
+  /** Reads those of the rows that it lacks. */
+  void addRows(Stream<ByteString> wanted, Runnable then) {
+    read(wanted.filter(key -> !stored.containsKey(key)).distinct().toList(), then);
+  }
+
+  private void read(List<ByteString> keys, Runnable then) {
+    boolean needsValues = jobs.all.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
+    Store inTime = jobs.inTime();
+    List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
+    for (ByteString key : keys) {
+      gets.add(
+          jobs.held.counting(
+              inTime.call(
+                  key,
+                  needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key))));
+    }
+    store.when(
+        Futures.all(gets),
+        outcomes -> {
+          for (int i = 0; i < keys.size(); i++) {
+            stored.put(keys.get(i), outcomes.get(i).getGet());
+          }
+          then.run();
+        },
+        failed);
+  }
+
+  void addTimes(List<ByteString> keys, Runnable then) {
+    Store inTime = jobs.inTime();
+    store.when(
+        Futures.all(keys.stream().map(inTime::timeOf).toList()),
+        found -> {
+          for (int i = 0; i < keys.size(); i++) {
+            times.put(keys.get(i), found.get(i));
+          }
+          clockNanos = store.loop().nanoTime();
+          then.run();
+        },
+        failed);
+  }
+
+  /** Drops all that it has read, after a conflict. Returns how long ago the reads began. */
+  long forget() {
+    stored.clear();
+    times.clear();
+    return store.loop().nanoTime() - beganNanos;
+  }
+
+  /** The rows before the first job. */
+  Rows rows() {
+    return new Rows(stored, times, store.epochMillis().getAsLong());
+  }
+
+  /** The same for scripts, whose runs all start at one time. */
+  Rows rows(Trial trial) {
+    return new Rows(stored, times, beganMillis, trial);
+  }
+
+  /** How far the time that a script has seen is ahead of the clocks. */
+  long leadNanos(Trial trial) {
+    return clockNanos + trial.tickedNanos() - store.loop().nanoTime();
+  }
+
+  /** Looks at the rows of these keys again, as {@link SteadyRows} describes. */
+  CompletableFuture<Set<ByteString>> changed(List<ByteString> keys) {
+    return SteadyRows.changed(jobs.inTime(), keys, stored);
+  }
+}
