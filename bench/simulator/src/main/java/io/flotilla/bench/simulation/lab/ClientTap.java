@@ -1,14 +1,7 @@
 package io.flotilla.bench.simulation.lab;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.ForwardingRpc;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.bench.simulation.cluster.InterceptedRpc;
-import io.flotilla.client.request.PublicApi;
-import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -16,6 +9,7 @@ import io.flotilla.v1.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Sits on a client's network. It prints gets and appends with their answers, and can lose one. */
@@ -49,28 +43,8 @@ final class ClientTap {
   }
 
   Rpc around(Rpc network) {
-    return new ForwardingRpc() {
-      @Override
-      public Rpc inner() {
-        return network;
-      }
-
-      @Override
-      public RpcStream open(String address, String method, RpcStream.Listener listener) {
-        if (!method.equals(PublicApi.Kv.BATCH.name())) {
-          return network.open(address, method, listener);
-        }
-        String node = address.substring(0, address.indexOf(':'));
-        InterceptedRpc.Interceptor printer =
-            (request, send) -> {
-              requests.add(request);
-              story.message(clock.getAsLong(), "client -> " + node, "%s", text(request));
-              send.accept(request);
-            };
-        return new InterceptedRpc(network, printer)
-            .open(address, method, new Answers(node, listener));
-      }
-    };
+    return InterceptedRpc.perStream(
+        network, (address, toClient) -> new Printer(address.substring(0, address.indexOf(':'))));
   }
 
   private String text(Operation request) {
@@ -106,50 +80,30 @@ final class ClientTap {
             : ": group " + refusal.getOwner() + " has it, in epoch " + refusal.getOwnerEpoch());
   }
 
-  private final class Answers implements RpcStream.Listener {
+  private final class Printer implements InterceptedRpc.Interceptor {
     private final String node;
-    private final RpcStream.Listener client;
 
-    Answers(String node, RpcStream.Listener client) {
+    Printer(String node) {
       this.node = node;
-      this.client = client;
     }
 
     @Override
-    public void onFrame(ByteString frame, Runnable taken) {
-      boolean isLost = false;
-      for (Outcome answer : answersIn(frame)) {
-        isLost |= losesAnswer;
-        losesAnswer = false;
-        requests.stream()
-            .filter(request -> request.getCall() == answer.getCall())
-            .forEach(request -> exchanges.add(new Exchange(request, answer)));
-        story.message(
-            clock.getAsLong(), node + " -> client", "%s%s", isLost ? "LOST: " : "", text(answer));
-      }
-      if (isLost) {
-        taken.run();
-      } else {
-        client.onFrame(frame, taken);
-      }
+    public void intercept(Operation request, Consumer<Operation> send) {
+      requests.add(request);
+      story.message(clock.getAsLong(), "client -> " + node, "%s", text(request));
+      send.accept(request);
     }
 
     @Override
-    public void onReady() {
-      client.onReady();
-    }
-
-    @Override
-    public void onClosed(RpcFailure reason) {
-      client.onClosed(reason);
-    }
-  }
-
-  private static List<Outcome> answersIn(ByteString frame) {
-    try {
-      return BatchResponse.parseFrom(frame).getOutcomesList();
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new AssertionError("malformed batch", malformed);
+    public boolean passes(Outcome answer) {
+      boolean isLost = losesAnswer;
+      losesAnswer = false;
+      requests.stream()
+          .filter(request -> request.getCall() == answer.getCall())
+          .forEach(request -> exchanges.add(new Exchange(request, answer)));
+      story.message(
+          clock.getAsLong(), node + " -> client", "%s%s", isLost ? "LOST: " : "", text(answer));
+      return !isLost;
     }
   }
 }

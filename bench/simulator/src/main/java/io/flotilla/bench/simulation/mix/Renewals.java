@@ -1,15 +1,8 @@
 package io.flotilla.bench.simulation.mix;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.ForwardingRpc;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.bench.simulation.cluster.InterceptedRpc;
-import io.flotilla.client.request.PublicApi;
 import io.flotilla.sim.Simulation;
-import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Map;
@@ -46,31 +39,12 @@ final class Renewals {
   }
 
   Rpc around(Rpc rpc) {
-    return new ForwardingRpc() {
-      @Override
-      public Rpc inner() {
-        return rpc;
-      }
-
-      @Override
-      public RpcStream open(String address, String method, RpcStream.Listener listener) {
-        if (!method.equals(PublicApi.Kv.BATCH.name())) {
-          return rpc.open(address, method, listener);
-        }
-        Calls calls = new Calls(listener);
-        return new InterceptedRpc(rpc, calls).open(address, method, calls);
-      }
-    };
+    return InterceptedRpc.perStream(rpc, (address, toClient) -> new Calls());
   }
 
   /** Both directions of one stream. */
-  private final class Calls implements InterceptedRpc.Interceptor, RpcStream.Listener {
-    private final RpcStream.Listener client;
+  private final class Calls implements InterceptedRpc.Interceptor {
     private final Map<Long, Long> sentNanos = new TreeMap<>();
-
-    Calls(RpcStream.Listener client) {
-      this.client = client;
-    }
 
     @Override
     public void intercept(Operation operation, Consumer<Operation> send) {
@@ -85,28 +59,12 @@ final class Renewals {
     }
 
     @Override
-    public void onFrame(ByteString frame, Runnable taken) {
-      try {
-        for (Outcome outcome : BatchResponse.parseFrom(frame).getOutcomesList()) {
-          Long sent = sentNanos.remove(outcome.getCall());
-          if (sent != null && outcome.getLease().getId() != 0) {
-            onRenewed.accept(outcome.getLease().getId(), sent);
-          }
-        }
-      } catch (InvalidProtocolBufferException malformed) {
-        throw new AssertionError("malformed batch", malformed);
+    public boolean passes(Outcome answer) {
+      Long sent = sentNanos.remove(answer.getCall());
+      if (sent != null && answer.getLease().getId() != 0) {
+        onRenewed.accept(answer.getLease().getId(), sent);
       }
-      client.onFrame(frame, taken);
-    }
-
-    @Override
-    public void onReady() {
-      client.onReady();
-    }
-
-    @Override
-    public void onClosed(RpcFailure reason) {
-      client.onClosed(reason);
+      return true;
     }
   }
 }

@@ -1,19 +1,14 @@
 package io.flotilla.bench.simulation.seed;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.ForwardingRpc;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
-import io.flotilla.client.ClientSeams;
+import io.flotilla.bench.simulation.cluster.InterceptedRpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.sim.Simulation;
-import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -23,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -82,7 +78,7 @@ final class FickleNodes {
     scene.cluster().awaitLatestLevel();
     for (int number = 0; number < CLIENTS; number++) {
       String name = "caller " + number;
-      call(scene.cluster().client(name, DEADLINE, FickleRpc::new), name, CALLS_EACH);
+      call(scene.cluster().client(name, DEADLINE, this::fickle), name, CALLS_EACH);
     }
     scene.until("all calls have ended", () -> allowed.size() == CLIENTS * CALLS_EACH);
     scene.pass(SECOND);
@@ -138,99 +134,51 @@ final class FickleNodes {
     return plan;
   }
 
-  private final class FickleRpc implements ForwardingRpc {
-    private final Rpc inner;
-
-    FickleRpc(Rpc inner) {
-      this.inner = inner;
-    }
-
-    @Override
-    public Rpc inner() {
-      return inner;
-    }
-
-    @Override
-    public RpcStream open(String address, String method, RpcStream.Listener listener) {
-      if (!method.equals(ClientSeams.BATCH)) {
-        return inner.open(address, method, listener);
-      }
-      Answers answers = new Answers(listener);
-      return new Requests(inner.open(address, method, answers), answers);
-    }
+  private Rpc fickle(Rpc network) {
+    return InterceptedRpc.perStream(network, (address, toClient) -> new Attempts(toClient));
   }
 
-  private record Requests(RpcStream stream, Answers answers) implements RpcStream {
-    @Override
-    public boolean isReady() {
-      return stream.isReady();
-    }
-
-    @Override
-    public void send(ByteString frame) {
-      try {
-        BatchRequest batch = BatchRequest.parseFrom(frame);
-        List<Operation> passed =
-            batch.getOperationsList().stream().filter(answers::passes).toList();
-        stream.send(
-            batch.toBuilder().clearOperations().addAllOperations(passed).build().toByteString());
-      } catch (InvalidProtocolBufferException malformed) {
-        throw new AssertionError("malformed batch", malformed);
-      }
-    }
-
-    @Override
-    public void close() {
-      answers.isClosed = true;
-      stream.close();
-    }
-  }
-
-  private final class Answers implements RpcStream.Listener {
-    private final RpcStream.Listener client;
+  /** The attempts on one stream. */
+  private final class Attempts implements InterceptedRpc.Interceptor {
+    private final Consumer<ByteString> toClient;
     private final Map<Long, Fate> fates = new TreeMap<>();
-    private boolean isClosed;
 
-    Answers(RpcStream.Listener client) {
-      this.client = client;
+    Attempts(Consumer<ByteString> toClient) {
+      this.toClient = toClient;
     }
 
     /** Takes the next fate of an attempt, and refuses it unless it is to reach the node. */
-    boolean passes(Operation operation) {
+    @Override
+    public void intercept(Operation operation, Consumer<Operation> send) {
       List<Fate> plan = plans.get(operation.getIncrement().getKey());
       if (plan == null) {
-        return true;
+        send.accept(operation);
+        return;
       }
       boolean isPlanned = !plan.isEmpty();
       Fate fate = isPlanned ? plan.remove(0) : Fate.REFUSED;
       if (fate != Fate.REFUSED && fate != Fate.REFUSED_LATE) {
         fates.put(operation.getCall(), fate);
-        return true;
+        send.accept(operation);
+        return;
       }
       Refusal.Code code =
           isPlanned ? REFUSALS.get(random.nextInt(REFUSALS.size())) : Refusal.Code.BUSY;
       deliver(fate == Fate.REFUSED ? SECOND / 100 : 8 * SECOND, refusal(operation.getCall(), code));
-      return false;
     }
 
     @Override
-    public void onFrame(ByteString frame, Runnable taken) {
-      try {
-        BatchResponse.parseFrom(frame).getOutcomesList().forEach(this::take);
-        taken.run();
-      } catch (InvalidProtocolBufferException malformed) {
-        throw new AssertionError("malformed answers", malformed);
-      }
-    }
-
-    private void take(Outcome outcome) {
+    public boolean passes(Outcome outcome) {
       switch (fates.getOrDefault(outcome.getCall(), Fate.ANSWERED)) {
         case UNANSWERED -> {}
         case ANSWERED_LATE -> deliver(random.nextLong(4 * SECOND), frameOf(outcome));
         case ANSWERED_UNKNOWN -> deliver(0, refusal(outcome.getCall(), Refusal.Code.UNKNOWN));
         case STREAM_BROKEN -> deliver(0, MALFORMED);
-        default -> deliver(0, frameOf(outcome));
+        default -> {
+          return true;
+        }
       }
+      return false;
     }
 
     private ByteString refusal(long call, Refusal.Code code) {
@@ -246,27 +194,7 @@ final class FickleNodes {
     }
 
     private void deliver(long nanos, ByteString frame) {
-      scene
-          .simulation()
-          .at(
-              nanos,
-              "fickle answer",
-              () -> {
-                if (!isClosed) {
-                  client.onFrame(frame, () -> {});
-                }
-              });
-    }
-
-    @Override
-    public void onReady() {
-      client.onReady();
-    }
-
-    @Override
-    public void onClosed(RpcFailure reason) {
-      isClosed = true;
-      client.onClosed(reason);
+      scene.simulation().at(nanos, "fickle answer", () -> toClient.accept(frame));
     }
   }
 }
