@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * One store with tiny limits, which must answer like a sorted map. Its checkpoints queue up, lack
  * space and fail, it is swept and sent as a snapshot, and its process dies.
  */
-final class SmallStore {
+public final class SmallStore {
   private static final int STEPS = 3_000;
   private static final long CALM_NANOS = 60_000_000_000L;
   private static final long AMPLE_BYTES = 1L << 40;
@@ -69,7 +69,7 @@ final class SmallStore {
   }
 
   /** Throws unless each read, checkpoint and snapshot has the predicted rows. */
-  static void judge(long seed) {
+  public static void judge(long seed) {
     try {
       SmallStore scene = new SmallStore(seed);
       for (int step = 0; step < STEPS; step++) {
@@ -131,6 +131,8 @@ final class SmallStore {
       case 0, 1, 2 -> node.disk().capacity(node.disk().used() + random.nextInt(120_000));
       case 3 -> node.disk().fail(IoKind.WRITE, 1 + random.nextInt(6));
       case 4 -> node.disk().fail(IoKind.SYNC, 1 + random.nextInt(4));
+      case 5 -> node.disk().fail(IoKind.NAME, 1 + random.nextInt(4));
+      case 6 -> node.disk().fail(IoKind.DIR_SYNC, 1 + random.nextInt(2));
       default -> {}
     }
     long at = ++index;
@@ -184,15 +186,21 @@ final class SmallStore {
 
   private void repair() {
     node.disk().capacity(AMPLE_BYTES);
-    node.disk().fail(IoKind.WRITE, 0);
-    node.disk().fail(IoKind.SYNC, 0);
+    for (IoKind kind : IoKind.values()) {
+      node.disk().fail(kind, 0);
+    }
   }
 
   private void reopen() throws DiskException, StoreDamage {
     repair();
     rows.close();
-    node.crash(random.nextBoolean());
-    node.restart(() -> {});
+    if (random.nextBoolean()) {
+      node.crash(random.nextBoolean());
+      node.restart(() -> {});
+    } else {
+      store.close();
+      simulation.runFor(CALM_NANOS);
+    }
     isSweeping = false;
     store = SortedFileStore.open(seams(node, sizes, level, simulation), "store");
     rows = recovered(store);
