@@ -1,4 +1,4 @@
-package io.flotilla.deploy.certs;
+package io.flotilla.base.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,8 +15,6 @@ import io.flotilla.base.rpc.Origin;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
-import io.flotilla.base.tls.Tls;
-import io.flotilla.base.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +53,7 @@ final class FramedPortTest {
   @BeforeAll
   static void issue() throws IOException {
     for (Path each : List.of(dir, dir.resolve("foreign"))) {
-      CertificateDirectory directory = new CertificateDirectory(each, Duration.ofDays(1));
+      TestAuthority directory = new TestAuthority(each, Duration.ofDays(1));
       directory.createAuthority();
       directory.issueNode(1, List.of(HOST));
       directory.issueNode(2, List.of("elsewhere.invalid"));
@@ -127,7 +125,7 @@ final class FramedPortTest {
   void anotherAuthorityAMissingCertificateAndPlaintextAreRefused() throws Exception {
     serve(node(1, true), ECHO);
     Path foreign = dir.resolve("foreign");
-    TlsFiles stranger = CertificateDirectory.files(foreign, "ada");
+    TlsFiles stranger = TestAuthority.files(foreign, "ada");
 
     assertThat(talk(Tls.forClient(stranger), ECHO, "1"))
         .startsWith("UNSENT")
@@ -210,11 +208,11 @@ final class FramedPortTest {
   }
 
   private static Tls node(int id, boolean isRequired) {
-    return Tls.forNode(CertificateDirectory.files(dir, "node" + id), id, isRequired);
+    return Tls.forNode(TestAuthority.files(dir, "node" + id), id, isRequired);
   }
 
   private static Tls ada() {
-    return Tls.forClient(CertificateDirectory.files(dir, "ada"));
+    return Tls.forClient(TestAuthority.files(dir, "ada"));
   }
 
   private static Tls token(String header) {

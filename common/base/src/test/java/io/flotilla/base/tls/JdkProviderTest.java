@@ -1,4 +1,4 @@
-package io.flotilla.deploy.certs;
+package io.flotilla.base.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +7,6 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.tls.Tls;
-import io.flotilla.base.tls.TlsFiles;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -89,11 +87,11 @@ final class JdkProviderTest {
   }
 
   private static TlsFiles issue(Path dir, String name) throws IOException {
-    CertificateDirectory directory = new CertificateDirectory(dir, Duration.ofDays(1));
+    TestAuthority directory = new TestAuthority(dir, Duration.ofDays(1));
     directory.createAuthority();
     directory.issueNode(1, List.of(HOST));
     directory.issueUser("ada");
-    return CertificateDirectory.files(dir, name);
+    return TestAuthority.files(dir, name);
   }
 
   private static void replace(Path file, String text, Tls reader) throws IOException {

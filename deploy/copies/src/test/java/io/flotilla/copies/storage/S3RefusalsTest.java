@@ -7,16 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.flotilla.base.tls.Pem;
 import io.flotilla.copies.CopyFailure;
-import io.flotilla.deploy.cli.CommandResult;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 final class S3RefusalsTest {
   private static final byte[] CONTENT = "content".getBytes(UTF_8);
+  private static final String PASSWORD = "password";
 
   private final Map<String, byte[]> objects = new ConcurrentHashMap<>();
   private final AtomicInteger conflicts = new AtomicInteger();
@@ -41,18 +42,38 @@ final class S3RefusalsTest {
   private final Map<String, Optional<String>> properties = new TreeMap<>();
   private HttpsServer server;
 
+  @TempDir static Path certificates;
   @TempDir Path temp;
+
+  /** The server's certificate is its own authority. */
+  @BeforeAll
+  static void createCertificate() throws IOException, InterruptedException {
+    keytool("-genkeypair -keyalg EC -dname CN=store -ext san=ip:127.0.0.1 -startdate -1d");
+    keytool("-exportcert -rfc -file ca.crt");
+  }
+
+  private static void keytool(String options) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(List.of(options.split(" ")));
+    command.addAll(List.of("-keystore", "server.p12", "-storepass", PASSWORD));
+    Process keytool =
+        new ProcessBuilder(command)
+            .directory(certificates.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
+    assertThat(keytool.waitFor()).as(output).isZero();
+  }
 
   @BeforeEach
   void start() throws IOException, GeneralSecurityException {
-    CommandResult.run("certs", "ca", "--dir=" + temp).succeeded();
-    CommandResult.run("certs", "node", "1", "127.0.0.1", "--dir=" + temp).succeeded();
     server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.setHttpsConfigurator(new HttpsConfigurator(serverTls()));
     server.createContext("/", this::serve);
     server.start();
     env.put("AWS_ENDPOINT_URL", "https://127.0.0.1:" + server.getAddress().getPort());
-    env.put("AWS_CA_BUNDLE", temp.resolve("ca.crt").toString());
+    env.put("AWS_CA_BUNDLE", certificates.resolve("ca.crt").toString());
     env.put("AWS_ACCESS_KEY_ID", "writer");
     env.put("AWS_SECRET_ACCESS_KEY", "secret");
     env.put("AWS_REGION", "us-east-1");
@@ -178,11 +199,8 @@ final class S3RefusalsTest {
   }
 
   private SSLContext serverTls() throws IOException, GeneralSecurityException {
-    char[] password = new char[0];
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    Certificate[] chain = Pem.certificates(temp.resolve("node1.crt")).toArray(Certificate[]::new);
-    store.setKeyEntry("server", Pem.key(temp.resolve("node1.key")), password, chain);
+    char[] password = PASSWORD.toCharArray();
+    KeyStore store = KeyStore.getInstance(certificates.resolve("server.p12").toFile(), password);
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(store, password);
     SSLContext context = SSLContext.getInstance("TLS");

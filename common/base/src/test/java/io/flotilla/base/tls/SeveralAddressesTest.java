@@ -1,4 +1,4 @@
-package io.flotilla.deploy.certs;
+package io.flotilla.base.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,6 @@ import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Discarding;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.tls.Tls;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -27,7 +26,7 @@ final class SeveralAddressesTest {
 
   @Test
   void aFailedHandshakeLeadsToTheNextAddressOfTheName(@TempDir Path dir) throws Exception {
-    new CertificateDirectory(dir, Duration.ofDays(1)).createAuthority();
+    new TestAuthority(dir, Duration.ofDays(1)).createAuthority();
     Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 twice\n".repeat(2));
     try (ServerSocket port = new ServerSocket(0, 2, InetAddress.getByName("127.0.0.1"))) {
       port.setSoTimeout(60_000);

@@ -10,7 +10,6 @@ import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.deploy.certs.CertificateDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -53,10 +52,10 @@ final class OffloadedHandshakeTest {
 
   @BeforeEach
   void connectAndStall(@TempDir Path dir) throws Exception {
-    CertificateDirectory certificates = new CertificateDirectory(dir, Duration.ofDays(1));
+    TestAuthority certificates = new TestAuthority(dir, Duration.ofDays(1));
     certificates.createAuthority();
     certificates.issueNode(1, List.of(HOST));
-    tls = Tls.forNode(CertificateDirectory.files(dir, "node1"), 1, true);
+    tls = Tls.forNode(TestAuthority.files(dir, "node1"), 1, true);
     rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, tls);
     host.secure(tls, Map.of());
     host.bind(ECHO, (call, reply) -> reply.answer(call.request()));

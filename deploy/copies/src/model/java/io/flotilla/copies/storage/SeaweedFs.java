@@ -2,9 +2,10 @@ package io.flotilla.copies.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.deploy.playground.Ports;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,11 +33,17 @@ public final class SeaweedFs implements AutoCloseable {
          "credentials": [{"accessKey": "reader", "secretKey": "reader-secret"}]}]}
       """;
 
+  /** Below the ephemeral ports, so that no connection takes one while the server is down. */
+  private static final int FIRST_PORT = 19_000;
+
+  private static final int RANGES = 20;
+  private static final int RANGE_PORTS = 10;
+
+  /** This JVM owns the range whose first port it listens on, and runs one server at a time. */
+  private static final ServerSocket CLAIM = claim();
+
   private final Path program = program();
   private final Path directory;
-
-  /** The ports that follow it are free for a playground of that many nodes. */
-  private final int base = Ports.base(2 * SERVICES.size());
 
   private Process process;
 
@@ -125,8 +132,20 @@ public final class SeaweedFs implements AutoCloseable {
     }
   }
 
-  private int port(int index) {
-    return base + 1 + index;
+  private static int port(int index) {
+    return CLAIM.getLocalPort() + 1 + index;
+  }
+
+  private static ServerSocket claim() {
+    for (int range = 0; range < RANGES; range++) {
+      try {
+        return new ServerSocket(
+            FIRST_PORT + range * RANGE_PORTS, 1, InetAddress.getLoopbackAddress());
+      } catch (IOException taken) {
+        // Another JVM owns this range.
+      }
+    }
+    throw new IllegalStateException("other tests own all ranges of ports");
   }
 
   private static Path program() {

@@ -3,7 +3,6 @@ package io.flotilla.copies.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.deploy.server.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +104,7 @@ class S3StorageTest extends StorageContract {
   /** Sends one part, and waits to be killed. */
   static final class Writer {
     public static void main(String[] arguments) throws IOException {
-      Logs.silence();
+
       S3Storage.at(arguments[0], System.getenv())
           .create("file")
           .write(noise(S3Upload.PART_BYTES + 1));

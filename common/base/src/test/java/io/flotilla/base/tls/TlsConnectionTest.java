@@ -1,4 +1,4 @@
-package io.flotilla.deploy.certs;
+package io.flotilla.base.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,10 +13,6 @@ import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.Rejection;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.tls.Expiry;
-import io.flotilla.base.tls.Tls;
-import io.flotilla.base.tls.TlsFileException;
-import io.flotilla.base.tls.TlsFiles;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -54,7 +50,7 @@ final class TlsConnectionTest {
   @BeforeEach
   void issue() throws IOException {
     for (Path dir : List.of(ours, theirs)) {
-      CertificateDirectory directory = new CertificateDirectory(dir, Duration.ofDays(1));
+      TestAuthority directory = new TestAuthority(dir, Duration.ofDays(1));
       directory.createAuthority();
       directory.issueNode(1, List.of(HOST));
       directory.issueNode(2, List.of("other.example"));
@@ -72,7 +68,7 @@ final class TlsConnectionTest {
   @Test
   void eachRefusedConnectionNamesItsCause() throws IOException {
     String address = serve(node(1, true));
-    TlsFiles foreign = CertificateDirectory.files(theirs, "ada");
+    TlsFiles foreign = TestAuthority.files(theirs, "ada");
     Tls trustingUs =
         Tls.forClient(new TlsFiles(ours.resolve("ca.crt"), foreign.cert(), foreign.key()));
 
@@ -100,8 +96,8 @@ final class TlsConnectionTest {
     Files.write(theirs.resolve("ca.crt"), Files.readAllBytes(ours.resolve("ca.crt")));
     Files.write(theirs.resolve("ca.key"), Files.readAllBytes(ours.resolve("ca.key")));
     Instant end = Instant.now().plusSeconds(6);
-    new CertificateDirectory(theirs, Instant.EPOCH, end).issueNode(3, List.of(HOST));
-    Tls brief = Tls.forNode(CertificateDirectory.files(theirs, "node3"), 3, true);
+    new TestAuthority(theirs, Instant.EPOCH, end).issueNode(3, List.of(HOST));
+    Tls brief = Tls.forNode(TestAuthority.files(theirs, "node3"), 3, true);
     until(() -> Instant.now().isAfter(end));
 
     assertThat(ask(user(ours), serve(brief))).contains("certificate has expired");
@@ -147,7 +143,7 @@ final class TlsConnectionTest {
     for (String file : List.of("ca.crt", "node1.crt", "node1.key")) {
       Files.copy(ours.resolve(file), live.resolve(file));
     }
-    String address = serve(Tls.forNode(CertificateDirectory.files(live, "node1"), 1, true));
+    String address = serve(Tls.forNode(TestAuthority.files(live, "node1"), 1, true));
     GrpcRpc connected = user(ours);
     assertThat(ask(connected, address)).isEqualTo("1");
     String newCa = Files.readString(theirs.resolve("ca.crt"));
@@ -169,8 +165,8 @@ final class TlsConnectionTest {
   @Test
   void eachUnusableFileIsNamed() throws IOException {
     Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
-    new CertificateDirectory(ours, Instant.EPOCH, Instant.EPOCH).issueUser("old");
-    new CertificateDirectory(ours, tomorrow, tomorrow).issueUser("early");
+    new TestAuthority(ours, Instant.EPOCH, Instant.EPOCH).issueUser("old");
+    new TestAuthority(ours, tomorrow, tomorrow).issueUser("early");
     refused("old.crt", "old.key", "old.crt expired at 1970");
     refused("early.crt", "early.key", "early.crt is not valid before");
     refused("node1.crt", "ada.key", "ada.key is not the key of");
@@ -188,7 +184,7 @@ final class TlsConnectionTest {
 
   @Test
   void theWarningNamesTheFileThatExpiresFirst() throws IOException {
-    new CertificateDirectory(ours, Duration.ofDays(365)).issueNode(3, List.of(HOST));
+    new TestAuthority(ours, Duration.ofDays(365)).issueNode(3, List.of(HOST));
     Expiry authority = node(3, true).expiry().orElseThrow();
     Instant end = authority.until();
     Expiry yearly = new Expiry(Path.of("a.crt"), end.minus(Duration.ofDays(365)), end);
@@ -232,11 +228,11 @@ final class TlsConnectionTest {
   }
 
   private Tls node(int id, boolean isRequired) {
-    return Tls.forNode(CertificateDirectory.files(ours, "node" + id), id, isRequired);
+    return Tls.forNode(TestAuthority.files(ours, "node" + id), id, isRequired);
   }
 
   private GrpcRpc user(Path dir) {
-    return rpc(Tls.forClient(CertificateDirectory.files(dir, "ada")));
+    return rpc(Tls.forClient(TestAuthority.files(dir, "ada")));
   }
 
   private GrpcRpc rpc(Tls tls) {
