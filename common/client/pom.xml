@@ -278,15 +278,18 @@
                 </relocation>
               </relocations>
               <filters>
-                <!-- Not minimized, because native code and reflection load some of their classes. -->
+                <!-- Not minimized, because native code and reflection load some of their classes.
+                     ClientJarTest checks that the client reaches no class of the excluded packages. -->
                 <filter>
                   <artifact>io.grpc:*</artifact>
                   <includes>
                     <include>**</include>
                   </includes>
                   <excludes>
-                    <exclude>%regex[.*/handler/(ipfilter|pcap|traffic)/.*]</exclude>
-                    <exclude>%regex[.*/handler/codec/(rtsp|socks|spdy|http/(cookie|cors|multipart|websocketx))/.*]</exclude>
+                    <exclude>%regex[.*/netty/channel/(embedded|local|oio|pool|socket/oio)/.*]</exclude>
+                    <exclude>%regex[.*/handler/(ipfilter|pcap|stream|timeout|traffic)/.*]</exclude>
+                    <exclude>%regex[.*/handler/codec/(compression|rtsp|serialization|socks|socksx|spdy)/.*]</exclude>
+                    <exclude>%regex[.*/handler/codec/http/(cookie|cors|multipart|websocketx)/.*]</exclude>
                   </excludes>
                 </filter>
                 <filter>

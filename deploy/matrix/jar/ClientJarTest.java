@@ -1,3 +1,4 @@
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -12,18 +13,28 @@ import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 class ClientJarTest {
+  /** With ".class", the name is that of a resource, for which SLF4J only looks. */
+  private static final Pattern SHADED_CLASS =
+      Pattern.compile("io[./]flotilla[./]shaded([./][a-z0-9]+)+[./][A-Z][\\w$]*+(?!\\.class)");
+
   private final File jar;
   private final List<String> classes;
 
@@ -44,7 +55,36 @@ class ClientJarTest {
   void itHasNoForeignPackageAndNoServer() {
     assertEquals(List.of(), matching("(?!io.flotilla.(base|client|shaded|v1)).*"));
     assertEquals(List.of(), matching(".*(Disk|GrpcServerHost|GrpcWire|base.*Guard)"));
-    assertTrue(jar.length() < 18_500_000, jar.length() + " bytes");
+    assertTrue(jar.length() < 18_000_000, jar.length() + " bytes");
+  }
+
+  /** Follows every mention of a class, also in a string, from Flotilla's own and the services. */
+  @Test
+  void itLacksNoClassThatTheClientCanReach() throws Exception {
+    Set<String> reached = new TreeSet<>(matching("io.flotilla.(?!shaded.(io|com|org)\\.).*"));
+    module().provides().forEach(each -> reached.addAll(each.providers()));
+    Deque<String> open = new ArrayDeque<>(reached);
+    Set<String> missing = new TreeSet<>();
+    try (JarFile file = new JarFile(jar)) {
+      while (!open.isEmpty()) {
+        String name = open.pop();
+        JarEntry entry = file.getJarEntry(name.replace('.', '/') + ".class");
+        if (entry == null) {
+          missing.add(name);
+          continue;
+        }
+        SHADED_CLASS
+            .matcher(new String(file.getInputStream(entry).readAllBytes(), ISO_8859_1))
+            .results()
+            .map(MatchResult::group)
+            // A name with dots is a string, with which a library may look for an optional class.
+            .filter(found -> found.contains("/") || classes.contains(found))
+            .map(found -> found.replace('/', '.'))
+            .filter(reached::add)
+            .forEach(open::add);
+      }
+    }
+    assertEquals(Set.of(), missing);
   }
 
   /** Package-private members of base count too: their caller may come from flotilla-base. */
