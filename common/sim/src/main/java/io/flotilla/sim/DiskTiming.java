@@ -15,9 +15,6 @@ public record DiskTiming(long callMin, long callMax, long syncMin, long syncMax,
   /** A quiet local SSD. */
   public static final DiskTiming SSD = new DiskTiming(2_000, 10_000, 66_000, 200_000, 300);
 
-  /** A disk that takes no time, for tests that only look at contents. */
-  public static final DiskTiming INSTANT = new DiskTiming(0, 0, 0, 0, 0);
-
   long callNanos(RandomGenerator random, long bytes) {
     return between(random, callMin, callMax) + ((bytes * perKilobyte) >>> 10);
   }

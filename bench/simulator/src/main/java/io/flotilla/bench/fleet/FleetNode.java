@@ -85,16 +85,6 @@ final class FleetNode {
         .orElse(-1L);
   }
 
-  /** The length of the controller's log; the node must hold a replica of it. */
-  long controllerEntries() {
-    return running
-        .node()
-        .host()
-        .flatMap(host -> host.status(ControllerRole.GROUP))
-        .orElseThrow()
-        .commitIndex();
-  }
-
   void powerOff() {
     process.crash(true);
   }

@@ -13,7 +13,6 @@ import java.util.TreeMap;
  */
 final class OpenJobs {
   private final int[][] queues;
-  private final int[] typeOf;
   private final int[] used;
   private final int[] queueOfType;
   private final List<Job> jobs;
@@ -30,13 +29,11 @@ final class OpenJobs {
       }
     }
     queues = new int[byType.size()][];
-    typeOf = new int[byType.size()];
     used = new int[byType.size()];
     queueOfType = new int[typeCount];
     Arrays.fill(queueOfType, -1);
     int at = 0;
     for (var entry : byType.entrySet()) {
-      typeOf[at] = entry.getKey();
       queueOfType[entry.getKey()] = at;
       queues[at++] = byCall(entry.getValue());
     }
@@ -45,10 +42,6 @@ final class OpenJobs {
   /** How many types have such jobs. */
   int typesOpen() {
     return queues.length;
-  }
-
-  int typeAt(int index) {
-    return typeOf[index];
   }
 
   /** How many jobs of the type at {@code index} were used. */
