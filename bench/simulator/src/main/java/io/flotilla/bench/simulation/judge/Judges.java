@@ -42,8 +42,7 @@ public final class Judges {
                 new SnapshotBehindCommit(),
                 new MembershipInForce(),
                 new OverlappingQuorums())),
-        new StateMachineSafety(),
-        new EqualChains());
+        new StateMachineSafety());
   }
 
   private static List<Truth.Listener> moves(Truth truth) {

@@ -5,9 +5,13 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import java.util.TreeMap;
 
-/** No two replicas of a group apply different entries at the same index (5.4.3). */
+/**
+ * No two replicas of a group apply different entries at the same index (5.4.3), or have different
+ * effects from them.
+ */
 final class StateMachineSafety implements Judge {
   private final TreeMap<GroupId, TreeMap<Long, Long>> terms = new TreeMap<>();
+  private final TreeMap<GroupId, TreeMap<Long, Long>> chains = new TreeMap<>();
 
   @Override
   public void opened(ObservedReplica replica) {
@@ -26,16 +30,29 @@ final class StateMachineSafety implements Judge {
       return;
     }
     long term = replica.status().applied().term();
-    Long first =
-        terms
-            .computeIfAbsent(replica.group, absent -> new TreeMap<>())
-            .putIfAbsent(replica.applied(), term);
+    long first = first(terms, replica, term);
     Check.that(
-        first == null || first == term,
-        "state machine safety: %s has applied an entry of term %d at index %d, others one of %s",
+        first == term,
+        "state machine safety: %s has applied an entry of term %d at index %d, others one of %d",
         replica,
         term,
         replica.applied(),
         first);
+    if (!replica.isController() && !replica.view.isDamaged()) {
+      long chain = replica.view.chain();
+      Check.that(
+          first(chains, replica, chain) == chain,
+          "equal chains: %s had other effects than others up to index %d",
+          replica,
+          replica.applied());
+    }
+  }
+
+  /** The value of the first replica of the group that has applied as much. */
+  private static long first(
+      TreeMap<GroupId, TreeMap<Long, Long>> values, ObservedReplica replica, long own) {
+    return values
+        .computeIfAbsent(replica.group, absent -> new TreeMap<>())
+        .computeIfAbsent(replica.applied(), absent -> own);
   }
 }

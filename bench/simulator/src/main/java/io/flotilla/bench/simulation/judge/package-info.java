@@ -16,8 +16,7 @@
  * │ ├ LeaderAppendOnly                               a leader only appends
  * │ ├ LogMatching                                    logs that share an entry agree up to it
  * │ ├ LeaderCompleteness                             later leaders have all committed entries
- * │ ├ StateMachineSafety                             replicas apply the same entries
- * │ ├ EqualChains                                    replicas have the same effects
+ * │ ├ StateMachineSafety                             replicas have the same entries and effects
  * │ ├ MessageTerm                                    messages carry their sender's term
  * │ ├ Monotonicity                                   term, commit and applied index never fall
  * │ ├ PromisesKept                                   terms and acknowledged entries survive crashes

@@ -205,7 +205,7 @@ final class RaftJudgesTest {
 
   @Test
   void differentEffectsOfOneEntryAreNoticed() {
-    Judge judge = new EqualChains();
+    Judge judge = new StateMachineSafety();
     one.logged(1).chained(7).becomes(judge, FOLLOWER, 1, 1, 1);
 
     holds(() -> two.logged(1).chained(7).becomes(judge, FOLLOWER, 1, 1, 1));
