@@ -182,9 +182,7 @@ public final class Settler {
     if (push.running > 0) {
       return;
     }
-    if (service.isDraining(push.group.gid)) {
-      sender.urge();
-    }
+
     // SAFETY forget-after-all-have-resolved: a lock without its decision would be released
     if (push.missing.isEmpty()) {
       push.running++;

@@ -62,7 +62,6 @@ final class StepSender {
 
   private final TreeMap<Integer, Outbox> outboxes = new TreeMap<>();
   private int resolves;
-  private boolean isUrgent;
 
   StepSender(NodeAccess node, Operations operations, SettleService local, Runnable refreshMap) {
     this.loop = node.seams().loop();
@@ -90,15 +89,9 @@ final class StepSender {
     membersOf(gid).ifPresent(members -> leaders.led(members, leader));
   }
 
-  /** The steps of the next {@link #flush} must not wait for other traffic. */
-  void urge() {
-    isUrgent = true;
-  }
-
   void flush() {
     outboxes.forEach(this::drain);
     outboxes.values().removeIf(outbox -> !outbox.isCalling && outbox.queued.isEmpty());
-    isUrgent = false;
   }
 
   private void drain(int gid, Outbox outbox) {
@@ -117,9 +110,7 @@ final class StepSender {
 
   private void send(int gid, Outbox outbox, List<Step> steps, Consumer<SettleResponse> then) {
     boolean mayWait =
-        !isUrgent
-            && (resolves >= BUSY_RESOLVES
-                || steps.stream().allMatch(Step.Forget.class::isInstance));
+        resolves >= BUSY_RESOLVES || steps.stream().allMatch(Step.Forget.class::isInstance);
     Optional<GroupMembers> members = membersOf(gid);
     if (members.isEmpty() || operations.group(gid).filter(OpenGroup::isLedHere).isPresent()) {
       local.propose(gid, steps, mayWait, then);
