@@ -27,14 +27,11 @@ final class CopyPlan {
   /** The allowed pause doubles after this many refusals. */
   private static final int REFUSALS_PER_DOUBLING = 8;
 
-  /** Half an hour. With a low limit, a shard with many sessions would never be frozen. */
+  /** Half an hour, so that the slowest destination gets its shard in the end. */
   private static final int DOUBLINGS_MAX = 15;
 
   /** So many pieces of changes may follow the first after the freeze. */
   private static final int LAST_PIECES = 4;
-
-  /** The approximate size of a session row. */
-  private static final int SESSION_BYTES = 64;
 
   /** A trim is worth a log entry once the changed keys fill this fraction of their bound. */
   private static final int TRIM_PART = 16;
@@ -82,16 +79,11 @@ final class CopyPlan {
    * @param refusals how often the pause would have been too long
    */
   static Next next(
-      ShardState state,
-      KvCommand.Piece piece,
-      MoveSizes sizes,
-      long tripNanos,
-      long usualNanos,
-      int refusals) {
+      ShardState state, KvCommand.Piece piece, long tripNanos, long usualNanos, int refusals) {
     boolean isMore = !piece.from().equals(piece.to());
     if (state.phase() == Phase.EXPORTING
         && isNearEnd(state, piece)
-        && pauseNanos(state, piece, sizes, tripNanos) <= budgetNanos(usualNanos, refusals)) {
+        && pauseNanos(state, piece, tripNanos) <= budgetNanos(usualNanos, refusals)) {
       return Next.FREEZE;
     }
     return isMore ? Next.SEND : Next.WAIT;
@@ -113,11 +105,12 @@ final class CopyPlan {
     return (changes + inOne - 1) / inOne;
   }
 
-  /** How long calls would be parked if {@code piece} were the first after the freeze. */
-  private static long pauseNanos(
-      ShardState state, KvCommand.Piece piece, MoveSizes sizes, long tripNanos) {
-    long sessionPieces = state.tally().sessions() * SESSION_BYTES / sizes.pieceBytes();
-    return tripNanos * (PAUSE_ROUND_TRIPS + sessionPieces + piecesAfter(state, piece));
+  /**
+   * How long calls would be parked if {@code piece} were the first after the freeze. The pieces of
+   * sessions do not count, because waiting would not make them fewer.
+   */
+  private static long pauseNanos(ShardState state, KvCommand.Piece piece, long tripNanos) {
+    return tripNanos * (PAUSE_ROUND_TRIPS + piecesAfter(state, piece));
   }
 
   /**

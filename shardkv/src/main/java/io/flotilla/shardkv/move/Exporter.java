@@ -179,13 +179,7 @@ final class Exporter {
       return;
     }
     trim(export, group, state, at);
-    switch (CopyPlan.next(
-        state,
-        piece.get(),
-        group.machine().sizes(),
-        export.tripNanos,
-        usualTripNanos,
-        export.refusals)) {
+    switch (CopyPlan.next(state, piece.get(), export.tripNanos, usualTripNanos, export.refusals)) {
       case FREEZE -> freeze(export, group, state, heard);
       case SEND -> sendPaced(export, group, to, heard, piece.get());
       case WAIT -> {

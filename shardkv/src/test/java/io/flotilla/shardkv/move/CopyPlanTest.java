@@ -102,10 +102,8 @@ class CopyPlanTest {
   @Test
   void aClusterThatIsAlwaysSlowFreezesWithoutWaiting() throws Exception {
     KvCommand.Piece last = piece(ByteString.copyFrom(caughtUp()));
-    assertThat(CopyPlan.next(state(), last, SIZES, 300 * MILLI, 250 * MILLI, 0))
-        .isEqualTo(Next.FREEZE);
-    assertThat(CopyPlan.next(state(), last, SIZES, 900 * MILLI, 250 * MILLI, 0))
-        .isEqualTo(Next.WAIT);
+    assertThat(CopyPlan.next(state(), last, 300 * MILLI, 250 * MILLI, 0)).isEqualTo(Next.FREEZE);
+    assertThat(CopyPlan.next(state(), last, 900 * MILLI, 250 * MILLI, 0)).isEqualTo(Next.WAIT);
   }
 
   @Test
@@ -144,8 +142,7 @@ class CopyPlanTest {
   }
 
   private Next next(byte[] from, long tripNanos, int refusals) throws StoreDamage {
-    return CopyPlan.next(
-        state(), piece(ByteString.copyFrom(from)), SIZES, tripNanos, MILLI, refusals);
+    return CopyPlan.next(state(), piece(ByteString.copyFrom(from)), tripNanos, MILLI, refusals);
   }
 
   private KvCommand.Piece piece(ByteString from) throws StoreDamage {
