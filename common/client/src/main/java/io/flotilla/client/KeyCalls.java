@@ -10,6 +10,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ final class KeyCalls {
   private final TransactionCalls transactions;
   private final Inbox<PendingCall> inbox;
   private final IntSupplier clustersLeft;
+  private final AtomicLong rangeDeletes = new AtomicLong();
 
   KeyCalls(
       ClientSeams seams,
@@ -97,8 +99,8 @@ final class KeyCalls {
     } catch (FlotillaException busy) {
       return flushes.track(options, CompletableFuture.failedFuture(busy));
     }
-    return flushes.track(
-        options, start.apply(new RangeDelete(parts, seams.loop().newFuture(), clustersLeft)));
+    RangeDelete delete = new RangeDelete(parts, seams.loop().newFuture(), clustersLeft);
+    return flushes.track(options, start.apply(delete.withId(rangeDeletes.incrementAndGet())));
   }
 
   /** Converts an outcome to the caller's result and completes the future. */

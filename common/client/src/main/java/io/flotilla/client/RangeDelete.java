@@ -65,6 +65,7 @@ public final class RangeDelete {
   private volatile int clustersLeftAtStart;
   private volatile boolean isAtomic;
   private DeleteRangeRequest.Step origin = DeleteRangeRequest.Step.getDefaultInstance();
+  private long id;
 
   /** The next step in a shard, with a key of that shard, which routes it. */
   private record Place(ByteString route, DeleteRangeRequest step) {}
@@ -80,6 +81,12 @@ public final class RangeDelete {
     this.clustersLeft = clustersLeft;
     this.store = store;
     this.result = result;
+  }
+
+  /** Gives all steps an id that no other delete of the client has. Call it before the start. */
+  public RangeDelete withId(long unique) {
+    id = unique;
+    return this;
   }
 
   /**
@@ -193,7 +200,7 @@ public final class RangeDelete {
                     key ->
                         store.call(
                             key,
-                            () -> Operation.newBuilder().setDeleteRange(request),
+                            () -> Operation.newBuilder().setDeleteRange(request).setDeleteId(id),
                             Outcome::getDeleteRange))
                 .thenAccept(this::take)
                 .exceptionally(this::failed);

@@ -3,10 +3,10 @@ package io.flotilla.shardkv.journal;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
+import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.JournalPart;
@@ -15,47 +15,52 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.Seams;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * This node's copy of the journal, in memory and in a file. The node sends its own parts to all
- * other nodes of the map. After its start, and after a call has failed, it compares its whole copy
- * with that of the other node. The copy also has the times of the last backup and of the archive.
- * Owned by the loop.
+ * This node's copy of the journal, in memory and in a file. The copy also has the times of the last
+ * backup and of the archive. Owned by the loop.
+ *
+ * <p>The node sends each version of its own parts to the other nodes once, so that they outlive it.
+ * The copies need not be equal, because a reader joins those of all nodes that answer.
  */
 public final class JournalCopies {
   private static final long CALL_NANOS = 2_000_000_000L;
   private static final long RETRY_NANOS = 5_000_000_000L;
   private static final long SAVE_PAUSE_NANOS = 500_000_000L;
 
-  /** An archiver reports every ten seconds, which is not worth a write. */
+  /** An archiver reports every ten seconds, but only one report a minute is worth a write. */
   private static final long UNSAVED_ARCHIVE_MILLIS = 60_000;
+
+  /** A node takes over the copies of so many others at its start, in case that it is new. */
+  private static final int COPIES_FETCHED = 3;
 
   private final int self;
   private final Seams seams;
   private final Scope scope;
   private final Caller caller;
   private final SealedFile file;
-  private final Consumer<JournalPart> onReceived;
+  private final Consumer<JournalPart> onUnended;
   private final Journal journal = new Journal();
-  private final TreeMap<Integer, Peer> peers = new TreeMap<>();
+  private List<String> peers = List.of();
   private long backupMillis;
   private long archiveMillis;
-  private long savedArchiveMillis;
+
   private boolean isSaved = true;
-  private boolean isFileBusy;
 
-  /** Nothing is written or compared before the old file is read. */
-  private boolean isLoaded;
+  /** Nothing is written before the old file is read. */
+  private boolean isFileBusy = true;
 
-  JournalCopies(NodeAccess node, Scope scope, Consumer<JournalPart> onReceived) {
+  /**
+   * @param onUnended gets each new version of a running part from the file or from another node
+   */
+  JournalCopies(NodeAccess node, Scope scope, Consumer<JournalPart> onUnended) {
     this.self = node.identity().node();
     this.seams = node.seams();
     this.scope = scope;
     this.caller = Caller.on(scope, seams.rpc()).whenConnected();
     this.file = new SealedFile(seams.disk(), "", "journal");
-    this.onReceived = onReceived;
+    this.onUnended = onUnended;
   }
 
   /** Reads the file. */
@@ -65,13 +70,20 @@ public final class JournalCopies {
 
   /** Follows the nodes that hold data. */
   public void mapChanged(ShardMap map) {
-    TreeMap<Integer, String> addresses = new TreeMap<>();
-    map.groups().values().stream()
-        .flatMap(group -> group.nodes().stream())
-        .filter(node -> node.node() != self)
-        .forEach(node -> addresses.put(node.node(), node.client()));
-    peers.values().removeIf(peer -> !peer.address.equals(addresses.get(peer.node)));
-    addresses.forEach((node, at) -> peers.computeIfAbsent(node, any -> new Peer(node, at)).send());
+    boolean wasAlone = peers.isEmpty();
+    peers =
+        map.groups().values().stream()
+            .flatMap(group -> group.nodes().stream())
+            .filter(node -> node.node() != self)
+            .map(NodeAddress::client)
+            .distinct()
+            .toList();
+    if (wasAlone) {
+      ListJournalRequest all = ListJournalRequest.getDefaultInstance();
+      for (String peer : peers.subList(0, Math.min(peers.size(), COPIES_FETCHED))) {
+        caller.ask(peer, InternalApi.Journal.LIST, all, CALL_NANOS, this::merge, failure -> {});
+      }
+    }
   }
 
   /** The cut of the last backup; 0 if none is known. */
@@ -99,11 +111,9 @@ public final class JournalCopies {
   /** Stores and sends new versions of this node's parts. */
   void publish(List<JournalPart> own) {
     keep(own);
-    for (Peer peer : peers.values()) {
-      if (peer.isCompared) {
-        peer.unsent.addAllParts(own);
-        peer.send();
-      }
+    JournalContent news = JournalContent.newBuilder().addAllParts(own).build();
+    for (String peer : peers) {
+      var unused = caller.ask(peer, InternalApi.Journal.SHARE, news, CALL_NANOS);
     }
   }
 
@@ -112,14 +122,18 @@ public final class JournalCopies {
     setTimes(
         news.getBackupMs() == 0 ? backupMillis : news.getBackupMs(),
         news.getArchiveMs() == 0 ? archiveMillis : news.getArchiveMs());
-    keep(news.getPartsList()).forEach(onReceived);
+    take(news);
     return JournalContent.getDefaultInstance();
   }
 
   private void merge(JournalContent copy) {
     setTimes(
         Math.max(backupMillis, copy.getBackupMs()), Math.max(archiveMillis, copy.getArchiveMs()));
-    keep(copy.getPartsList()).forEach(onReceived);
+    take(copy);
+  }
+
+  private void take(JournalContent content) {
+    keep(content.getPartsList()).stream().filter(part -> !part.getEnded()).forEach(onUnended);
   }
 
   private List<JournalPart> keep(List<JournalPart> parts) {
@@ -134,7 +148,8 @@ public final class JournalCopies {
 
   private void setTimes(long backup, long archive) {
     isSaved &=
-        backup == backupMillis && Math.abs(archive - savedArchiveMillis) < UNSAVED_ARCHIVE_MILLIS;
+        backup == backupMillis
+            && archive / UNSAVED_ARCHIVE_MILLIS == archiveMillis / UNSAVED_ARCHIVE_MILLIS;
     if (backup != backupMillis) {
       seams.meter().gauge("flotilla_backup_timestamp_seconds", backup / 1e3);
     }
@@ -147,10 +162,10 @@ public final class JournalCopies {
   }
 
   private void save() {
-    if (isLoaded && !isSaved && !isFileBusy && !scope.isClosed()) {
+    if (!isSaved && !isFileBusy && !scope.isClosed()) {
       isSaved = true;
       isFileBusy = true;
-      savedArchiveMillis = archiveMillis;
+
       JournalContent content = list();
       seams.fileLoop().execute(() -> write(content));
     }
@@ -186,60 +201,6 @@ public final class JournalCopies {
 
   private void loaded(JournalContent stored) {
     merge(stored);
-    isLoaded = true;
-    save();
-    peers.values().forEach(Peer::send);
-  }
-
-  private final class Peer {
-    private final int node;
-    private final String address;
-    private final JournalContent.Builder unsent = JournalContent.newBuilder();
-    private boolean isCompared;
-    private boolean isBusy;
-
-    Peer(int node, String address) {
-      this.node = node;
-      this.address = address;
-    }
-
-    void send() {
-      if (!isLoaded || isBusy || scope.isClosed() || !equals(peers.get(node))) {
-        return;
-      }
-      if (!isCompared) {
-        isBusy = true;
-        ListJournalRequest all = ListJournalRequest.getDefaultInstance();
-        caller.ask(address, InternalApi.Journal.LIST, all, CALL_NANOS, this::compare, this::failed);
-      } else if (unsent.build().getSerializedSize() > 0) {
-        isBusy = true;
-        JournalContent news = unsent.build();
-        unsent.clear();
-        caller.ask(
-            address, InternalApi.Journal.SHARE, news, CALL_NANOS, done -> goOn(), this::failed);
-      }
-    }
-
-    private void compare(JournalContent copy) {
-      merge(copy);
-      Journal theirs = new Journal();
-      copy.getPartsList().forEach(theirs::put);
-      journal.parts().stream().filter(theirs::put).forEach(unsent::addParts);
-      unsent.setBackupMs(backupMillis > copy.getBackupMs() ? backupMillis : 0);
-      unsent.setArchiveMs(archiveMillis > copy.getArchiveMs() ? archiveMillis : 0);
-      isCompared = true;
-      goOn();
-    }
-
-    private void failed(RpcFailure failure) {
-      isCompared = false;
-      unsent.clear();
-      scope.schedule(RETRY_NANOS, this::goOn);
-    }
-
-    private void goOn() {
-      isBusy = false;
-      send();
-    }
+    fileIsFree(false);
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.JournalPart.Action;
+import io.flotilla.internal.v1.JournalPartOrBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,12 +23,12 @@ import java.util.function.IntPredicate;
 /**
  * One drastic operation, or a summary of many, as the nodes have seen it together. Pure.
  *
- * <p>The steps of a range delete carry no common id. So parts belong together if they have one
- * caller and one range, are close in time, and come from different nodes.
+ * <p>Parts belong together if they have one caller, one range and one id. Clients and nodes of
+ * release 0.5 know no id, so their parts must also be close in time and come from different nodes.
  */
 public final class JournalEntry {
   /** A client may need several deadlines of a step to get past a failed leader. */
-  static final long GAP_MILLIS = 30_000;
+  private static final long GAP_MILLIS = 30_000;
 
   /** A part holds this much of a prefix or bound. */
   static final int KEY_BYTES_MAX = 256;
@@ -66,11 +67,12 @@ public final class JournalEntry {
   }
 
   /** What all parts of an operation share. The lower bound rises from step to step. */
-  static JournalPart keyOf(JournalPart part) {
+  static JournalPart keyOf(JournalPartOrBuilder part) {
     return JournalPart.newBuilder()
         .setActionValue(part.getActionValue())
         .setUser(part.getUser())
         .setSource(part.getSource())
+        .setDeleteId(part.getDeleteId())
         .setSummary(part.getSummary())
         .setPrefix(part.getSummary() ? ByteString.EMPTY : part.getPrefix())
         .setTo(part.getTo())
@@ -200,7 +202,7 @@ public final class JournalEntry {
 
   /** A node begins a second part if the caller repeats its delete, or after its own restart. */
   private boolean continuesWith(JournalPart next) {
-    if (!deletes() && !isSummary()) {
+    if (next.getDeleteId() != 0 || (!deletes() && !isSummary())) {
       return true;
     }
     return next.getFirstMs() - ended().toEpochMilli() < GAP_MILLIS

@@ -1,11 +1,13 @@
 package io.flotilla.shardkv.journal;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.JournalPart.Action;
@@ -19,6 +21,7 @@ import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.endpoint.StepObserver;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Purpose;
@@ -26,13 +29,10 @@ import io.flotilla.v1.Refusal;
 import io.flotilla.v1.ReservedStepRequest;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Sees the drastic operations that callers send to this node, which alone knows their user. It
@@ -42,15 +42,14 @@ import java.util.function.Predicate;
 public final class JournalRecorder implements StepObserver {
   private static final long MILLI_NANOS = 1_000_000;
   private static final long TICK_NANOS = 500 * MILLI_NANOS;
-  private static final long ENDED_NANOS = 1_000 * MILLI_NANOS;
-
-  /** By then the other nodes have ended their parts too, so the line has the whole count. */
-  private static final long LOGGED_NANOS = 2_000 * MILLI_NANOS;
-
-  private static final long SUMMARY_PAUSE_NANOS = 5_000 * MILLI_NANOS;
   private static final long WINDOW_NANOS = 60_000 * MILLI_NANOS;
+
+  /** A summary changes all the time, and each version costs every node a write. */
+  private static final int TICKS_PER_SUMMARY = 10;
+
+  /** Beyond this, only operations with an entry or a step under way are remembered. */
   private static final int TRACKERS_MAX = 4_096;
-  private static final int SUMMARIES_MAX = 64;
+
   private static final int TEXT_CHARS_MAX = 200;
 
   private final NodeAccess node;
@@ -60,12 +59,10 @@ public final class JournalRecorder implements StepObserver {
   private final JournalCopies copies;
   private final Alarm ticks;
   private final EntryLimits limits = new EntryLimits();
-  private final Set<Tracker> trackers = new LinkedHashSet<>();
-  private final Map<JournalPart, Tracker> newestByKey = new LinkedHashMap<>();
-  private final Map<JournalPart, Tracker> summaries = new LinkedHashMap<>();
+  private final Map<JournalPart, Tracker> trackers = new LinkedHashMap<>();
   private Consumer<JournalEntry> log = entry -> {};
   private long windowNanos;
-  private long summariesNanos;
+  private long tickCount;
 
   public JournalRecorder(NodeAccess node, Scope scope, Operations operations, GroupTime time) {
     this.node = node;
@@ -98,8 +95,7 @@ public final class JournalRecorder implements StepObserver {
 
   /** This node's copy of the journal, with the present counts of its own parts. */
   private JournalContent list() {
-    publish(trackers);
-    publish(summaries.values());
+    publish(trackers.values());
     return copies.list();
   }
 
@@ -116,6 +112,8 @@ public final class JournalRecorder implements StepObserver {
         JournalPart.newBuilder()
             .setUser(access.name())
             .setSource(step.getOp().getSession())
+            // A node of release 0.5 records no id, and its part must still join the others.
+            .setDeleteId(operations.level() >= FeatureLevel.SIXTH ? step.getDeleteId() : 0)
             .setPrefix(cut(range.getPrefix()))
             .setFrom(cut(range.getFrom()))
             .setTo(cut(range.getTo()))
@@ -126,7 +124,7 @@ public final class JournalRecorder implements StepObserver {
       seen.setUser(user.isEmpty() ? access.name() : cut(user))
           .setAction(range.getStep().getForFlush() ? Action.FLUSH : Action.DELETE_RANGE);
     }
-    Tracker tracker = trackerOf(seen.build(), known -> !known.isRepeatedBy(step));
+    Tracker tracker = trackerOf(seen.build());
     tracker.arrived(seen.getFrom(), scope.nanoTime());
     // A step without a ceiling removes nothing. It gets one in its answer if there are keys.
     if (range.getStep().getCeiling() != 0) {
@@ -137,10 +135,16 @@ public final class JournalRecorder implements StepObserver {
       if (outcome.getDeleteRange().hasCeiling() || outcome.getDeleteRange().getDeleted() > 0) {
         askForEntry(tracker);
       }
-      if (!tracker.hasEntry() && (tracker.isComplete() || !trackers.contains(tracker))) {
-        forget(tracker);
+      if (tracker.isDisposable() && (isLast(range, outcome) || trackers.size() > TRACKERS_MAX)) {
+        finish(tracker);
       }
     };
+  }
+
+  /** Whether this ends a delete within one tag, and so within one shard. */
+  private static boolean isLast(DeleteRangeRequest step, Outcome outcome) {
+    DeleteRangeResponse answer = outcome.getDeleteRange();
+    return KeySlot.hasTag(step.getPrefix()) && !answer.hasCeiling() && !answer.getMore();
   }
 
   /** Shard 0 has the role of the cluster: it is reserved first, and released last. */
@@ -197,7 +201,7 @@ public final class JournalRecorder implements StepObserver {
             .setPrefix(cut(note.getPrefix()))
             .setDetail(cut(note.getDetail()))
             .build();
-    Tracker tracker = trackerOf(seen, known -> true);
+    Tracker tracker = trackerOf(seen);
     if (note.hasKeys()) {
       tracker.part.setKeys(note.getKeys());
     }
@@ -206,21 +210,13 @@ public final class JournalRecorder implements StepObserver {
     publish(List.of(tracker));
   }
 
-  private Tracker trackerOf(JournalPart seen, Predicate<Tracker> isContinued) {
+  private Tracker trackerOf(JournalPart seen) {
     if (!ticks.isSet()) {
       windowNanos = scope.nanoTime();
       ticks.ringIn(TICK_NANOS);
     }
-    Tracker known = newestByKey.get(JournalEntry.keyOf(seen));
-    if (known != null && isContinued.test(known)) {
-      return known;
-    }
-    Tracker fresh = new Tracker(seen, scope.nanoTime());
-    if (trackers.size() < TRACKERS_MAX) {
-      trackers.add(fresh);
-      newestByKey.put(fresh.key, fresh);
-    }
-    return fresh;
+    return trackers.computeIfAbsent(
+        JournalEntry.keyOf(seen), key -> new Tracker(seen, scope.nanoTime()));
   }
 
   private void askForEntry(Tracker tracker) {
@@ -228,7 +224,6 @@ public final class JournalRecorder implements StepObserver {
     if (!tracker.hasEntry() && magnitude > tracker.askedMagnitude) {
       tracker.askedMagnitude = magnitude;
       if (limits.take(tracker.key, magnitude)) {
-        trackers.add(tracker);
         enter(tracker);
       }
     }
@@ -239,88 +234,59 @@ public final class JournalRecorder implements StepObserver {
     publish(List.of(tracker));
   }
 
-  /** An operation without an entry of its own is added to its user's summary. */
-  private void forget(Tracker tracker) {
-    trackers.remove(tracker);
-    newestByKey.remove(tracker.key, tracker);
-    if (tracker.hasEntry() || tracker.askedMagnitude < 0) {
-      return;
+  private void finish(Tracker tracker) {
+    trackers.remove(tracker.key);
+    if (tracker.hasEntry()) {
+      log(tracker.part.build());
+    } else if (tracker.askedMagnitude >= 0) {
+      summarize(tracker);
     }
+  }
+
+  /** Adds an operation that got no entry of its own to its user's summary. */
+  private void summarize(Tracker tracker) {
     JournalPart.Builder key = JournalPart.newBuilder().setSummary(true);
     key.setActionValue(tracker.key.getActionValue()).setUser(tracker.key.getUser());
-    if (summaries.size() >= SUMMARIES_MAX && !summaries.containsKey(key.build())) {
-      key.clear().setSummary(true).setUser("several users");
+    if (trackers.size() >= TRACKERS_MAX && !trackers.containsKey(JournalEntry.keyOf(key))) {
+      key.setUser("several users");
     }
-    Tracker summary =
-        summaries.computeIfAbsent(
-            key.build(),
-            any -> new Tracker(key.setPrefix(tracker.sharedPrefix()).build(), scope.nanoTime()));
+    Tracker summary = trackerOf(key.setPrefix(tracker.sharedPrefix()).build());
     summary.include(tracker, scope.nanoTime());
-    tracker.part.setKeys(0);
     if (!summary.hasEntry()) {
       enter(summary);
     }
   }
 
   private void received(JournalPart part) {
-    if (part.getNode() != node.identity().node()) {
-      Tracker same = newestByKey.get(JournalEntry.keyOf(part));
-      if (same != null && !part.getEnded()) {
-        same.activeNanos = scope.nanoTime();
-        // The operation stands out on that node, and its count needs this part too.
-        if (!same.hasEntry() && same.askedMagnitude >= 0 && !part.getInvited()) {
-          same.part.setInvited(true);
-          enter(same);
-        }
-      }
-    } else if (!part.getEnded()) {
+    Tracker same = trackers.get(JournalEntry.keyOf(part));
+    if (part.getNode() == node.identity().node()) {
       // This node has stopped in the middle of the operation.
       copies.publish(List.of(part.toBuilder().setEnded(true).setUnsure(true).build()));
       log(part);
+    } else if (same != null) {
+      same.activeNanos = scope.nanoTime();
+      // The operation stands out on that node, and its count needs this part too.
+      if (!same.hasEntry() && same.askedMagnitude >= 0) {
+        enter(same);
+      }
     }
   }
 
   private void tick() {
     long now = scope.nanoTime();
-    for (Tracker tracker : trackers) {
-      if (tracker.idleNanos(now) >= ENDED_NANOS) {
-        end(tracker);
-      }
-    }
-    publish(trackers);
-    for (Tracker tracker : List.copyOf(trackers)) {
-      long idle = Math.min(tracker.idleNanos(now), now - tracker.activeNanos);
-      if (idle >= LOGGED_NANOS && tracker.hasEntry() && !tracker.isLogged) {
-        tracker.isLogged = true;
-        log(tracker.part.build());
-      }
-      if (idle >= (tracker.hasEntry() ? JournalEntry.GAP_MILLIS * MILLI_NANOS : LOGGED_NANOS)) {
-        forget(tracker);
-      }
-    }
-    tickSummaries(now);
-    if (!trackers.isEmpty() || !summaries.isEmpty() || !limits.isIdle()) {
-      ticks.ringIn(TICK_NANOS);
-    }
-  }
-
-  private void tickSummaries(long now) {
     if (now - windowNanos >= WINDOW_NANOS) {
       windowNanos = now;
       limits.endWindow();
-      summaries.values().forEach(JournalRecorder::end);
-      publish(summaries.values());
-      summaries.values().forEach(summary -> log(summary.part.build()));
-      summaries.clear();
-    } else if (now - summariesNanos >= SUMMARY_PAUSE_NANOS) {
-      summariesNanos = now;
-      publish(summaries.values());
     }
-  }
-
-  private static void end(Tracker tracker) {
-    tracker.isPublished &= tracker.part.getEnded();
-    tracker.part.setEnded(true);
+    boolean areSummariesDue = ++tickCount % TICKS_PER_SUMMARY == 0;
+    List<Tracker> due =
+        trackers.values().stream().filter(each -> areSummariesDue || !each.isSummary()).toList();
+    due.forEach(tracker -> tracker.endIfIdle(now));
+    publish(due);
+    due.stream().filter(tracker -> tracker.isOver(now)).forEach(this::finish);
+    if (!trackers.isEmpty() || !limits.isIdle()) {
+      ticks.ringIn(TICK_NANOS);
+    }
   }
 
   private void publish(Collection<Tracker> some) {
@@ -333,13 +299,10 @@ public final class JournalRecorder implements StepObserver {
 
   /** The windows of the nodes differ, so each logs only its own summaries. */
   private void log(JournalPart own) {
-    JournalPart key = JournalEntry.keyOf(own);
     List<JournalPart> related =
-        copies.parts().stream()
-            .filter(
-                part -> part.getSource() == own.getSource() && JournalEntry.keyOf(part).equals(key))
-            .filter(part -> !own.getSummary() || part.getId() == own.getId())
-            .toList();
+        own.getSummary()
+            ? List.of(own)
+            : copies.parts().stream().filter(part -> part.getSource() == own.getSource()).toList();
     JournalEntry.of(related, any -> false).stream()
         .filter(entry -> entry.parts().stream().anyMatch(part -> part.getId() == own.getId()))
         .filter(entry -> !entry.isHarmless())

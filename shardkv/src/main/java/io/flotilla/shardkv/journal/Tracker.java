@@ -2,10 +2,8 @@ package io.flotilla.shardkv.journal;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.internal.v1.JournalPart;
-import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
@@ -23,13 +21,24 @@ final class Tracker {
   /** The clocks of different groups, of which one dates the cuts, may differ by this much. */
   private static final long MARGIN_MILLIS = 100;
 
+  /** A part ends after so long without a step. */
+  private static final long ENDED_NANOS = 1_000 * MILLI_NANOS;
+
+  /** By then the other nodes have ended their parts too, so a log line has the whole count. */
+  private static final long OVER_NANOS = 2_000 * MILLI_NANOS;
+
+  /**
+   * A summary ends at this age, and so does a delete without an id that is repeated all the time.
+   */
+  private static final long AGE_NANOS_MAX = 60_000 * MILLI_NANOS;
+
   private record Step(int shard, long sequence) {}
 
   /** Its id is 0 as long as it has no entry of its own. */
   final JournalPart.Builder part;
 
   final JournalPart key;
-  private final BitSet finished = new BitSet();
+
   private final BitSet counted = new BitSet();
   private final Set<Step> answered = new LinkedHashSet<>();
   private long firstNanos;
@@ -43,7 +52,6 @@ final class Tracker {
   long activeNanos;
 
   boolean isPublished;
-  boolean isLogged;
 
   Tracker(JournalPart first, long nowNanos) {
     this.part = first.toBuilder();
@@ -56,14 +64,13 @@ final class Tracker {
     return part.getId() != 0;
   }
 
-  /** Whether the caller has begun the same delete again: it returns to a shard that was done. */
-  boolean isRepeatedBy(Operation step) {
-    return step.getShard() >= 0 && finished.get(step.getShard()) && !answered.contains(idOf(step));
+  boolean isSummary() {
+    return key.getSummary();
   }
 
-  /** Whether this was a delete within one tag, and so within one shard, which is done. */
-  boolean isComplete() {
-    return pending == 0 && !finished.isEmpty() && KeySlot.hasTag(part.getPrefix());
+  /** Whether neither an entry nor an answer needs this tracker. */
+  boolean isDisposable() {
+    return !hasEntry() && pending == 0;
   }
 
   void arrived(ByteString from, long nowNanos) {
@@ -81,20 +88,17 @@ final class Tracker {
       part.setUnsure(true);
     }
     // A retry gets the recorded answer again.
-    if (!outcome.hasDeleteRange()
-        || (step.getOp().getSession() != 0 && !answered.add(idOf(step)))) {
+    Step id = new Step(step.getShard(), step.getOp().getSeq());
+    if (!outcome.hasDeleteRange() || (step.getOp().getSession() != 0 && !answered.add(id))) {
       return;
     }
     if (answered.size() > ANSWERS_KEPT) {
       answered.remove(answered.iterator().next());
     }
-    DeleteRangeResponse answer = outcome.getDeleteRange();
-    part.setKeys(part.getKeys() + answer.getDeleted());
-    if (answer.getDeleted() > 0) {
+    long deleted = outcome.getDeleteRange().getDeleted();
+    part.setKeys(part.getKeys() + deleted);
+    if (deleted > 0) {
       counted.set(step.getShard());
-    }
-    if (!answer.hasCeiling() && !answer.getMore()) {
-      finished.set(step.getShard());
     }
   }
 
@@ -116,12 +120,23 @@ final class Tracker {
     activeNanos = nowNanos;
     part.setEnded(false);
     isPublished = false;
-    isLogged = false;
   }
 
-  /** For how long no step has been under way here. */
-  long idleNanos(long nowNanos) {
-    return pending > 0 ? 0 : nowNanos - lastNanos;
+  void endIfIdle(long nowNanos) {
+    boolean isIdle = !isSummary() && nowNanos - lastNanos >= ENDED_NANOS;
+    if (!part.getEnded() && pending == 0 && (isIdle || isOld(nowNanos))) {
+      part.setEnded(true);
+      isPublished = false;
+    }
+  }
+
+  /** Whether it has ended, and no other node is at work on it. A later step begins a new part. */
+  boolean isOver(long nowNanos) {
+    return part.getEnded() && (nowNanos - activeNanos >= OVER_NANOS || isOld(nowNanos));
+  }
+
+  private boolean isOld(long nowNanos) {
+    return key.getDeleteId() == 0 && nowNanos - firstNanos >= AGE_NANOS_MAX;
   }
 
   /**
@@ -136,9 +151,5 @@ final class Tracker {
         .setLastMs(lastNanos / MILLI_NANOS + offsetMillis)
         .setShards(ByteString.copyFrom(counted.toByteArray()))
         .build();
-  }
-
-  private static Step idOf(Operation step) {
-    return new Step(step.getShard(), step.getOp().getSeq());
   }
 }

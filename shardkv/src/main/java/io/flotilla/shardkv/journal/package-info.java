@@ -6,7 +6,7 @@
  * JournalRecorder  sees the steps that callers send to this node, and publishes its part of each
  * ├ Tracker        what the node has seen of one operation so far
  * └ EntryLimits    decides which operations get an entry of their own
- * JournalCopies    keeps the parts of all nodes in a file, and exchanges them with the other nodes
+ * JournalCopies    keeps the parts of all nodes in a file, and sends this node's to the others
  * └ Journal        holds the parts, and forgets those of the most common kind first
  * JournalEntry     joins the parts of one operation
  * </pre>

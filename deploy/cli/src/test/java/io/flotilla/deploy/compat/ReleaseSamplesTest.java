@@ -73,6 +73,10 @@ final class ReleaseSamplesTest {
         assertThat(node.run("ctl", "user", "list", "-o", "json").succeeded().out().lines())
             .containsExactlyElementsOf(lines("users.json"));
       }
+      if (hasFormatAtLeast(5)) {
+        assertThat(node.run("ctl", "events").succeeded().out())
+            .containsPattern("delete-range +- +1 +prefix moved/.*\n.* 1 +prefix logged/");
+      }
       node.run("ctl", "verify").succeeded();
       node.run("ctl", "leave", "2", "--wait").succeeded();
       node.run("put", "later", "write").succeeded();

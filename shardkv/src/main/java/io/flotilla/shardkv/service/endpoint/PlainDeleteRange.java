@@ -26,6 +26,7 @@ final class PlainDeleteRange {
   private final FlotillaClient client;
   private final Operations operations;
   private int running;
+  private long begun;
 
   PlainDeleteRange(EventLoop loop, FlotillaClient client, Operations operations) {
     this.loop = loop;
@@ -54,6 +55,7 @@ final class PlainDeleteRange {
     CompletableFuture<Long> deleted = new CompletableFuture<>();
     RangeDelete delete =
         new RangeDelete(client, deleted)
+            .withId(++begun)
             .onBehalfOf(reply.call().access().name(), false, operations.level());
     Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
     reply.bytes().onCancelled(() -> deleted.cancel(false));

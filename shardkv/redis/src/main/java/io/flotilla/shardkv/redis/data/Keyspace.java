@@ -183,6 +183,7 @@ final class Keyspace {
     }
     RangeDelete delete =
         new RangeDelete(store.client(), store.loop().newFuture())
+            .withId(store.random().nextLong() | 1)
             .onBehalfOf(access.name(), true, store.level().getAsInt());
     store.when(
         prefix.isEmpty() ? delete.startEverything() : delete.start(Range.prefix(prefix)),

@@ -68,6 +68,57 @@ final class JournalTest {
   }
 
   @Test
+  void aDeleteThatPausesForLongStaysOneEntry() {
+    fill("{a}", 1_500);
+    FlotillaClient slow =
+        intercepted(
+            Duration.ofSeconds(60),
+            (step, send) -> {
+              long nanos = step.getDeleteRange().getFrom().isEmpty() ? 0 : 40 * SECOND;
+              world.simulation.at(nanos, "slow step", () -> send.accept(step));
+            });
+
+    scene.await(60 * SECOND, slow.deleteRange(Range.prefix(bytes("{a}"))));
+
+    assertThat(lines()).containsExactly("delete-range about 1500 prefix {a}");
+  }
+
+  @Test
+  void theDeletesOfAClientWithoutIdsAreJoinedByTheirTimes() {
+    FlotillaClient old =
+        intercepted(
+            Duration.ofSeconds(10),
+            (step, send) -> send.accept(step.toBuilder().clearDeleteId().build()));
+
+    for (int keys : List.of(2_002, 300)) {
+      fill("orders/", keys);
+      scene.await(old.deleteRange(Range.prefix(bytes("orders/"))));
+      scene.pass(3 * SECOND);
+    }
+
+    assertThat(lines())
+        .containsExactly("delete-range 2002 prefix orders/", "delete-range 300 prefix orders/");
+  }
+
+  @Test
+  void aClientWithoutIdsThatNeverPausesGetsAnEntryEachMinute() {
+    FlotillaClient old =
+        intercepted(
+            Duration.ofSeconds(10),
+            (step, send) -> send.accept(step.toBuilder().clearDeleteId().build()));
+
+    for (int i = 0; i < 210; i++) {
+      fill("{a}", 1);
+      scene.await(old.deleteRange(Range.prefix(bytes("{a}"))));
+      scene.pass(SECOND);
+    }
+
+    assertThat(entries()).hasSizeBetween(3, 4);
+    assertThat(entries().stream().mapToLong(entry -> entry.keys().orElseThrow()).sum())
+        .isEqualTo(210);
+  }
+
+  @Test
   void theTimeIsBeforeTheFirstKeyAlsoIfTheLeadersClockIsAhead() {
     fill("{a}", 20);
     int leader = leaderOf("{a}");
@@ -86,21 +137,15 @@ final class JournalTest {
     int leader = leaderOf("{a}");
     long before = scene.cluster().trueMillis();
     FlotillaClient dying =
-        scene
-            .cluster()
-            .client(
-                "dying",
-                Duration.ofSeconds(2),
-                rpc ->
-                    new InterceptedRpc(
-                        rpc,
-                        (step, send) -> {
-                          if (step.getDeleteRange().getFrom().isEmpty()) {
-                            send.accept(step);
-                          } else if (scene.node(leader).isAlive()) {
-                            world.simulation.at(0, "loss", () -> scene.node(leader).crash(true));
-                          }
-                        }));
+        intercepted(
+            Duration.ofSeconds(2),
+            (step, send) -> {
+              if (step.getDeleteRange().getFrom().isEmpty()) {
+                send.accept(step);
+              } else if (scene.node(leader).isAlive()) {
+                world.simulation.at(0, "loss", () -> scene.node(leader).crash(true));
+              }
+            });
 
     var unused = dying.deleteRange(Range.prefix(bytes("{a}")));
     scene.until("the leader is lost", () -> !scene.node(leader).isAlive());
@@ -190,14 +235,18 @@ final class JournalTest {
   @Test
   void theTimeOfABackupReachesANodeThatWasDownAndSurvivesARestart() {
     scene.node(4).crash(false);
-    share(1, JournalContent.newBuilder().setBackupMs(77).build());
+    IntStream.rangeClosed(1, 3)
+        .forEach(node -> share(node, JournalContent.newBuilder().setBackupMs(77).build()));
     scene.pass(2 * SECOND);
-    scene.node(1).crash(true);
-    scene.restart(1);
-    scene.restart(4);
+    scene.nodes(1, 3).forEach(node -> node.crash(true));
+    IntStream.rangeClosed(1, 4).forEach(scene::restart);
     scene.pass(10 * SECOND);
 
     assertThat(list(4).orElseThrow().getBackupMs()).isEqualTo(77);
+  }
+
+  private FlotillaClient intercepted(Duration deadline, InterceptedRpc.Interceptor interceptor) {
+    return scene.cluster().client("deleter", deadline, rpc -> new InterceptedRpc(rpc, interceptor));
   }
 
   private void fill(String prefix, int keys) {
