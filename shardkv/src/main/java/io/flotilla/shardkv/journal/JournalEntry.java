@@ -154,6 +154,11 @@ public final class JournalEntry {
     return true;
   }
 
+  /** Whether the cluster has become a standby with this. */
+  public boolean isBecomingStandby() {
+    return first().getAction() == Action.BECOME_STANDBY;
+  }
+
   /** Whether this is a delete that has removed nothing. */
   public boolean isHarmless() {
     return deletes() && keys().orElseThrow() == 0 && isExact();

@@ -20,10 +20,13 @@ import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.shardkv.journal.JournalEntry;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,12 +37,14 @@ import picocli.CommandLine.Option;
     description =
         "List the range deletes, flushes, restores, changes of role and forced recoveries of the"
             + " whole cluster, oldest first. The time of a delete lies before its first key went,"
-            + " so 'ctl restore --to' can take it.")
+            + " so 'ctl restore --to' can take it. With endpoints of several sites, it lists those of all.")
 final class EventsCommand extends ListingCommand {
   @Option(
       names = "--all",
       description = "List the newest events of every kind, such as elections and moves.")
   private boolean isAll;
+
+  private record Listed(String cluster, JournalEntry entry) {}
 
   EventsCommand(Shell shell) {
     super(shell);
@@ -49,10 +54,9 @@ final class EventsCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       MonitorClient monitor = new MonitorClient(rpc, timeout().dividedBy(2));
-      NodeReports reports = reports(monitor);
       if (isAll) {
         Table table = new Table("time", "level", "kind", "seen_by", "text");
-        Await.end(monitor.events(reports))
+        Await.end(monitor.events(reports(monitor)))
             .forEach(
                 (event, nodes) ->
                     table.row(
@@ -63,12 +67,36 @@ final class EventsCommand extends ListingCommand {
                         event.text()));
         print(table);
       } else {
-        Map<Integer, JournalContent> journals = Await.end(monitor.journals(reports));
-        print(entries(reports, journals));
-        noteOtherSites(reports, journals.values());
+        listDrastic(monitor);
       }
     }
     return Exit.DONE;
+  }
+
+  private void listDrastic(MonitorClient monitor) throws IOException {
+    List<NodeReports> sites = sites(monitor);
+    List<Listed> all = new ArrayList<>();
+    for (NodeReports site : sites) {
+      entries(site, Await.end(monitor.journals(site)))
+          .forEach(entry -> all.add(new Listed(site.cluster(), entry)));
+    }
+    all.sort(Comparator.comparing(listed -> listed.entry().began()));
+    print(all, sites.size() > 1);
+    if (sites.size() == 1 && all.stream().anyMatch(listed -> listed.entry().isBecomingStandby())) {
+      noteOtherSites(sites.get(0));
+    }
+  }
+
+  /** The reports of each cluster that the endpoints lead to. One search keeps to one cluster. */
+  private List<NodeReports> sites(MonitorClient monitor) {
+    List<CompletableFuture<NodeReports>> searches =
+        endpoints().stream().map(endpoint -> monitor.reports(List.of(endpoint))).toList();
+    Map<String, NodeReports> byCluster = new TreeMap<>();
+    NodeReports first = reports(monitor);
+    byCluster.put(first.cluster(), first);
+    searches.stream().map(Await::end).forEach(site -> byCluster.putIfAbsent(site.cluster(), site));
+    byCluster.remove("");
+    return List.copyOf(byCluster.values());
   }
 
   private List<JournalEntry> entries(NodeReports reports, Map<Integer, JournalContent> journals) {
@@ -96,42 +124,52 @@ final class EventsCommand extends ListingCommand {
   /**
    * A mirror copies a range delete as single deletes, so only the primary of that time lists it.
    */
-  private void noteOtherSites(NodeReports reports, Collection<JournalContent> journals) {
-    if (journals.stream()
-        .flatMap(list -> list.getPartsList().stream())
-        .noneMatch(part -> part.getAction() == JournalPart.Action.BECOME_STANDBY)) {
-      return;
-    }
+  private void noteOtherSites(NodeReports reports) {
     shell().out().flush();
     shell()
         .say(
             "note: what was done while this cluster was a standby is listed only at the primary of that time, whose backups can undo it");
     for (SiteStatus site :
         SiteStatus.of(reports.sites().orElse(List.of()), Optional.empty(), Instant.now())) {
-      shell().say("  see: flotilla ctl events --endpoints %s", site.endpoints());
+      shell()
+          .say(
+              "  see: flotilla ctl events --endpoints %s,%s",
+              site.endpoints(), String.join(",", endpoints()));
     }
   }
 
-  private void print(List<JournalEntry> entries) throws IOException {
+  private void print(List<Listed> entries, boolean namesClusters) throws IOException {
     if (isJson()) {
       JsonText.print(shell().out(), json -> write(json, entries));
       return;
     }
-    Table table = new Table("time", "action", "user", "keys", "range");
-    for (JournalEntry entry : entries) {
-      table.row(
-          Event.timestamp(entry.began()),
-          entry.action(),
-          entry.user().isEmpty() ? "-" : entry.user(),
-          entry.count().isEmpty() ? "-" : entry.count(),
-          entry.range(ByteEscapes::escaped));
+    List<String> columns = new ArrayList<>(List.of("time", "action", "user", "keys", "range"));
+    if (namesClusters) {
+      columns.add(1, "cluster");
+    }
+    Table table = new Table(columns.toArray(String[]::new));
+    for (Listed listed : entries) {
+      JournalEntry entry = listed.entry();
+      List<String> cells =
+          new ArrayList<>(
+              List.of(
+                  Event.timestamp(entry.began()),
+                  entry.action(),
+                  entry.user().isEmpty() ? "-" : entry.user(),
+                  entry.count().isEmpty() ? "-" : entry.count(),
+                  entry.range(ByteEscapes::escaped)));
+      if (namesClusters) {
+        cells.add(1, listed.cluster());
+      }
+      table.row(cells.toArray());
     }
     print(table);
   }
 
-  private static void write(JsonGenerator json, List<JournalEntry> entries) throws IOException {
+  private static void write(JsonGenerator json, List<Listed> entries) throws IOException {
     json.writeStartArray();
-    for (JournalEntry entry : entries) {
+    for (Listed listed : entries) {
+      JournalEntry entry = listed.entry();
       json.writeStartObject();
       json.writeStringField("time", Event.timestamp(entry.began()));
       json.writeStringField("until", Event.timestamp(entry.ended()));
@@ -146,6 +184,7 @@ final class EventsCommand extends ListingCommand {
       json.writeStringField("from", ByteEscapes.escaped(entry.from()));
       json.writeStringField("to", ByteEscapes.escaped(entry.to()));
       json.writeBooleanField("summary", entry.isSummary());
+      json.writeStringField("cluster", listed.cluster());
       json.writeEndObject();
     }
     json.writeEndArray();

@@ -119,6 +119,10 @@ final class OtherSitesCommandTest {
       assertThat(run(west, "ctl events").err())
           .contains("flotilla ctl events --endpoints " + endpoint(east));
       assertThat(run(east, "ctl events").out()).contains("prefix orders/");
+      CommandResult both =
+          CommandResult.run("ctl", "events", "--endpoints", endpoint(west) + "," + endpoint(east));
+      assertThat(both.err()).isEmpty();
+      assertThat(both.out()).contains("cluster", "prefix orders/", "become-standby", "promote");
     }
   }
 
