@@ -2,7 +2,6 @@ package io.flotilla.shardkv.settle;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.SettleNote;
 import io.flotilla.internal.v1.SettleRequest;
@@ -33,11 +32,9 @@ final class SettleNotes {
     notes.listen(this::received);
   }
 
-  /** Whether {@code peer} exchanges frames with this node, and reads the notes in them. */
+  /** Whether {@code peer} exchanges frames with this node. */
   boolean reach(int peer) {
-    return node.level().value() >= FeatureLevel.FOURTH
-        && node.host().peers().contains(peer)
-        && !node.host().linksDown().contains(peer);
+    return node.host().peers().contains(peer) && !node.host().linksDown().contains(peer);
   }
 
   /** Calls {@code then} once. The response is empty if none has come in time. */

@@ -7,7 +7,6 @@ import static io.flotilla.bench.simulation.scene.TransactionScene.appendTo;
 import static io.flotilla.bench.simulation.scene.TransactionScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
@@ -27,19 +26,13 @@ final class SettleNotesTest {
 
   @Test
   void nodesThatShareAGroupNeedNoCallsOnceTheLeaderIsKnown() {
-    begin(FeatureLevel.LATEST);
+    begin();
     assertThat(callsOfTenTransactions()).isZero();
   }
 
   @Test
-  void anOlderReleaseGetsCallsOnly() {
-    begin(FeatureLevel.THIRD);
-    assertThat(callsOfTenTransactions()).isEqualTo(10);
-  }
-
-  @Test
   void aDecisionWhoseNoteIsLostFindsTheNextLeaderBeforeTheLockAsks() {
-    begin(FeatureLevel.LATEST);
+    begin();
     var commit = client.transact(appendTo("y", A, B));
     scene.until("the decide is under way", () -> hasLock(1));
     scene.pass(SECOND / 10_000);
@@ -51,7 +44,7 @@ final class SettleNotesTest {
 
   @Test
   void aDecisionAfterAnElectionGoesStraightToTheNewLeader() {
-    begin(FeatureLevel.LATEST);
+    begin();
     scene.node(1).crash(false);
     assertThat(scene.await(client.get(A))).contains(bytes("x"));
     scene.pass(SECOND);
@@ -79,12 +72,9 @@ final class SettleNotesTest {
     return simulation.meter().counted(CALLS) - before;
   }
 
-  private void begin(int level) {
-    scene.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
-    scene.node(3).crash(true);
-    scene.restart(3);
+  private void begin() {
     scene.begin();
-    scene.cluster().awaitLevel(level);
+    scene.cluster().awaitLatestLevel();
     for (int gid = 1; gid <= 2; gid++) {
       scene.moveTo(gid - 1, gid);
       scene.await(client.admin().transferLeader(gid, gid));
