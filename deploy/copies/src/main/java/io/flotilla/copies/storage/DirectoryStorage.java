@@ -5,7 +5,6 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.CopyFailure;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -66,7 +65,8 @@ public final class DirectoryStorage implements Directory {
   @Override
   public InputStream open(String name, long offset) throws IOException {
     Path file = directory.resolve(name);
-    return new NamedInput(file, Channels.newInputStream(FileChannel.open(file).position(offset)));
+    InputStream in = Channels.newInputStream(FileChannel.open(file).position(offset));
+    return new TranslatedInput(in, refused -> unreadable(file, refused));
   }
 
   @Override
@@ -263,30 +263,6 @@ public final class DirectoryStorage implements Directory {
 
   private static FileAttribute<?> rights(String text) {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
-  }
-
-  private static final class NamedInput extends FilterInputStream {
-    private final Path file;
-
-    NamedInput(Path file, InputStream in) {
-      super(in);
-      this.file = file;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return readNBytes(one, 0, 1) == 1 ? Byte.toUnsignedInt(one[0]) : -1;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      try {
-        return in.read(bytes, offset, length);
-      } catch (IOException refused) {
-        throw unreadable(file, refused);
-      }
-    }
   }
 
   /** Writes under a hidden name, and gives the file its own when it is on disk. */

@@ -2,7 +2,6 @@ package io.flotilla.copies.storage;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,8 +96,7 @@ public final class Encoding {
         throw new KeyProblem(path, "wrong key; it was encrypted with another one");
       }
       in =
-          new BufferedInputStream(
-              new Checked(key.decrypt(in, name), path, "its authentication fails"));
+          new BufferedInputStream(checked(key.decrypt(in, name), path, "its authentication fails"));
     } else if (isEncrypted()) {
       // Otherwise anyone who can write to the storage could replace a file without the key.
       throw new KeyProblem(path, "is not encrypted, but --encryption-key was given");
@@ -108,7 +106,7 @@ public final class Encoding {
     }
     String sign = "it cannot be decompressed";
     try {
-      return new Checked(new GZIPInputStream(in, BUFFER_BYTES), path, sign);
+      return checked(new GZIPInputStream(in, BUFFER_BYTES), path, sign);
     } catch (IOException failure) {
       throw blame(failure, path, sign);
     }
@@ -131,30 +129,8 @@ public final class Encoding {
   }
 
   /** Reports a decoder's failure as damage. */
-  private static final class Checked extends FilterInputStream {
-    private final String path;
-    private final String sign;
-
-    Checked(InputStream decoder, String path, String sign) {
-      super(decoder);
-      this.path = path;
-      this.sign = sign;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return readNBytes(one, 0, 1) == 1 ? Byte.toUnsignedInt(one[0]) : -1;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      try {
-        return in.read(bytes, offset, length);
-      } catch (IOException failure) {
-        throw blame(failure, path, sign);
-      }
-    }
+  private static InputStream checked(InputStream decoder, String path, String sign) {
+    return new TranslatedInput(decoder, failure -> blame(failure, path, sign));
   }
 
   /** The default level takes three times as long, for files that are only a little smaller. */
