@@ -1,5 +1,6 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi;
@@ -20,8 +21,7 @@ import java.util.function.Consumer;
  */
 final class PeerDiscovery {
   private static final long ASK_NANOS = 1_000_000_000L;
-  private static final long RETRY_NANOS_MIN = 100_000_000L;
-  private static final long RETRY_NANOS_MAX = 2_000_000_000L;
+  private static final Backoff PAUSES = new Backoff(100_000_000L, 2_000_000_000L);
 
   private final Seams seams;
   private final Scope life;
@@ -45,7 +45,7 @@ final class PeerDiscovery {
   void start(Iterable<String> controllers) {
     for (String each : controllers) {
       if (!each.equals(self.client())) {
-        visit(each, RETRY_NANOS_MIN);
+        PAUSES.repeat(life, again -> visit(each, again));
       }
     }
   }
@@ -72,11 +72,7 @@ final class PeerDiscovery {
     }
   }
 
-  private void visit(String address, long retryNanos) {
-    Runnable later =
-        () ->
-            life.schedule(
-                retryNanos, () -> visit(address, Math.min(2 * retryNanos, RETRY_NANOS_MAX)));
+  private void visit(String address, Runnable again) {
     Consumer<HelloResponse> answered =
         hello -> {
           meet(
@@ -84,10 +80,10 @@ final class PeerDiscovery {
               new NodeAddress(
                   hello.getNode(), hello.getStore(), hello.getClient(), hello.getPeer()));
           if (!hello.getCluster().equals(cluster)) {
-            later.run();
+            again.run();
           }
         };
     Caller.on(life, seams.rpc())
-        .ask(address, InternalApi.Node.HELLO, request, ASK_NANOS, answered, failure -> later.run());
+        .ask(address, InternalApi.Node.HELLO, request, ASK_NANOS, answered, failure -> again.run());
   }
 }

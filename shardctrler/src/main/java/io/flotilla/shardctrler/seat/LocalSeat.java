@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskRetry;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.base.shard.NodeAddress;
@@ -40,7 +41,6 @@ import java.util.stream.Stream;
 public final class LocalSeat {
 
   private static final String FILE = "seats";
-  private static final long RETRY_NANOS = 1_000_000_000L;
 
   /** The local controller replica. */
   public interface Replica {
@@ -65,6 +65,7 @@ public final class LocalSeat {
   private final Runnable onChange;
   private final Supplier<Optional<UserTable>> users;
   private final SealedFile file;
+  private final DiskRetry disk;
   private SeatsRequest current = SeatsRequest.getDefaultInstance();
   private Optional<Seats> known = Optional.empty();
 
@@ -91,6 +92,7 @@ public final class LocalSeat {
     this.life = life;
     this.replica = replica;
     this.file = new SealedFile(node.seams().disk(), "", FILE);
+    this.disk = new DiskRetry(life, node.seams().fileLoop(), () -> {});
   }
 
   /** Loads the stored seats, opens the replica if there is one, and accepts updates. */
@@ -278,16 +280,7 @@ public final class LocalSeat {
       replica.close();
       logs.forEach(node.host()::close);
     }
-    node.seams().fileLoop().execute(() -> deleteFiles(logs));
-  }
-
-  private void deleteFiles(List<GroupId> logs) {
-    try {
-      SeatFiles.deleteAll(node.seams().disk());
-      node.seams().loop().execute(() -> forget(logs));
-    } catch (DiskException failure) {
-      again(() -> deleteFiles(logs));
-    }
+    disk.change(() -> SeatFiles.deleteAll(node.seams().disk()), () -> forget(logs));
   }
 
   private void forget(List<GroupId> logs) {
@@ -308,20 +301,15 @@ public final class LocalSeat {
       isBusy = false;
     } else {
       SeatsRequest seats = current;
-      node.seams().fileLoop().execute(() -> take(number, seats));
+      disk.change(() -> take(seats), () -> open(specOf(number), seats.getShards()));
     }
   }
 
-  private void take(int number, SeatsRequest seats) {
-    try {
-      if (!seats.getState().isEmpty()) {
-        SeatFiles.seed(node.seams().disk(), groupOf(seats), seats);
-      }
-      write(seats.toBuilder().clearState().build(), true);
-      node.seams().loop().execute(() -> open(specOf(number), seats.getShards()));
-    } catch (DiskException failure) {
-      again(() -> take(number, seats));
+  private void take(SeatsRequest seats) throws DiskException {
+    if (!seats.getState().isEmpty()) {
+      SeatFiles.seed(node.seams().disk(), groupOf(seats), seats);
     }
+    write(seats.toBuilder().clearState().build(), true);
   }
 
   private void open(GroupSpec spec, int shards) {
@@ -351,10 +339,5 @@ public final class LocalSeat {
 
   private void write(SeatsRequest seats, boolean isHeld) throws DiskException {
     file.write(SeatsRecord.newBuilder().setSeats(seats).setHeld(isHeld).build().toByteArray());
-  }
-
-  /** Retries, because the disk may recover and waiting loses nothing. */
-  private void again(Runnable onFileLoop) {
-    life.schedule(RETRY_NANOS, () -> node.seams().fileLoop().execute(onFileLoop));
   }
 }

@@ -82,13 +82,13 @@ public final class SeatPublisher {
     for (NodeAddress node : state.get().nodes().values()) {
       Update update = new Update(node, seats.version());
       if (!update.equals(updates.put(node.node(), update))) {
-        send(update, seats, 0);
+        BACKOFF.repeat(loop, again -> send(update, seats, again));
       }
     }
   }
 
   /** Sends until the node answers, unless the update is superseded. */
-  private void send(Update update, Seats seats, int attempts) {
+  private void send(Update update, Seats seats, Runnable again) {
     if (!update.equals(updates.get(update.node().node()))) {
       return;
     }
@@ -99,7 +99,6 @@ public final class SeatPublisher {
         SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats),
         ASK_NANOS,
         response -> {},
-        failure ->
-            loop.schedule(BACKOFF.nanosAfter(attempts), () -> send(update, seats, attempts + 1)));
+        failure -> again.run());
   }
 }

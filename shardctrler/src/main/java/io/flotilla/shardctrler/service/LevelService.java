@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;
@@ -27,9 +28,8 @@ final class LevelService {
   /**
    * A new cluster can be raised as soon as its nodes have registered, so the pauses start short.
    */
-  private static final long ASK_NANOS_MIN = 100_000_000L;
+  private static final Backoff ASK_PAUSES = new Backoff(100_000_000L, 5_000_000_000L);
 
-  private static final long ASK_NANOS_MAX = 5_000_000_000L;
   private static final long SPREAD_NANOS_MAX = 2_000_000_000L;
   private static final long RECHECK_NANOS = 50_000_000L;
 
@@ -47,7 +47,7 @@ final class LevelService {
 
   /** This node leads, and has applied all earlier entries. */
   void start(Scope leadership) {
-    raiseWhileNew(leadership, ASK_NANOS_MIN);
+    ASK_PAUSES.repeat(leadership, this::raiseWhileNew);
   }
 
   /**
@@ -95,11 +95,10 @@ final class LevelService {
                 state.get().nodes().values(), hellos -> finish(hellos, untilNanos, reply)));
   }
 
-  private void raiseWhileNew(Scope leadership, long pauseNanos) {
+  private void raiseWhileNew(Runnable again) {
     if (LevelRules.isNew(state.get())) {
       raiseIfNew(survey, awaited -> {});
-      leadership.schedule(
-          pauseNanos, () -> raiseWhileNew(leadership, Math.min(2 * pauseNanos, ASK_NANOS_MAX)));
+      again.run();
     }
   }
 

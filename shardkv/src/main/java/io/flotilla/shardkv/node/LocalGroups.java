@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.node;
 
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskRetry;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
@@ -31,7 +32,6 @@ import java.util.TreeSet;
  * with their files. Owned by the loop.
  */
 final class LocalGroups {
-  private static final long RETRY_NANOS = 1_000_000_000L;
 
   /** Observes replicas as they open and close. */
   interface Listener {
@@ -89,17 +89,8 @@ final class LocalGroups {
 
   /** Reopens the groups on disk. No map is acted on before they are known. */
   void start() {
-    node.seams().fileLoop().execute(this::read);
-  }
-
-  private void read() {
-    try {
-      GroupFile.Found found = files.readAll();
-      scope.execute(() -> known(found));
-    } catch (DiskException failure) {
-      count("flotilla_shard_groups_unreadable_total");
-      scope.schedule(RETRY_NANOS, this::start);
-    }
+    Runnable count = () -> count("flotilla_shard_groups_unreadable_total");
+    new DiskRetry(scope, node.seams().fileLoop(), count).read(files::readAll, this::known);
   }
 
   /** Whether a replica that belongs here is not open yet. */
@@ -230,7 +221,7 @@ final class LocalGroups {
     if (troubled.add(id)) {
       node.listener().noticed("group " + id + " cannot be opened: " + failure.getMessage());
     }
-    scope.schedule(RETRY_NANOS, () -> openAgain(group, id));
+    scope.schedule(DiskRetry.PAUSE_NANOS, () -> openAgain(group, id));
   }
 
   private void openAgain(GroupMembers group, GroupId id) {
@@ -325,24 +316,9 @@ final class LocalGroups {
     newest.ifPresent(this::match);
   }
 
-  private interface Deletion {
-    void run() throws DiskException;
-  }
-
-  /** Repeats {@code deletion} on the file loop until it succeeds, and then runs {@code then}. */
-  private void delete(Deletion deletion, Runnable then) {
-    stores
-        .fileLoop()
-        .execute(
-            () -> {
-              try {
-                deletion.run();
-                scope.execute(then);
-              } catch (DiskException failure) {
-                count("flotilla_shard_groups_not_removed_total");
-                scope.schedule(RETRY_NANOS, () -> delete(deletion, then));
-              }
-            });
+  private void delete(DiskRetry.Change deletion, Runnable then) {
+    Runnable count = () -> count("flotilla_shard_groups_not_removed_total");
+    new DiskRetry(scope, stores.fileLoop(), count).change(deletion, then);
   }
 
   private boolean isHalted() {

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.node;
 
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskRetry;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
@@ -18,7 +19,6 @@ import java.util.function.Consumer;
  * update stalls the log, which would lengthen a moving shard's pause. Owned by the loop.
  */
 final class MapMemory {
-  private static final long RETRY_NANOS = 1_000_000_000L;
 
   private final Seams seams;
   private final Scope scope;
@@ -41,7 +41,8 @@ final class MapMemory {
 
   /** Reads the stored map, retrying on disk errors. */
   void recall(Consumer<Optional<ShardMap>> then) {
-    seams.fileLoop().execute(() -> read(then));
+    Runnable count = () -> seams.meter().count("flotilla_shard_maps_not_read_total", 1);
+    new DiskRetry(scope, seams.fileLoop(), count).read(file::read, map -> recalled(map, then));
   }
 
   /** Writes {@code map} down if its groups are new, however many attempts that takes. */
@@ -52,16 +53,6 @@ final class MapMemory {
     } else {
       writes++;
       seams.fileLoop().execute(() -> write(map));
-    }
-  }
-
-  private void read(Consumer<Optional<ShardMap>> then) {
-    try {
-      Optional<ShardMap> map = file.read();
-      scope.execute(() -> recalled(map, then));
-    } catch (DiskException failure) {
-      seams.meter().count("flotilla_shard_maps_not_read_total", 1);
-      scope.schedule(RETRY_NANOS, () -> recall(then));
     }
   }
 
@@ -92,7 +83,7 @@ final class MapMemory {
     writes--;
     // After a failed write the disk may hold either map.
     durable = Optional.empty();
-    scope.schedule(RETRY_NANOS, () -> writeAgain(map));
+    scope.schedule(DiskRetry.PAUSE_NANOS, () -> writeAgain(map));
   }
 
   private void writeAgain(ShardMap map) {

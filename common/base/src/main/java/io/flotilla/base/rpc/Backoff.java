@@ -1,6 +1,8 @@
 package io.flotilla.base.rpc;
 
+import io.flotilla.base.runtime.EventLoop;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** How long to wait before the next attempt: the pause doubles up to a bound. */
@@ -31,6 +33,19 @@ public final class Backoff {
 
   public long maxNanos() {
     return maxNanos;
+  }
+
+  /**
+   * Runs {@code attempt} now. It gets a task that repeats it after the next pause. So the attempts
+   * go on until one of them drops that task, or {@code loop} is a scope that has closed.
+   */
+  public void repeat(EventLoop loop, Consumer<Runnable> attempt) {
+    repeat(loop, attempt, 0);
+  }
+
+  private void repeat(EventLoop loop, Consumer<Runnable> attempt, int attempts) {
+    attempt.accept(
+        () -> loop.schedule(nanosAfter(attempts), () -> repeat(loop, attempt, attempts + 1)));
   }
 
   /** Nanoseconds before attempt number {@code attempts + 1}. */

@@ -30,6 +30,16 @@ public interface EventLoop {
   /** Runs {@code task} on this loop, not before {@code delayNanos} have passed. Any thread. */
   Timeout schedule(long delayNanos, Runnable task);
 
+  /** Runs {@code task} after each {@code intervalNanos}, until this loop or {@link Scope} ends. */
+  default void every(long intervalNanos, Runnable task) {
+    schedule(
+        intervalNanos,
+        () -> {
+          task.run();
+          every(intervalNanos, task);
+        });
+  }
+
   /** Whether the caller runs on this loop. */
   boolean inLoop();
 

@@ -17,16 +17,6 @@ public final class Scope implements EventLoop {
     this.loop = loop;
   }
 
-  /** Runs {@code task} after each {@code intervalNanos}, until the scope is closed. */
-  public void every(long intervalNanos, Runnable task) {
-    schedule(
-        intervalNanos,
-        () -> {
-          task.run();
-          every(intervalNanos, task);
-        });
-  }
-
   /** Runs {@code closer} at the close, before the ones that were added earlier. */
   public void onClose(Runnable closer) {
     if (isClosed) {

@@ -26,7 +26,7 @@ final class ClientBudget {
         "flotilla_port_client_bytes",
         "Memory held for the calls of clients, above 16 KiB a connection.",
         budget::heldBytes);
-    sweep(loop, budget);
+    loop.every(PortBudget.SWEEP_NANOS, budget::sweep);
     return budget;
   }
 
@@ -35,10 +35,5 @@ final class ClientBudget {
             && unix.getMaxFileDescriptorCount() > 0
         ? unix.getMaxFileDescriptorCount()
         : Long.MAX_VALUE;
-  }
-
-  private static void sweep(EventLoop loop, PortBudget budget) {
-    budget.sweep();
-    loop.schedule(PortBudget.SWEEP_NANOS, () -> sweep(loop, budget));
   }
 }

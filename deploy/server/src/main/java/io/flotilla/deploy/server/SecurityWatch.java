@@ -64,7 +64,8 @@ final class SecurityWatch implements AutoCloseable {
         "flotilla_tls_expiry_timestamp_seconds",
         "When the node's certificate or its CA expires; NaN without TLS.",
         () -> tls.expiry().map(end -> (double) end.until().getEpochSecond()).orElse(Double.NaN));
-    loop.execute(() -> tick(loop));
+    loop.execute(this::tick);
+    loop.every(TICK_NANOS, this::tick);
   }
 
   AuditLog audit() {
@@ -99,7 +100,7 @@ final class SecurityWatch implements AutoCloseable {
     events.warn(Kind.NODE, "node %d: %s", config.node(), line);
   }
 
-  private void tick(EventLoop loop) {
+  private void tick() {
     audit.endWindow();
     Instant now = Instant.now();
     Optional<String> warning = tls.expiry().flatMap(expiry -> expiry.warning(now));
@@ -107,6 +108,5 @@ final class SecurityWatch implements AutoCloseable {
       nextWarning = now.plus(Duration.ofDays(1));
       warn(warning.get());
     }
-    loop.schedule(TICK_NANOS, () -> tick(loop));
   }
 }

@@ -46,7 +46,7 @@ final class SharedDisks {
   /** Keeps the claim of a node current from now on. On its loop. */
   void follow(int node, LongSupplier neededBytes, EventLoop loop) {
     claim(node, neededBytes.getAsLong());
-    loop.schedule(CLAIM_NANOS, () -> follow(node, neededBytes, loop));
+    loop.every(CLAIM_NANOS, () -> claim(node, neededBytes.getAsLong()));
   }
 
   void claim(int node, long bytes) {
