@@ -67,8 +67,7 @@ final class Inventory {
       node.seat().getPeersList().forEach(peer -> lost.put(peer.getNode(), Messages.node(peer)));
     }
     // A node's directory may name a store that the newest map has replaced.
-    map.groups().values().stream()
-        .flatMap(group -> group.nodes().stream())
+    map.replicaNodes().stream()
         .filter(member -> !member.peer().isEmpty())
         .forEach(member -> lost.put(member.node(), member));
     nodes.forEach(node -> lost.remove(node.address().node()));

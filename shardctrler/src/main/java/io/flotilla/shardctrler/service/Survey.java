@@ -45,16 +45,26 @@ final class Survey {
   }
 
   void hellos(Collection<NodeAddress> nodes, Consumer<SortedMap<Integer, HelloResponse>> then) {
-    Round round = of(nodes);
-    SortedMap<Integer, HelloResponse> hellos = round.hellos();
-    round.then(() -> then.accept(hellos));
+    ask(nodes, Node.HELLO, HelloRequest.getDefaultInstance(), then);
   }
 
   void replicas(
       Collection<NodeAddress> nodes, Consumer<SortedMap<Integer, ReplicasResponse>> then) {
-    Round round = of(nodes);
-    SortedMap<Integer, ReplicasResponse> replicas = round.replicas();
-    round.then(() -> then.accept(replicas));
+    ask(nodes, Node.REPLICAS, ReplicasRequest.getDefaultInstance(), then);
+  }
+
+  /** {@code then} gets the responses by node id. Nodes that did not respond are absent. */
+  private <Q extends MessageLite, R extends MessageLite> void ask(
+      Collection<NodeAddress> nodes,
+      Method<Q, R> method,
+      Q request,
+      Consumer<SortedMap<Integer, R>> then) {
+    caller.askAll(
+        NodeAddress.clients(nodes),
+        method,
+        request,
+        timeoutNanos,
+        results -> then.accept(Caller.Result.responses(results)));
   }
 
   Round of(Collection<NodeAddress> nodes) {
@@ -63,7 +73,7 @@ final class Survey {
 
   /**
    * Several requests at once, so that a silent node costs one timeout. Each returns the responses
-   * by node id, which are complete when {@link #then} runs. Nodes that did not respond are absent.
+   * by node id, which are complete when {@link #then} runs.
    */
   final class Round {
     private final List<NodeAddress> nodes;
@@ -93,30 +103,23 @@ final class Survey {
     /** Runs {@code task} when all requests have ended. Called in the same task as they are. */
     void then(Runnable task) {
       onComplete = task;
-      if (open == 0) {
-        task.run();
-      }
     }
 
     private <Q extends MessageLite, R extends MessageLite> SortedMap<Integer, R> ask(
         Method<Q, R> method, Q request) {
       TreeMap<Integer, R> byNode = new TreeMap<>();
-      for (NodeAddress node : nodes) {
-        open++;
-        Consumer<R> answered =
-            response -> {
-              byNode.put(node.node(), response);
-              ended();
-            };
-        caller.ask(node.client(), method, request, timeoutNanos, answered, failure -> ended());
-      }
+      open++;
+      Survey.this.ask(
+          nodes,
+          method,
+          request,
+          responses -> {
+            byNode.putAll(responses);
+            if (--open == 0) {
+              onComplete.run();
+            }
+          });
       return byNode;
-    }
-
-    private void ended() {
-      if (--open == 0) {
-        onComplete.run();
-      }
     }
   }
 }

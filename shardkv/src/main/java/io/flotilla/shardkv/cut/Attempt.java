@@ -105,9 +105,7 @@ final class Attempt {
   /** Calls {@code then} once, with nothing if the attempt has found a cut. */
   void start(Consumer<Optional<Obstacle>> then) {
     onEnd = then;
-    map.groups().values().stream()
-        .flatMap(group -> group.nodes().stream())
-        .forEach(node -> addresses.put(node.node(), node));
+    map.replicaNodes().forEach(node -> addresses.put(node.node(), node));
     for (int shard = 0; shard < map.shardCount(); shard++) {
       unfound.computeIfAbsent(groupOf(map, shard), gid -> Obstacle.of(gid, Cause.NO_LEADER));
     }

@@ -266,8 +266,7 @@ public final class DataNode {
   }
 
   private void follow(ShardMap map) {
-    node.learnCallable(
-        map.groups().values().stream().flatMap(group -> group.nodes().stream()).toList());
+    node.learnCallable(map.replicaNodes());
     operations.mapChanged(map);
     watches.mapChanged(map);
     recorder.copies().mapChanged(map);

@@ -36,8 +36,7 @@ final class Census {
   /** Asks all nodes, but does not wait for the silent ones: their answers count in a later call. */
   void refresh(ShardMap map) {
     // A node may have restarted at another address. The old store of a wiped node has no peer port.
-    map.groups().values().stream()
-        .flatMap(group -> group.nodes().stream())
+    map.replicaNodes().stream()
         .filter(node -> !node.peer().isEmpty())
         .forEach(node -> nodes.put(node.node(), node));
     ask(this::isReachable);

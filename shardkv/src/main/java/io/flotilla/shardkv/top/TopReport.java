@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.internal.v1.Heat;
@@ -35,16 +36,8 @@ public record TopReport(
       Caller caller, ShardMap map, Duration time, Duration patience) {
     TopRequest request = TopRequest.newBuilder().setMillis((int) time.toMillis()).build();
     long nanos = time.plus(patience).toNanos();
-    Map<Integer, String> nodes = new TreeMap<>();
-    map.groups().values().stream()
-        .flatMap(group -> group.nodes().stream())
-        .forEach(node -> nodes.put(node.node(), node.client()));
-    Map<Integer, CompletableFuture<Caller.Result<TopResponse>>> answers = new TreeMap<>();
-    nodes.forEach(
-        (node, address) ->
-            answers.put(node, caller.ask(address, InternalApi.Keys.TOP, request, nanos)));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> of(answers));
+    Map<Integer, String> nodes = NodeAddress.clients(map.replicaNodes());
+    return caller.askAll(nodes, InternalApi.Keys.TOP, request, nanos).thenApply(TopReport::of);
   }
 
   /** The start of a key or tag that is too long to be kept whole; otherwise all of it. */
@@ -67,13 +60,13 @@ public record TopReport(
         : "node " + node + what + failure.message() + ")";
   }
 
-  private static TopReport of(Map<Integer, CompletableFuture<Caller.Result<TopResponse>>> answers) {
+  private static TopReport of(Map<Integer, Caller.Result<TopResponse>> answers) {
     List<TopResponse> responses = new ArrayList<>();
     List<String> troubles = new ArrayList<>();
     answers.forEach(
         (node, answer) -> {
-          answer.join().response().ifPresent(responses::add);
-          answer.join().failure().ifPresent(failure -> troubles.add(trouble(node, failure)));
+          answer.response().ifPresent(responses::add);
+          answer.failure().ifPresent(failure -> troubles.add(trouble(node, failure)));
         });
     Heat.Builder total = Heat.newBuilder();
     responses.forEach(response -> Measure.add(total, response.getTotal(), 1));

@@ -78,8 +78,7 @@ public final class PinService {
       Method<PinRequest, PinResponse> method, PinRequest request, Reply<PinResponse> reply) {
     Optional<NodeAddress> keeper =
         operations.map().stream()
-            .flatMap(map -> map.groups().values().stream())
-            .flatMap(group -> group.nodes().stream())
+            .flatMap(map -> map.replicaNodes().stream())
             .filter(member -> member.node() == request.getNode())
             .findFirst();
     if (keeper.isEmpty() || request.getIsPassedOn()) {

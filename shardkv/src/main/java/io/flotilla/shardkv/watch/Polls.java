@@ -288,9 +288,7 @@ final class Polls {
   private void forward(Poll poll, ShardMap map) {
     String address = poll.request.getForwardTo();
     // SAFETY polls-stay-in-the-cluster: a caller must not choose where this node connects
-    if (map.groups().values().stream()
-        .flatMap(group -> group.nodes().stream())
-        .anyMatch(node -> node.client().equals(address))) {
+    if (map.replicaNodes().stream().anyMatch(node -> node.client().equals(address))) {
       poll.onWithdrawn(
           links.send(address, poll.request.toBuilder().clearForwardTo(), poll::answer));
     } else {

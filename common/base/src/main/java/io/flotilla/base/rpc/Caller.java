@@ -1,15 +1,19 @@
 package io.flotilla.base.rpc;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.runtime.EventLoop;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Sends one request to one node, once. {@link Retry} repeats requests. Any thread. */
+/** Sends a request once, to one node or to many. {@link Retry} repeats requests. Any thread. */
 public final class Caller {
   /** The failure for a response that does not parse. The call may have taken effect. */
   public static final RpcFailure MALFORMED =
@@ -27,6 +31,13 @@ public final class Caller {
 
     static <R> Result<R> failed(RpcFailure failure) {
       return new Result<>(Optional.empty(), Optional.of(failure));
+    }
+
+    /** The responses among the outcomes of {@link Caller#askAll}. */
+    public static <R> SortedMap<Integer, R> responses(Map<Integer, Result<R>> results) {
+      SortedMap<Integer, R> responses = new TreeMap<>();
+      results.forEach((node, result) -> result.response.ifPresent(got -> responses.put(node, got)));
+      return responses;
     }
   }
 
@@ -75,6 +86,32 @@ public final class Caller {
         response -> result.complete(Result.of(response)),
         failure -> result.complete(Result.failed(failure)));
     return result;
+  }
+
+  /**
+   * Sends {@code request} to all these nodes at once, so that the silent ones cost one timeout
+   * together. Addresses and outcomes are by node id. The future never fails.
+   */
+  public <Q extends MessageLite, R extends MessageLite>
+      CompletableFuture<SortedMap<Integer, Result<R>>> askAll(
+          Map<Integer, String> addresses, Method<Q, R> method, Q request, long timeoutNanos) {
+    SortedMap<Integer, CompletableFuture<Result<R>>> calls = new TreeMap<>();
+    addresses.forEach(
+        (node, address) -> calls.put(node, ask(address, method, request, timeoutNanos)));
+    return CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(ended -> new TreeMap<>(Maps.transformValues(calls, CompletableFuture::join)));
+  }
+
+  /** The same with a callback, because a stage of the future would swallow a broken invariant. */
+  public <Q extends MessageLite, R extends MessageLite> void askAll(
+      Map<Integer, String> addresses,
+      Method<Q, R> method,
+      Q request,
+      long timeoutNanos,
+      Consumer<SortedMap<Integer, Result<R>>> then) {
+    var unused =
+        askAll(addresses, method, request, timeoutNanos)
+            .thenAccept(results -> callbacks.execute(() -> then.accept(results)));
   }
 
   static <R extends MessageLite> Consumer<ByteString> parsing(

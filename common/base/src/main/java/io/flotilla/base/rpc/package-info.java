@@ -5,8 +5,9 @@
  * <pre>
  * Method, Right                 a call's name, its messages, and who may make it
  * ├ InternalApi                 declares the internal methods
- * ├ Caller, LocalCaller         send a request once: to another node, or to this one
- * ├ Retry                       sends it until a deadline, to Endpoints in turn, with a Backoff
+ * ├ Caller, LocalCaller         send a request once: to one or all other nodes, or to this one
+ * ├ Retry                       sends it until a deadline, to Endpoints in turn
+ * │ └ Backoff                   the pauses; also repeats any attempt until its scope closes
  * ├ GroupCalls, Leaders         send it once to each member of a group, to find the leader
  * └ LoopServer, Reply           serve it on a loop
  * Rpc, RpcStream                carry bytes to another process; a stream of frames

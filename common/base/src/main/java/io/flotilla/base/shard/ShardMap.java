@@ -39,6 +39,11 @@ public record ShardMap(
     return shards.size();
   }
 
+  /** The node of each replica. A node appears once for each of its groups. */
+  public List<NodeAddress> replicaNodes() {
+    return groups.values().stream().flatMap(group -> group.nodes().stream()).toList();
+  }
+
   /** The shard of {@code key}. */
   public int shardOf(ByteString key) {
     return KeySlot.shard(key, shards.size());

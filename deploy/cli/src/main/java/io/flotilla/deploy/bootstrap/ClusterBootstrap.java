@@ -1,12 +1,10 @@
 package io.flotilla.deploy.bootstrap;
 
 import com.google.common.hash.Hashing;
-import com.google.protobuf.MessageLite;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.Caller.Result;
 import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Printable;
@@ -25,10 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -101,10 +99,9 @@ public final class ClusterBootstrap {
 
   /** Names the first node that gives no answer. A denial is an answer. */
   private Optional<String> silence(SortedMap<Integer, String> controllers, long nanos) {
-    HelloRequest hello = HelloRequest.getDefaultInstance();
+    SortedMap<Integer, Result<HelloResponse>> answers = greet(controllers, nanos);
     for (Map.Entry<Integer, String> node : controllers.entrySet()) {
-      Optional<RpcFailure> failure =
-          caller.ask(node.getValue(), InternalApi.Node.HELLO, hello, nanos).join().failure();
+      Optional<RpcFailure> failure = Objects.requireNonNull(answers.get(node.getKey())).failure();
       if (failure.isPresent()) {
         return failure
             .filter(each -> !each.isDenial())
@@ -125,16 +122,13 @@ public final class ClusterBootstrap {
   /** Whether all these nodes, client addresses by id, belong to one cluster already. */
   public boolean isInitialized(SortedMap<Integer, String> controllers) {
     List<String> clusters =
-        hellos(new Plan("", controllers, 0, 0)).values().stream()
-            .map(HelloResponse::getCluster)
-            .distinct()
-            .toList();
+        hellos(controllers).values().stream().map(HelloResponse::getCluster).distinct().toList();
     return clusters.size() == 1 && !clusters.get(0).isEmpty();
   }
 
   /** The highest feature level that all these nodes understand. */
   public int featureLevel(SortedMap<Integer, String> controllers) {
-    return hellos(new Plan("", controllers, 0, 0)).values().stream()
+    return hellos(controllers).values().stream()
         .mapToInt(hello -> FeatureLevel.of(hello.getFeatureLevel()))
         .min()
         .orElse(FeatureLevel.FIRST);
@@ -142,7 +136,7 @@ public final class ClusterBootstrap {
 
   /** Carries the plan out; the result is the id of the cluster, for printing. */
   public String carryOut(Plan plan) {
-    SortedMap<Integer, HelloResponse> hellos = hellos(plan);
+    SortedMap<Integer, HelloResponse> hellos = hellos(plan.controllers());
     requireSeparateProcesses(hellos);
     List<Voter> voters = new ArrayList<>();
     hellos.forEach((id, hello) -> voters.add(voter(plan, id, hello)));
@@ -156,29 +150,27 @@ public final class ClusterBootstrap {
             .setShards(plan.shards())
             .setReplicas(plan.replicas())
             .build();
-    askAll(plan, InternalApi.Node.INIT, request)
-        .forEach((id, answer) -> requireInit(id, answer.join(), cluster));
+    caller
+        .askAll(plan.controllers(), InternalApi.Node.INIT, request, timeoutNanos)
+        .join()
+        .forEach((id, answer) -> requireInit(id, answer, cluster));
     return Printable.of(cluster);
   }
 
-  private <Q extends MessageLite, R extends MessageLite>
-      Map<Integer, CompletableFuture<Result<R>>> askAll(Plan plan, Method<Q, R> method, Q request) {
-    Map<Integer, CompletableFuture<Result<R>>> answers = new TreeMap<>();
-    plan.controllers()
-        .forEach(
-            (id, address) -> answers.put(id, caller.ask(address, method, request, timeoutNanos)));
-    return answers;
+  private SortedMap<Integer, HelloResponse> hellos(SortedMap<Integer, String> controllers) {
+    SortedMap<Integer, Result<HelloResponse>> answers = greet(controllers, timeoutNanos);
+    answers.forEach((id, answer) -> requireHello(id, controllers.getOrDefault(id, ""), answer));
+    return Result.responses(answers);
   }
 
-  private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
-    SortedMap<Integer, HelloResponse> hellos = new TreeMap<>();
-    askAll(plan, InternalApi.Node.HELLO, HelloRequest.getDefaultInstance())
-        .forEach((id, answer) -> hellos.put(id, requireHello(id, plan, answer.join())));
-    return hellos;
+  private SortedMap<Integer, Result<HelloResponse>> greet(
+      SortedMap<Integer, String> controllers, long nanos) {
+    return caller
+        .askAll(controllers, InternalApi.Node.HELLO, HelloRequest.getDefaultInstance(), nanos)
+        .join();
   }
 
-  private static HelloResponse requireHello(int id, Plan plan, Result<HelloResponse> answer) {
-    String address = plan.address(id);
+  private static void requireHello(int id, String address, Result<HelloResponse> answer) {
     if (answer.failure().filter(RpcFailure::isDenial).isPresent()) {
       throw FlotillaException.denied(answer.failure().get());
     }
@@ -193,7 +185,6 @@ public final class ClusterBootstrap {
       throw CommandFailure.usage(
           "node %d has no controller role; give it the role in node.roles and restart it", id);
     }
-    return hello;
   }
 
   private static void requireSeparateProcesses(SortedMap<Integer, HelloResponse> hellos) {

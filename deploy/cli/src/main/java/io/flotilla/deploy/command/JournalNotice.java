@@ -63,10 +63,7 @@ public final class JournalNotice {
   /** The endpoints come first, because they are known to be reachable from here. */
   private List<String> addresses() {
     ShardMap map = Await.end(client.admin().query(-1));
-    Stream<String> ofMap =
-        map.groups().values().stream()
-            .flatMap(group -> group.nodes().stream())
-            .map(NodeAddress::client);
+    Stream<String> ofMap = map.replicaNodes().stream().map(NodeAddress::client);
     return Stream.concat(endpoints.stream(), ofMap).distinct().toList();
   }
 }

@@ -33,7 +33,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /** Calls the Monitor service of the nodes. Any thread. */
 public final class MonitorClient {
@@ -95,33 +94,24 @@ public final class MonitorClient {
 
   private <Q extends MessageLite, R extends MessageLite> CompletableFuture<Map<Integer, R>> askEach(
       NodeReports reports, Method<Q, R> method, Q request) {
-    Map<Integer, R> answers = new ConcurrentHashMap<>();
-    Map<Integer, String> addresses = reports.addresses();
-    return all(reports.byNode().keySet().stream()
-            .map(
-                node ->
-                    ask(addresses.getOrDefault(node, ""), method, request)
-                        .thenAccept(
-                            answer -> answer.response().ifPresent(got -> answers.put(node, got)))))
-        .thenApply(done -> answers);
-  }
-
-  private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> calls) {
-    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    Map<Integer, String> addresses =
+        Maps.filterKeys(reports.addresses(), reports.byNode()::containsKey);
+    return caller
+        .askAll(addresses, method, request, timeout.toNanos())
+        .thenApply(answers -> Caller.Result.responses(Maps.transformValues(answers, this::noted)));
   }
 
   private <Q extends MessageLite, R extends MessageLite> CompletableFuture<Caller.Result<R>> ask(
       String address, Method<Q, R> method, Q request) {
-    return caller
-        .ask(address, method, request, timeout.toNanos())
-        .thenApply(
-            answer -> {
-              answer
-                  .failure()
-                  .filter(RpcFailure::isDenial)
-                  .ifPresent(failure -> denial = Optional.of(failure));
-              return answer;
-            });
+    return caller.ask(address, method, request, timeout.toNanos()).thenApply(this::noted);
+  }
+
+  private <R> Caller.Result<R> noted(Caller.Result<R> answer) {
+    answer
+        .failure()
+        .filter(RpcFailure::isDenial)
+        .ifPresent(failure -> denial = Optional.of(failure));
+    return answer;
   }
 
   /** Asks each address once, as soon as an answer names it. */
@@ -133,13 +123,14 @@ public final class MonitorClient {
     private long mapVersion;
 
     CompletableFuture<Void> askAll(Collection<String> addresses) {
-      return all(
+      return CompletableFuture.allOf(
           addresses.stream()
               .filter(asked::add)
               .map(
                   address ->
                       ask(address, Monitor.HEALTH, request())
-                          .thenCompose(answer -> askAll(take(address, answer)))));
+                          .thenCompose(answer -> askAll(take(address, answer))))
+              .toArray(CompletableFuture<?>[]::new));
     }
 
     private synchronized HealthRequest request() {

@@ -7,7 +7,6 @@ import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi.RedisScripts;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.client.handoff.Futures;
 import io.flotilla.internal.v1.ShareScriptRequest;
 import io.flotilla.internal.v1.SharedScript;
 import io.flotilla.raft.host.Seams;
@@ -19,7 +18,6 @@ import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Program;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +46,7 @@ final class ScriptSources {
   private final EventLoop loop;
   private final Caller caller;
   private final ScriptLanes lanes;
-  private final Supplier<Collection<String>> otherNodes;
+  private final Supplier<Map<Integer, String>> otherNodes;
   private final Map<String, ByteString> loaded = newCache();
 
   /**
@@ -56,7 +54,7 @@ final class ScriptSources {
    */
   private final Map<String, ByteString> evaluated = newCache();
 
-  ScriptSources(Seams seams, ScriptLanes lanes, Supplier<Collection<String>> otherNodes) {
+  ScriptSources(Seams seams, ScriptLanes lanes, Supplier<Map<Integer, String>> otherNodes) {
     this.loop = seams.loop();
     this.caller = Caller.on(loop, seams.rpc());
     this.lanes = lanes;
@@ -166,22 +164,18 @@ final class ScriptSources {
   /** Has this node and all that answer in time serve the request. */
   private void share(ShareScriptRequest request, Runnable then) {
     serve(request);
-    var calls =
-        otherNodes.get().stream()
-            .map(node -> caller.ask(node, RedisScripts.SHARE, request, ASK_NANOS_MAX))
-            .toList();
-    Futures.continueOn(
-        loop,
-        Futures.all(calls),
+    caller.askAll(
+        otherNodes.get(),
+        RedisScripts.SHARE,
+        request,
+        ASK_NANOS_MAX,
         results -> {
-          results.stream()
-              .flatMap(result -> result.response().stream())
+          Caller.Result.responses(results).values().stream()
               .filter(SharedScript::hasSource)
               .findFirst()
               .ifPresent(found -> keep(found.getSource()));
           then.run();
-        },
-        failure -> then.run());
+        });
   }
 
   private SharedScript serve(ShareScriptRequest request) {

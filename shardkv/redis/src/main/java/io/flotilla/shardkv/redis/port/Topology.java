@@ -7,8 +7,8 @@ import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.RedisNode;
@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -48,6 +49,9 @@ final class Topology implements Masters {
   record Range(int first, int last, RedisNode master) {}
 
   private record Claim(int node, long term) {}
+
+  /** {@code isComplete} says whether each node has answered, or has no cluster face. */
+  private record Survey(List<RedisNode> answers, boolean isComplete) {}
 
   private final EventLoop loop;
   private final Caller caller;
@@ -112,8 +116,7 @@ final class Topology implements Masters {
   void refresh(Runnable then) {
     waiting.add(then);
     if (waiting.size() == 1) {
-      loop.execute(
-          () -> new Survey(false, survey -> takeAll(waiting).forEach(Runnable::run)).start());
+      loop.execute(() -> survey(false, done -> takeAll(waiting).forEach(Runnable::run)));
     }
   }
 
@@ -125,13 +128,12 @@ final class Topology implements Masters {
       loop.execute(
           () -> {
             List<Consumer<Share>> scans = takeAll(beginning);
-            new Survey(
-                    true,
-                    survey -> {
-                      Share share = share(survey);
-                      scans.forEach(scan -> scan.accept(share));
-                    })
-                .start();
+            survey(
+                true,
+                survey -> {
+                  Share share = share(survey);
+                  scans.forEach(scan -> scan.accept(share));
+                });
           });
     }
   }
@@ -187,26 +189,21 @@ final class Topology implements Masters {
     long now = loop.nanoTime();
     if (told.isNews(masters, now)) {
       RedisNodeRequest copy = RedisNodeRequest.newBuilder().addAllMasters(masters).build();
-      for (String address : otherNodes()) {
-        var unused = caller.ask(address, RedisCluster.DESCRIBE, copy, SURVEY_NANOS_MAX);
-      }
+      var unused = caller.askAll(otherNodes(), RedisCluster.DESCRIBE, copy, SURVEY_NANOS_MAX);
     }
     return told.add(masters, now);
   }
 
-  private Collection<String> otherNodes() {
+  private Map<Integer, String> otherNodes() {
     return otherNodes(operations, self.getNode());
   }
 
   /** The client addresses of the other nodes that have replicas. */
-  static Collection<String> otherNodes(Operations operations, int own) {
-    TreeMap<Integer, String> others = new TreeMap<>();
-    for (GroupMembers group :
-        operations.map().map(map -> map.groups().values()).orElse(List.of())) {
-      group.nodes().forEach(node -> others.put(node.node(), node.client()));
-    }
+  static Map<Integer, String> otherNodes(Operations operations, int own) {
+    Map<Integer, String> others =
+        NodeAddress.clients(operations.map().map(ShardMap::replicaNodes).orElse(List.of()));
     others.remove(own);
-    return others.values();
+    return others;
   }
 
   /**
@@ -321,62 +318,35 @@ final class Topology implements Masters {
     return node.build();
   }
 
-  private final class Survey {
-    private final List<RedisNode> answers = new ArrayList<>();
-    private final boolean isForScan;
-    private final Consumer<Survey> then;
-    private int open = 1;
+  private void survey(boolean isForScan, Consumer<Survey> then) {
+    RedisNodeRequest request = RedisNodeRequest.newBuilder().setForScan(isForScan).build();
+    List<RedisNode> answers = new ArrayList<>(List.of(describe(isForScan)));
+    caller.askAll(
+        otherNodes(),
+        RedisCluster.DESCRIBE,
+        request,
+        SURVEY_NANOS_MAX,
+        results -> {
+          answers.addAll(Caller.Result.responses(results).values());
+          nodes.clear();
+          claims.clear();
+          answers.forEach(this::adopt);
+          surveyedNanos = OptionalLong.of(loop.nanoTime());
+          then.accept(new Survey(answers, results.values().stream().allMatch(Topology::isKnown)));
+        });
+  }
 
-    /** Whether each node has answered, or has no cluster face. */
-    private boolean isComplete = true;
+  private static boolean isKnown(Caller.Result<RedisNode> result) {
+    return result.failure().filter(why -> why.code() != RpcFailure.Code.UNIMPLEMENTED).isEmpty();
+  }
 
-    Survey(boolean isForScan, Consumer<Survey> then) {
-      this.isForScan = isForScan;
-      this.then = then;
-    }
-
-    void start() {
-      Collection<String> others = otherNodes();
-      open += others.size();
-      others.forEach(this::ask);
-      ended(Optional.of(describe(isForScan)));
-    }
-
-    private void ask(String address) {
-      caller.ask(
-          address,
-          RedisCluster.DESCRIBE,
-          RedisNodeRequest.newBuilder().setForScan(isForScan).build(),
-          SURVEY_NANOS_MAX,
-          node -> ended(Optional.of(node)),
-          this::failed);
-    }
-
-    private void failed(RpcFailure failure) {
-      isComplete &= failure.code() == RpcFailure.Code.UNIMPLEMENTED;
-      ended(Optional.empty());
-    }
-
-    private void ended(Optional<RedisNode> answer) {
-      answer.ifPresent(answers::add);
-      if (--open > 0) {
-        return;
-      }
-      nodes.clear();
-      claims.clear();
-      answers.forEach(this::adopt);
-      surveyedNanos = OptionalLong.of(loop.nanoTime());
-      then.accept(this);
-    }
-
-    private void adopt(RedisNode node) {
-      nodes.put(node.getNode(), node);
-      for (RedisNode.Lead lead : node.getLeadsList()) {
-        claims.merge(
-            lead.getGid(),
-            new Claim(node.getNode(), lead.getTerm()),
-            (one, other) -> one.term > other.term ? one : other);
-      }
+  private void adopt(RedisNode node) {
+    nodes.put(node.getNode(), node);
+    for (RedisNode.Lead lead : node.getLeadsList()) {
+      claims.merge(
+          lead.getGid(),
+          new Claim(node.getNode(), lead.getTerm()),
+          (one, other) -> one.term > other.term ? one : other);
     }
   }
 }
