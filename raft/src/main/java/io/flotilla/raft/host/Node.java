@@ -297,6 +297,7 @@ public final class Node {
     if (config.featureLevel() > FeatureLevel.FIRST) {
       LinkWatch.start(access, links);
     }
+    new ReleaseCheck(access, links, life).start();
     try {
       for (NodeRole role : roles) {
         role.start(access);

@@ -10,6 +10,7 @@
  * ├ Identity, IdentityFile        owner of the data directory
  * ├ Bootstrap, ClusterName        join a cluster; check its name
  * ├ ClusterLevel                  feature level and controller incarnation
+ * ├ ReleaseCheck                  refuses nodes that are more than one release older
  * ├ PeerDiscovery                 finds controller nodes at new addresses
  * ├ LinkWatch, LinkHealth         ping peers and report dead links
  * └ GuardedNode                   the node's side of the rollback check

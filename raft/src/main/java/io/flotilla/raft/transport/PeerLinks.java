@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * Batches the messages of all groups into one frame per peer and turn, and unpacks incoming frames.
@@ -46,6 +47,8 @@ public final class PeerLinks {
   private final TreeMap<Integer, DiskReport> shortDisks = new TreeMap<>();
 
   private FrameGate gate = FrameGate.OPEN;
+  private IntPredicate isRefused = node -> false;
+  private String whyRefused = "";
   private Optional<PeerNotes> notes = Optional.empty();
 
   /** The highest life number received from a peer's store. */
@@ -78,6 +81,12 @@ public final class PeerLinks {
   /** Sets the gate that stamps and checks all frames. */
   public void guardWith(FrameGate next) {
     gate = next;
+  }
+
+  /** Refuses the frames of {@code nodes}. In the log, {@code why} follows the sender's name. */
+  public void refuseFrom(IntPredicate nodes, String why) {
+    isRefused = nodes;
+    whyRefused = why;
   }
 
   /** Starts to receive; {@code receiver} is called on {@code loop}. */
@@ -284,7 +293,7 @@ public final class PeerLinks {
     if (header.promiseNanos() != self.promiseNanos()) {
       return "from node " + header.from() + ", whose raft.lease or raft.election differs";
     }
-    return "";
+    return isRefused.test(header.from()) ? "from node " + header.from() + ", " + whyRefused : "";
   }
 
   private void refuse(String problem) {

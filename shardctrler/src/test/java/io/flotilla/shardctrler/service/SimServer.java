@@ -1,7 +1,11 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;
+import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
 import io.flotilla.raft.host.NodeRole;
@@ -23,10 +27,12 @@ final class SimServer {
   private final RaftConfig raft;
   private final List<String> failures = new ArrayList<>();
   private final List<String> refusals = new ArrayList<>();
+  private final List<String> notices = new ArrayList<>();
   private final SimNode process;
   private Optional<ControllerRole> controller = Optional.empty();
   private boolean isStarted;
   private int featureLevel;
+  private boolean isTooOld;
 
   SimServer(
       Simulation simulation,
@@ -80,6 +86,28 @@ final class SimServer {
     restart();
   }
 
+  /** The lines for the operator. */
+  List<String> notices() {
+    return notices;
+  }
+
+  /** From the next start on, its profile names no feature level, as up to release 0.4.0. */
+  void actTooOld(boolean isOld) {
+    isTooOld = isOld;
+  }
+
+  private static final class OldProfile implements NodeRole {
+    @Override
+    public void start(NodeAccess node) {
+      ProfileResponse old = ProfileResponse.newBuilder().setStore(node.identity().store()).build();
+      new LoopServer(node.seams().loop(), node.seams().server())
+          .answer(InternalApi.Node.PROFILE, request -> old);
+    }
+
+    @Override
+    public void stop() {}
+  }
+
   void restart() {
     process.restart(this::boot);
   }
@@ -91,6 +119,9 @@ final class SimServer {
     controller = Optional.of(role);
     roles.add(role);
     roles.add(groups.role());
+    if (isTooOld) {
+      roles.add(new OldProfile());
+    }
     Seams seams =
         new Seams(
             process.loop("main"),
@@ -137,6 +168,11 @@ final class SimServer {
               @Override
               public void refused(String reason) {
                 refusals.add(reason);
+              }
+
+              @Override
+              public void noticed(String line) {
+                notices.add(line);
               }
 
               @Override
