@@ -125,7 +125,7 @@ final class Route {
     }
   }
 
-  /** The present relay, and the next ones in turn: some may be down, or run release 0.4.0. */
+  /** The present relay, and the next ones in turn, because some may be down. */
   private List<String> nextRelays() {
     List<String> others = new ArrayList<>(network.others().get());
     Set<String> chosen = new LinkedHashSet<>();

@@ -20,13 +20,13 @@ final class LinkHealth {
   private long sinceFailure = DOWN_ROUNDS;
   private int untilReconnect = NEW_CONNECTION_ROUNDS;
 
-  /** A frame arrived. A restarted peer may run another release than before. */
+  /** A frame arrived. A restarted peer may announce another level than before. */
   void heard(boolean isOfNewLife) {
     unheard = 0;
     answersPings &= !isOfNewLife;
   }
 
-  /** The peer runs a release that answers pings. */
+  /** The peer answers pings. */
   void expectAnswers() {
     answersPings = true;
   }
@@ -49,7 +49,8 @@ final class LinkHealth {
     unheard++;
     sinceFailure++;
     if (!answersPings) {
-      // Release 0.1.0 answers no ping: only a connection that fails again and again is evidence.
+      // A node that is held at feature level 1 answers no ping. Only a connection that fails again
+      // and again is evidence then.
       if (sinceFailure >= DOWN_ROUNDS) {
         unanswered = 0;
       } else if (unanswered == DOWN_ROUNDS && sinceFailure > 1) {

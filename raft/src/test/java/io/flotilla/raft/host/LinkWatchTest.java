@@ -116,7 +116,7 @@ class LinkWatchTest {
   }
 
   @Test
-  void aNodeOfTheFirstReleaseCausesNoAlarmUntilItsConnectionFails() {
+  void aNodeAtTheFirstLevelCausesNoAlarmUntilItsConnectionFails() {
     other.crash(false);
     other.understand(FeatureLevel.FIRST);
     other.restart();

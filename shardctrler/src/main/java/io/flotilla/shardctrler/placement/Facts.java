@@ -113,7 +113,7 @@ final class Facts {
 
   private Health health(NodeAddress node) {
     if (history.isEmpty()) {
-      // A node of release 0.1.0 reports only its replicas.
+      // A node without data reports no replicas, and one that is held at level 1 no links.
       return reports.replicas().containsKey(node.node()) || reports.links().containsKey(node.node())
           ? Health.UP
           : Health.SILENT;

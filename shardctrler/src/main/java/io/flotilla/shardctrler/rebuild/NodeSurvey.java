@@ -77,7 +77,7 @@ final class NodeSurvey {
   private CompletableFuture<Boolean> report(String address, HelloResponse hello) {
     if (hello.getFeatureLevel() < RebuiltState.FEATURE_LEVEL) {
       throw RebuildFailure.refused(
-          "node " + hello.getNode() + " runs release 0.1.0: upgrade it first");
+          "node " + hello.getNode() + " announces feature level 1, and a rebuild needs 2");
     }
     return seatAt(address)
         .thenCompose(

@@ -1,7 +1,6 @@
 package io.flotilla.shardctrler.users;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LocalCaller;
 import io.flotilla.base.rpc.LoopServer;
@@ -156,13 +155,7 @@ public final class UserSync {
           }
           confirmed(response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked);
         },
-        failure -> {
-          // A leader of release 0.2.0 does not know the call, and its cluster cannot have users.
-          if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT
-              && node.level().value() < FeatureLevel.THIRD) {
-            confirmed(UserTable.EMPTY, asked);
-          }
-        });
+        failure -> {});
   }
 
   private void confirmed(UserTable latest, long asked) {

@@ -98,7 +98,7 @@ public final class Looks {
     return positions;
   }
 
-  /** The era of each of these counters. A leader of release 0.4.0 reports none. */
+  /** The era of each of these counters. */
   static List<Integer> eras(Collection<GroupLook> looks, int shardCount) {
     int[] eras = new int[shardCount];
     for (GroupLook look : looks) {

@@ -147,13 +147,6 @@ final class Preconditions {
         .filter(found -> found.incarnation() == group.getIncarnation());
   }
 
-  static RecoveryException outdated(int node) {
-    return new RecoveryException(
-        Kind.REFUSED,
-        "node %d runs release 0.1.0: restart it with this release first; nothing was changed",
-        node);
-  }
-
   private static RecoveryException shared(int shard, int from, int to) {
     return new RecoveryException(
         Kind.REFUSED,

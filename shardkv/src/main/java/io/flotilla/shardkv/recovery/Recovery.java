@@ -82,9 +82,7 @@ public final class Recovery {
       listener.say("every group has a majority; nothing to recover");
       return List.of();
     }
-    if (status.getFeatureLevel() == 0) { // A leader of release 0.1.0 names no level.
-      throw Preconditions.outdated(status.getControllerLeader());
-    }
+
     Preconditions.requireNoSharedMove(
         chosen, lost(map), calls.controller(admin -> admin.moves(false)));
     if (directory.isEmpty()) {

@@ -226,13 +226,13 @@ final class Saver {
         return calls.ask(node, method, request, nanos);
       } catch (RecoveryCalls.Unanswered failure) {
         switch (failure.code()) {
-          case INVALID_ARGUMENT ->
+          case INVALID_ARGUMENT, UNIMPLEMENTED ->
               throw new RecoveryException(
                   Kind.REFUSED,
                   "%s; nothing was changed%s",
                   failure.reason(),
                   method.equals(Backup.OPEN) ? "" : ", so run the command again");
-          case UNIMPLEMENTED -> throw Preconditions.outdated(node.node());
+
           default -> watch.stalled(failure.reason());
         }
         calls.pause(RecoveryCalls.RETRY_NANOS);

@@ -55,9 +55,7 @@ public record TopReport(
       throw FlotillaException.denied(failure);
     }
     String what = failure.isRefusal() ? " has refused (" : " does not answer (";
-    return failure.code() == RpcFailure.Code.UNIMPLEMENTED
-        ? "node " + node + " runs an older release"
-        : "node " + node + what + failure.message() + ")";
+    return "node " + node + what + failure.message() + ")";
   }
 
   private static TopReport of(Map<Integer, Caller.Result<TopResponse>> answers) {

@@ -61,8 +61,7 @@ final class Bundle {
     if (reports.byAddress().isEmpty()) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE,
-          "no node %sanswers at %s; name another with --endpoints",
-          reports.outdated().isEmpty() ? "" : "newer than 0.1.0 ",
+          "no node answers at %s; name another with --endpoints",
           String.join(", ", endpoints));
     }
     add("health.json", JsonText.bytes(new ClusterHealth(reports)));
@@ -95,10 +94,7 @@ final class Bundle {
     String who = "node " + node + " (" + address + ") ";
     NodeHealth report = reports.byNode().get(node);
     if (report == null) {
-      missing.add(
-          who
-              + (reports.outdated().contains(address) ? "runs release 0.1.0" : "does not answer")
-              + "; copy its logs from its host");
+      missing.add(who + "does not answer; copy its logs from its host");
       return;
     }
     String folder = "node-" + node + "/";

@@ -25,7 +25,6 @@ final class Compaction {
     STARTED,
     DONE,
     FAILED,
-    OUTDATED,
     UNKNOWN
   }
 
@@ -80,13 +79,10 @@ final class Compaction {
   }
 
   void failed(RpcFailure failure) {
-    if (failure.code() == RpcFailure.Code.UNIMPLEMENTED) {
-      end(State.OUTDATED, "runs a release before 0.4.0, which cannot compact");
-    } else if (failure.isDenial()) {
+    if (failure.isDenial()) {
       throw FlotillaException.denied(failure);
-    } else {
-      end(State.UNKNOWN, "is not available (" + failure.message() + ")");
     }
+    end(State.UNKNOWN, "is not available (" + failure.message() + ")");
   }
 
   private void end(State last, String reason) {

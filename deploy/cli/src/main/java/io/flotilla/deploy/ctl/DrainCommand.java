@@ -101,9 +101,7 @@ final class DrainCommand extends WaitingCommand {
             .say(
                 "warning: node %d may still have the files of its old replicas (%s)",
                 target.getNode(),
-                StopCalls.isOutdated(answer)
-                    ? "its release does not tell"
-                    : answer.failure().map(RpcFailure::message).orElse("check its disk"));
+                answer.failure().map(RpcFailure::message).orElse("check its disk"));
         return;
       }
       Await.pause(POLL_MILLIS);

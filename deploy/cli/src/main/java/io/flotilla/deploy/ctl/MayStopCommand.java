@@ -107,13 +107,7 @@ final class MayStopCommand extends ClientCommand {
   private String reserve(
       String address, NodeReports earlier, MonitorClient monitor, StopCalls stops) {
     Caller.Result<ReserveStopResponse> answer = stops.reserve(address, holder);
-    if (StopCalls.isOutdated(answer)) {
-      shell()
-          .say(
-              "warning: the release of node %d cannot reserve its stop; restart no other node meanwhile",
-              node);
-      return "";
-    }
+
     if (answer.failure().isPresent()) {
       return "node " + node + " has not reserved its stop: " + answer.failure().get().message();
     }
@@ -135,10 +129,8 @@ final class MayStopCommand extends ClientCommand {
     }
     requireKnown(reports, client);
     Optional<RpcFailure> failure =
-        keeper(reports)
-            .map(address -> stops.cancel(address, 0))
-            .filter(answer -> !StopCalls.isOutdated(answer))
-            .flatMap(Caller.Result::failure);
+        keeper(reports).map(address -> stops.cancel(address, 0)).flatMap(Caller.Result::failure);
+
     if (failure.isPresent()) {
       throw CommandFailure.of(Exit.UNKNOWN, "node %d: %s", node, failure.get().message());
     }

@@ -3,7 +3,6 @@ package io.flotilla.deploy.ctl;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi.Stops;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.internal.v1.DescribeNodeRequest;
 import io.flotilla.internal.v1.DescribeNodeResponse;
@@ -14,13 +13,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Calls the Stops service of single nodes. */
 record StopCalls(Rpc rpc, Duration timeout) {
-  /** Whether the node runs a release without this service. */
-  static boolean isOutdated(Caller.Result<?> result) {
-    return result
-        .failure()
-        .filter(failure -> failure.code() == RpcFailure.Code.UNIMPLEMENTED)
-        .isPresent();
-  }
 
   Caller.Result<ReserveStopResponse> reserve(String address, long holder) {
     return ask(address, ReserveStopRequest.newBuilder().setHolder(holder));

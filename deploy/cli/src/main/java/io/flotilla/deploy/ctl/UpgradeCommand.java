@@ -119,7 +119,7 @@ final class UpgradeCommand extends ClientCommand {
 
     @Override
     void change(AdminClient admin) {
-      // The controller checks this too, but a leader of an older release does not know the call.
+      // The controller checks this too, but its refusal would look like a wrong argument.
       UpgradeCheck check = new UpgradeCheck(await(admin.nodes()));
       if (!check.obstacle().isEmpty() && await(admin.status()).getFeatureLevel() < check.target()) {
         throw CommandFailure.of(Exit.NO, "the upgrade cannot be finished: %s", check.obstacle());

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.playground;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.shard.ShardMap;
@@ -32,8 +31,6 @@ final class ClusterSetup {
   private final Layout layout;
   private final Tls tls;
   private final StartWait wait;
-  private int controllersLevel;
-  private boolean isNew;
 
   ClusterSetup(Layout layout, Tls tls, StartWait wait) {
     this.tls = tls;
@@ -55,12 +52,7 @@ final class ClusterSetup {
       wait.until(
           "all nodes are known", () -> admin.nodes().join().getNodesCount() >= layout.nodes());
       wait.until("the groups exist", () -> joined(admin));
-      // The servers of an older release may raise the level only after the first groups.
-      wait.until(
-          "the feature level has risen",
-          () ->
-              !isNew
-                  || FeatureLevel.of(admin.status().join().getFeatureLevel()) >= controllersLevel);
+
       wait.until("every shard has an owner", () -> owned(admin.query(-1).join()));
       wait.until("every shard is served", () -> served(client, admin.query(-1).join()));
       last.accept(admin);
@@ -71,7 +63,7 @@ final class ClusterSetup {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       ClusterBootstrap bootstrap =
           new ClusterBootstrap(rpc, new SecureRandom(), ANSWER_MAX.toNanos());
-      controllersLevel = bootstrap.featureLevel(layout.controllers());
+
       return bootstrap.isInitialized(layout.controllers())
           || !bootstrap
               .carryOut(
@@ -88,7 +80,7 @@ final class ClusterSetup {
 
   private boolean joined(AdminClient admin) {
     if (admin.query(-1).join().groups().isEmpty()) {
-      isNew = true;
+
       if (tls.isEnabled()) {
         FirstAdmin.create(admin, PlaygroundCertificates.ADMIN);
       }

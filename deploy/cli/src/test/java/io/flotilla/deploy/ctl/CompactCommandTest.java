@@ -44,9 +44,9 @@ final class CompactCommandTest {
   }
 
   @Test
-  void olderNodeIsNamed() {
-    third.failed(new RpcFailure(RpcFailure.Code.UNIMPLEMENTED, "no such method"));
-    assertThat(third.trouble()).startsWith("node 3 runs a release before 0.4.0");
+  void silentNodeIsNamed() {
+    third.failed(new RpcFailure(RpcFailure.Code.NO_ANSWER, "no answer"));
+    assertThat(third.trouble()).startsWith("node 3 is not available");
   }
 
   @Test

@@ -14,10 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -45,7 +43,7 @@ public final class ClusterHealth implements JsonText {
 
   private final SortedMap<Integer, NodeHealth> nodes;
   private final SortedMap<Integer, String> down = new TreeMap<>();
-  private final Set<Integer> outdated = new TreeSet<>();
+
   private final List<GroupHealth> groups = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private final List<Problem> remedies = new ArrayList<>();
@@ -78,16 +76,8 @@ public final class ClusterHealth implements JsonText {
     Topology topology = reports.topology();
     nodes = reports.byNode();
     shardsWithoutOwner = topology.getShardsWithoutOwner();
-    reports
-        .addresses()
-        .forEach(
-            (node, address) -> {
-              if (reports.outdated().contains(address)) {
-                outdated.add(node);
-              } else if (!nodes.containsKey(node)) {
-                down.put(node, address);
-              }
-            });
+    down.putAll(reports.addresses());
+    down.keySet().removeAll(nodes.keySet());
     judgeGroups(topology);
     if (nodes.isEmpty() && !notReady.isEmpty()) {
       problems.add("this node is not ready: " + notReady);
@@ -172,7 +162,8 @@ public final class ClusterHealth implements JsonText {
     JsonText.array(json, "problems", problems);
     JsonText.array(json, "warnings", warnings);
     JsonText.array(json, "nodes_down", down.keySet());
-    JsonText.array(json, "nodes_outdated", outdated);
+    // No node without reports can be a peer any more, but scripts may read the field.
+    JsonText.array(json, "nodes_outdated", List.of());
     JsonText.array(json, "groups_without_leader", gids(group -> !group.hasLeader()));
     JsonText.array(json, "groups_without_majority", gids(group -> !group.hasMajority()));
     JsonText.array(json, "groups_degraded", gids(ClusterHealth::isDegraded));
@@ -198,7 +189,7 @@ public final class ClusterHealth implements JsonText {
             : List.of(Topology.Group.getDefaultInstance());
     for (Topology.Group group : expected) {
       GroupId id = new GroupId(group.getGid(), group.getIncarnation());
-      groups.add(new GroupHealth(group, replicas.getOrDefault(id, Map.of()), nodes, outdated));
+      groups.add(new GroupHealth(group, replicas.getOrDefault(id, Map.of()), nodes));
     }
   }
 

@@ -21,22 +21,18 @@ final class GroupHealth {
   private final Topology.Group group;
   private final Map<Integer, ReplicaStatus> replicas;
   private final Map<Integer, NodeHealth> nodes;
-  private final Set<Integer> outdated;
+
   private final ReplicaStatus newest;
 
   /**
    * @param replicas the reports about this group, by node
-   * @param outdated nodes that are up but give no report; their replicas count as working
    */
   GroupHealth(
-      Topology.Group group,
-      Map<Integer, ReplicaStatus> replicas,
-      Map<Integer, NodeHealth> nodes,
-      Set<Integer> outdated) {
+      Topology.Group group, Map<Integer, ReplicaStatus> replicas, Map<Integer, NodeHealth> nodes) {
     this.group = group;
     this.replicas = replicas;
     this.nodes = nodes;
-    this.outdated = outdated;
+
     this.newest =
         replicas.values().stream()
             .max(
@@ -56,8 +52,7 @@ final class GroupHealth {
   }
 
   boolean hasLeader() {
-    // Without any report, only outdated nodes can form a majority, and their leader is unknown.
-    return replicas.isEmpty() ? hasMajority() : isLeading(newest.getLeaderNode());
+    return isLeading(newest.getLeaderNode());
   }
 
   boolean hasMajority() {
@@ -125,9 +120,10 @@ final class GroupHealth {
   private boolean isFit(int voter, long commit) {
     int node = ReplicaNumber.node(voter);
     ReplicaStatus replica = replicas.get(node);
-    return works(voter)
+    return replica != null
+        && works(voter)
         && reportOf(node).getNotReady().isEmpty()
-        && (replica == null || replica.getLastIndex() >= commit);
+        && replica.getLastIndex() >= commit;
   }
 
   private boolean areLinked(int voter, int other) {
@@ -139,7 +135,7 @@ final class GroupHealth {
 
   private boolean isLeading(int node) {
     ReplicaStatus replica = replicas.get(node);
-    return replica == null ? outdated.contains(node) : replica.getLeader();
+    return replica != null && replica.getLeader();
   }
 
   private boolean works(int voter) {
@@ -149,9 +145,10 @@ final class GroupHealth {
       return false;
     }
     ReplicaStatus replica = replicas.get(node);
-    return replica == null
-        ? outdated.contains(node)
-        : replica.getReplica() == voter && !replica.getDamaged() && replica.getStalled().isEmpty();
+    return replica != null
+        && replica.getReplica() == voter
+        && !replica.getDamaged()
+        && replica.getStalled().isEmpty();
   }
 
   private NodeHealth reportOf(int node) {

@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -118,7 +117,7 @@ public final class MonitorClient {
   private final class Search {
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final Map<String, NodeHealth> reports = new TreeMap<>();
-    private final Set<String> outdated = new TreeSet<>();
+
     private String cluster = "";
     private long mapVersion;
 
@@ -139,12 +138,7 @@ public final class MonitorClient {
 
     /** Returns the addresses that the answer names. */
     private synchronized Collection<String> take(String address, Caller.Result<NodeHealth> answer) {
-      if (answer
-          .failure()
-          .filter(failure -> failure.code() == RpcFailure.Code.UNIMPLEMENTED)
-          .isPresent()) {
-        outdated.add(address);
-      }
+
       if (answer.response().isEmpty()) {
         return List.of();
       }
@@ -160,7 +154,7 @@ public final class MonitorClient {
     }
 
     synchronized NodeReports result() {
-      return new NodeReports(reports, outdated);
+      return new NodeReports(reports);
     }
   }
 }

@@ -16,9 +16,8 @@ import java.util.TreeMap;
  * What the nodes answered.
  *
  * @param byAddress the reports of the nodes, by the client address that was asked
- * @param outdated addresses of nodes that are up, but run a release without health reports
  */
-public record NodeReports(Map<String, NodeHealth> byAddress, Set<String> outdated) {
+public record NodeReports(Map<String, NodeHealth> byAddress) {
   private static final Comparator<Topology> AGE =
       Comparator.comparingLong(Topology::getMapVersion)
           .thenComparingLong(Topology::getControllerIndex);

@@ -225,8 +225,7 @@ public final class ServerNode implements AutoCloseable {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       NodeReports reports =
           new MonitorClient(rpc, ASK_CONTROLLERS).reports(config.controllerAddresses()).join();
-      return reports.outdated().isEmpty()
-          && reports.byAddress().values().stream().allMatch(each -> each.getCluster().isEmpty());
+      return reports.byAddress().values().stream().allMatch(each -> each.getCluster().isEmpty());
     }
   }
 

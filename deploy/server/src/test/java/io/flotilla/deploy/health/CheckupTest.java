@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -271,7 +270,7 @@ final class CheckupTest {
             new Checkup.Controller(status.clone().build(), nodes.build(), placement.build())),
         Optional.of(role.build()),
         ofOthers,
-        new NodeReports(nodesOfPrimary, Set.of()),
+        new NodeReports(nodesOfPrimary),
         NOW);
   }
 
@@ -286,7 +285,7 @@ final class CheckupTest {
   }
 
   private NodeReports reports() {
-    return new NodeReports(Map.of("n1", node.build()), Set.of());
+    return new NodeReports(Map.of("n1", node.build()));
   }
 
   private static long ago(Duration time) {

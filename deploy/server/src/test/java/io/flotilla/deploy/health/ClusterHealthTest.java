@@ -9,9 +9,7 @@ import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Group 1 has eight shards and replicas on nodes 1 to 3. Node 4 has no replica. */
@@ -22,7 +20,6 @@ final class ClusterHealthTest {
       Topology.newBuilder()
           .putAllNodes(Map.of(1, "n1", 2, "n2", 3, "n3"))
           .addGroups(Topology.Group.newBuilder().setGid(1).addAllReplicas(VOTERS).setShards(8));
-  private final Set<String> outdated = new TreeSet<>();
 
   @Test
   void allVotersWithALeaderAreHealthy() {
@@ -160,13 +157,6 @@ final class ClusterHealthTest {
   }
 
   @Test
-  void nodesOfTheOlderReleaseAreNoFault() {
-    outdated.addAll(List.of("n1", "n2"));
-
-    assertThat(judge(node(3, 1)).status()).isEqualTo(Status.OK);
-  }
-
-  @Test
   void noReportOrAShardWithoutOwnerIsUnavailable() {
     assertThat(judge().status()).isEqualTo(Status.UNAVAILABLE);
     topology.setShardsWithoutOwner(2);
@@ -175,7 +165,7 @@ final class ClusterHealthTest {
 
   @Test
   void aNodeThatGetsNoReportNamesItsOwnFault() {
-    assertThat(new ClusterHealth(new NodeReports(Map.of(), outdated), "expired").problems())
+    assertThat(new ClusterHealth(new NodeReports(Map.of()), "expired").problems())
         .startsWith("this node is not ready: expired");
   }
 
@@ -197,6 +187,6 @@ final class ClusterHealthTest {
     for (NodeHealth.Builder node : nodes) {
       reports.put("n" + node.getNode(), node.setTopology(topology).build());
     }
-    return new ClusterHealth(new NodeReports(reports, outdated));
+    return new ClusterHealth(new NodeReports(reports));
   }
 }

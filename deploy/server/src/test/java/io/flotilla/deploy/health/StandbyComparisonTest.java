@@ -12,7 +12,6 @@ import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The choice between a forced recovery and a promotion, for a cluster of two shards. */
@@ -82,7 +81,7 @@ final class StandbyComparisonTest {
     node.getTopologyBuilder().addGroupsBuilder().setGid(1).setShards(2);
     StandbyComparison comparison =
         new StandbyComparison(
-            new NodeReports(Map.of("n1", node.build()), Set.of()),
+            new NodeReports(Map.of("n1", node.build())),
             List.of(ReplicasResponse.newBuilder().addReplicas(survivor).build()));
     return String.join("\n", comparison.with("west:1", standby));
   }

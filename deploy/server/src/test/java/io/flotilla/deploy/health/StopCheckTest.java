@@ -8,7 +8,6 @@ import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.ReplicaNumber;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -153,6 +152,6 @@ final class StopCheckTest {
   private NodeReports reports() {
     Map<String, NodeHealth> reports = new TreeMap<>();
     nodes.forEach((node, report) -> reports.put("n" + node, report.build()));
-    return new NodeReports(reports, Set.of());
+    return new NodeReports(reports);
   }
 }

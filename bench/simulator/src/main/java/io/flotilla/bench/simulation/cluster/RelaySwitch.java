@@ -7,9 +7,7 @@ import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.raft.detour.Relay;
 import java.util.function.BooleanSupplier;
 
-/**
- * A client port that can refuse to relay calls, as release 0.4.0 does, so that no detour begins.
- */
+/** A client port that can refuse to relay calls, so that no detour begins. */
 record RelaySwitch(RpcServer server, BooleanSupplier isOn) implements RpcServer {
   @Override
   public void bind(String method, RpcHandler handler) {

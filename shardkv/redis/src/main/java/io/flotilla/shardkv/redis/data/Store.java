@@ -75,11 +75,10 @@ record Store(
     return client.call(key, () -> operation, outcome -> outcome);
   }
 
-  /** The time of the key's shard. A leader of release 0.4.0 does not tell it. */
+  /** The time of the key's shard. */
   CompletableFuture<Long> timeOf(ByteString key) {
     return call(key, Operation.newBuilder().setLook(WatchedKeys.lookAt(key).setWantsTime(true)))
-        .thenApply(outcome -> outcome.getLook().getNowMs())
-        .thenApply(millis -> millis != 0 ? millis : epochMillis.getAsLong());
+        .thenApply(outcome -> outcome.getLook().getNowMs());
   }
 
   /** Continues in a task of the loop. */
