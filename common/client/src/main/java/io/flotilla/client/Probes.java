@@ -6,6 +6,7 @@ import io.flotilla.client.view.Views;
 import io.flotilla.v1.LookRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,6 +15,11 @@ import java.util.concurrent.CompletableFuture;
  * which a cluster with a successor refuses.
  */
 final class Probes {
+  /**
+   * As for a cut, a cluster that was just created or upgraded gets this long to reach its level.
+   */
+  private static final Duration LEVEL_WAIT = Duration.ofSeconds(3);
+
   private Probes() {}
 
   /** Completes when the cluster in use has shown that it has no successor. Any thread. */
@@ -22,18 +28,36 @@ final class Probes {
     return core.keys.call(options.forParts(), 0, () -> look, outcome -> outcome);
   }
 
+  /**
+   * Below feature level 3, every probe is refused and sent again. So a first, short probe finds
+   * that out, and a second one gets the rest of the time if the cluster was only slow.
+   */
+  private static CompletableFuture<Outcome> sendBeforeView(ClientCore core, CallOptions options) {
+    Duration rest = Duration.ofNanos(options.deadlineNanos()).minus(LEVEL_WAIT);
+    if (rest.compareTo(LEVEL_WAIT) < 0) {
+      return send(core, options);
+    }
+    return send(core, options.withDeadline(LEVEL_WAIT))
+        .exceptionallyCompose(
+            failure ->
+                Futures.causeOf(failure) instanceof FlotillaException known && known.isTransient()
+                    ? send(core, options.withDeadline(rest))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
   /** Opens a view after a probe, within one deadline. Any thread. */
   static CompletableFuture<Views.Opened> openView(
       ClientCore core, PinRequest pins, CallOptions options) {
     long dueNanos = core.seams.loop().nanoTime() + options.deadlineNanos();
     CompletableFuture<Views.Opened> result = core.seams.loop().newFuture();
     var unused =
-        send(core, options)
+        sendBeforeView(core, options)
             .whenComplete(
                 (outcome, failure) -> {
                   // The view explains a lasting failure better, such as that of an old release.
-                  // But a level that is too low has used up the time, as a transient failure has.
-                  if (failure instanceof FlotillaException known
+                  // But a level that is too low has had its time, as a transient failure has.
+                  if (failure != null
+                      && Futures.causeOf(failure) instanceof FlotillaException known
                       && (known.isTransient()
                           || known.code() == FlotillaException.Code.UNSUPPORTED)) {
                     result.completeExceptionally(known);
