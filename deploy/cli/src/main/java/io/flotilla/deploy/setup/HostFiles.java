@@ -3,11 +3,12 @@ package io.flotilla.deploy.setup;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.io.Resources;
-import io.flotilla.base.check.Check;
 import io.flotilla.deploy.setup.Cluster.Member;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -22,6 +23,8 @@ record HostFiles(Cluster cluster, List<Member> controllers, Member member) {
   static final String SCRIPT = "install";
 
   private static final int PEER_PORT = 7301;
+  private static final List<Integer> LISTEN_PORTS = List.of(7101, 7201, PEER_PORT, 7401, 7501);
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(.+?)}}");
   private static final List<String> BACKUP_UNITS =
       List.of("flotilla-backup.service", "flotilla-backup.timer", "flotilla-archive.service");
 
@@ -65,44 +68,42 @@ record HostFiles(Cluster cluster, List<Member> controllers, Member member) {
     return files;
   }
 
-  /** The packaged file with its example filled in, so that both start with the same settings. */
   private String configuration() throws IOException {
-    String text = shipped("conf/flotilla.yaml");
-    text = replace(text, "^# As shipped.*\n", "");
-    text = replace(text, "^# For three hosts.*\n.*\n\n", "");
-    text = text.replaceAll("(?m)^#(?=[a-z]|  (?!redis))", "");
-    if (member.host().isIpv6()) {
-      text = text.replaceAll("0\\.0\\.0\\.0(:[0-9]+)", "'[::]$1'");
+    Map<String, String> values = new TreeMap<>();
+    values.put("id", Integer.toString(member.id()));
+    values.put(
+        "zone",
+        member.host().zone().isEmpty() ? "# zone: a" : "zone: " + yaml(member.host().zone()));
+    values.put("cluster", yaml(cluster.name()));
+    values.put("client", yaml(member.endpoint()));
+    values.put("peer", yaml(member.host().at(PEER_PORT).toString()));
+    values.put(
+        "controllers",
+        controllers.stream()
+            .map(each -> "  - " + yaml(each.asController()))
+            .collect(joining("\n")));
+    for (int port : LISTEN_PORTS) {
+      values.put("any:" + port, member.host().isIpv6() ? yaml("[::]:" + port) : "0.0.0.0:" + port);
     }
-    text = replace(text, "(?<=^  id: )1", Integer.toString(member.id()));
-    text = replace(text, "(?<=^cluster: )prod", yaml(cluster.name()));
-    text = replace(text, "(?<=^  client: )db1:7101", yaml(member.endpoint()));
-    text = replace(text, "(?<=^  peer: )db1:7301", yaml(member.host().at(PEER_PORT).toString()));
-    text =
-        replace(
-            text,
-            "(^  - .*\n)+",
-            controllers.stream()
-                .map(each -> "  - " + yaml(each.asController()) + "\n")
-                .collect(joining()));
-    String zone = member.host().zone();
-    return zone.isEmpty() ? text : replace(text, "# zone: a", "zone: " + yaml(zone));
+    return filled("setup/flotilla.yaml.in", values);
   }
 
   private String backupEnvironment(String target) throws IOException {
-    String text = shipped("conf/backup.env").replaceAll("(?m)^#(?=FLOTILLA_)", "");
-    text = replace(text, "(?<=^FLOTILLA_ENDPOINTS=).*", quoted(endpoints(controllers)));
-    return replace(text, "(?<=^BACKUP_DIR=).*", quoted(target));
+    return filled(
+        "setup/backup.env.in",
+        Map.of("endpoints", quoted(endpoints(controllers)), "directory", quoted(target)));
   }
 
   private static String yaml(String value) {
     return "'" + value.replace("'", "''") + "'";
   }
 
-  private static String replace(String text, String pattern, String replacement) {
-    Matcher found = Pattern.compile(pattern, Pattern.MULTILINE).matcher(text);
-    Check.that(found.find(), "a packaged file has lost a line that setup fills in");
-    return text.substring(0, found.start()) + replacement + text.substring(found.end());
+  /** A template with each <code>{{name}}</code> replaced by its value. */
+  private static String filled(String template, Map<String, String> values) throws IOException {
+    return PLACEHOLDER
+        .matcher(shipped(template))
+        .replaceAll(
+            found -> Matcher.quoteReplacement(Objects.requireNonNull(values.get(found.group(1)))));
   }
 
   private static String shipped(String path) throws IOException {

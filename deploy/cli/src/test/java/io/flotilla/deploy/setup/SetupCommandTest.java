@@ -51,6 +51,20 @@ final class SetupCommandTest {
   }
 
   @Test
+  void theTemplatesHaveEverySettingOfThePackagedFiles() throws IOException {
+    setup(THREE).succeeded();
+
+    for (String file : List.of("flotilla.yaml", "backup.env")) {
+      List<String> settings =
+          Files.readAllLines(Path.of("../packaging/conf", file)).stream()
+              .filter(line -> !line.isBlank() && !line.startsWith("#"))
+              .filter(line -> !line.matches("(FLOTILLA_ENDPOINTS|BACKUP_DIR)=.*"))
+              .toList();
+      assertThat(Files.readAllLines(host("db1").resolve(file))).containsAll(settings);
+    }
+  }
+
+  @Test
   void aHostGetsOnlyItsOwnKeysAndThePackagedUnits() throws IOException {
     Files.writeString(temp.resolve("flotilla_1_all.deb"), "package");
     setup(THREE + "package: flotilla_1_all.deb").succeeded();
