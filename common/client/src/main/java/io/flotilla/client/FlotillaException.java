@@ -3,7 +3,10 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.Reasons;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /** The failure of a call. Immutable and thread-safe. */
 public final class FlotillaException extends RuntimeException {
@@ -64,6 +67,9 @@ public final class FlotillaException extends RuntimeException {
   private boolean isOfOtherHistory;
   private ByteString key = ByteString.EMPTY;
 
+  /** The message without its words about the effect; empty if it has none. */
+  private String reason = "";
+
   /** Public for other client implementations and for test fakes. */
   public FlotillaException(Code code, String message) {
     super(message);
@@ -74,6 +80,48 @@ public final class FlotillaException extends RuntimeException {
   public FlotillaException(Code code, String message, Throwable cause) {
     super(message, cause);
     this.code = code;
+    if (cause instanceof FlotillaException same && Objects.equals(same.getMessage(), message)) {
+      this.reason = same.reason;
+    }
+  }
+
+  /** A failure whose message says whether the call may have taken effect, before any detail. */
+  @Internal
+  public static FlotillaException withEffect(Code code, String what, String detail) {
+    FlotillaException failure = new FlotillaException(code, what + "; " + effectOf(code) + detail);
+    failure.reason = what + detail;
+    return failure;
+  }
+
+  /** The effect of a call that has failed with this code, in the words of all messages. */
+  @Internal
+  public static String effectOf(Code code) {
+    return code == Code.UNKNOWN_OUTCOME ? "it may have taken effect" : "nothing was changed";
+  }
+
+  /**
+   * Why one call of a larger work has failed. The words about its effect are left out, because they
+   * would be read as being about the whole work.
+   */
+  @Internal
+  public static String reasonOf(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof FlotillaException known && known.statesEffect()
+        ? known.reason
+        : Reasons.of(failure);
+  }
+
+  /** Whether the message says that nothing was changed, or that the call may have taken effect. */
+  @Internal
+  public boolean statesEffect() {
+    return !reason.isEmpty();
+  }
+
+  /** Marks this failure as final, because the client is closed. */
+  @Internal
+  public FlotillaException ofClosed() {
+    isOfClosed = true;
+    return this;
   }
 
   /** UNAVAILABLE for good, because the client, or the watch, feed or cache, is closed. */
@@ -85,9 +133,7 @@ public final class FlotillaException extends RuntimeException {
   /** The same with another code, for a call that was under way. */
   @Internal
   public static FlotillaException closed(Code code, String message) {
-    FlotillaException failure = new FlotillaException(code, message);
-    failure.isOfClosed = true;
-    return failure;
+    return new FlotillaException(code, message).ofClosed();
   }
 
   /** TOO_OLD at a position that the cluster has lost, because all its disks went back. */

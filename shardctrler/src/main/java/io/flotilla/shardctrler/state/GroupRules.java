@@ -356,7 +356,9 @@ final class GroupRules {
     }
     left.removeAll(leave.gids());
     return left.isEmpty() && !leave.force() && !isGone(leave)
-        ? fault("no group would be left to take the shards; force discards their data")
+        ? fault(
+            "no group would be left, so all keys would be lost; join another group first, or give"
+                + " --discard-all-data (in a request, force discards them)")
         : Optional.empty();
   }
 

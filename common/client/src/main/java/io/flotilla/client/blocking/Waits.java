@@ -86,14 +86,12 @@ record Waits(BooleanSupplier isOnLoop) {
   }
 
   static FlotillaException interrupted() {
-    return new FlotillaException(
-        Code.INTERRUPTED, "the thread was interrupted; nothing was changed");
+    return FlotillaException.withEffect(Code.INTERRUPTED, "the thread was interrupted", "");
   }
 
   static FlotillaException interruptedWrite() {
-    return new FlotillaException(
-        Code.UNKNOWN_OUTCOME,
-        "the thread was interrupted before there was an answer; it may have taken effect");
+    return FlotillaException.withEffect(
+        Code.UNKNOWN_OUTCOME, "the thread was interrupted before there was an answer", "");
   }
 
   /** The client's exceptions have the stack of its own thread, so they get the caller's here. */

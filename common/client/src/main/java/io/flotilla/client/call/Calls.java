@@ -209,10 +209,7 @@ public final class Calls {
   public void refuse() {
     isClosed = true;
     while (!pending.isEmpty()) {
-      FlotillaException failure = pending.first().failure("the client was closed");
-      fail(
-          pending.first(),
-          FlotillaException.closed(failure.code(), String.valueOf(failure.getMessage())));
+      fail(pending.first(), pending.first().failure("the client was closed").ofClosed());
     }
   }
 

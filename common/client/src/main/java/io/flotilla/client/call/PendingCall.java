@@ -283,11 +283,10 @@ public final class PendingCall extends DueHeap.Entry {
   FlotillaException failure(String why, String cause) {
     if (mayHaveHappened()) {
       String note = limit.isEmpty() ? "" : " (" + limit + ")";
-      return new FlotillaException(
-          Code.UNKNOWN_OUTCOME,
-          why + " before there was an answer" + note + "; it may have taken effect");
+      return FlotillaException.withEffect(
+          Code.UNKNOWN_OUTCOME, why + " before there was an answer" + note, "");
     }
-    return new FlotillaException(lastRefusal, why + "; nothing was changed" + reason(cause));
+    return FlotillaException.withEffect(lastRefusal, why, reason(cause));
   }
 
   private String reason(String cause) {

@@ -110,9 +110,7 @@ final class Refusals {
     boolean isFinal = refusal.getNoSpace() && !call.mayHaveHappened();
     if (isFinal) {
       call.returnId();
-      calls.fail(
-          call,
-          new FlotillaException(Code.NO_SPACE, refusal.getMessage() + "; nothing was changed"));
+      calls.fail(call, FlotillaException.withEffect(Code.NO_SPACE, refusal.getMessage(), ""));
       return;
     }
     call.refusedAsBusy(refusal.getMessage());

@@ -41,7 +41,9 @@ public final class PendingWork {
 
   /** The failure of work that a closed client has not done. */
   public static FlotillaException closed() {
-    return FlotillaException.closed("the client is closed; nothing was changed");
+    return FlotillaException.withEffect(
+            FlotillaException.Code.UNAVAILABLE, "the client is closed", "")
+        .ofClosed();
   }
 
   public void submit(Work work) {

@@ -321,9 +321,7 @@ public final class TransactionRun implements PendingWork.Work {
   void later(Runnable step, Supplier<String> cause) {
     EventLoop loop = context.seams().loop();
     if (loop.nanoTime() - deadlineNanos >= 0) {
-      fail(
-          new FlotillaException(
-              Code.UNAVAILABLE, "deadline exceeded; nothing was changed: " + cause.get()));
+      fail(FlotillaException.withEffect(Code.UNAVAILABLE, "deadline exceeded", ": " + cause.get()));
     } else {
       int planned = round;
       loop.schedule(

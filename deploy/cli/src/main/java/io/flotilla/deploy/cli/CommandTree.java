@@ -364,34 +364,27 @@ public final class CommandTree implements Commands {
 
   /** The effect of the call is stated once, also if both the reason and the advice know it. */
   static String withAdvice(FlotillaException refused) {
-    String reason = Reasons.of(refused).replace("; it may have taken effect", "");
-    String advice = advice(refused.code());
-    if (reason.endsWith(FeatureLevel.ADVICE)) {
-      return reason;
+    String message = Reasons.of(refused);
+    if (message.endsWith(FeatureLevel.ADVICE)) {
+      return message;
     }
-    return reason
-        + "; "
-        + (reason.contains("nothing was changed")
-            ? advice.replace("nothing was changed: ", "")
-            : advice);
-  }
-
-  private static String advice(FlotillaException.Code code) {
-    return switch (code) {
-      case INVALID_ARGUMENT, RESERVED, INTERRUPTED, UNREADABLE, OUT_OF_BOUNDS ->
-          "nothing was changed";
-      case UNAVAILABLE -> "check --endpoints and that the cluster runs, then try again";
-      case UNAUTHENTICATED -> "check --cert, --user or --token-file";
-      case PERMISSION_DENIED -> "an admin can run 'ctl user grant'";
-      case TOO_OLD -> "read again with 'scan --watch-token', and watch from that token";
-      case FUTURE_VERSION -> "use a version or token that this cluster has returned";
-      case BUSY -> "nothing was changed: try again later";
-      case NO_SPACE -> "delete data, add a node, or free space on that disk";
-      case UNSUPPORTED -> FeatureLevel.ADVICE;
-      case LEASE_EXPIRED -> "nothing was changed: grant a new lease";
-      case SESSION_EXPIRED -> "nothing was changed: try again";
-      case UNKNOWN_OUTCOME -> "it may have taken effect: read before trying again";
-    };
+    String effect = refused.statesEffect() ? "" : "; " + FlotillaException.effectOf(refused.code());
+    String afterEffect = effect.isEmpty() ? "; " : effect + ": ";
+    return message
+        + switch (refused.code()) {
+          case INVALID_ARGUMENT, RESERVED, INTERRUPTED, UNREADABLE, OUT_OF_BOUNDS -> effect;
+          case UNAVAILABLE -> "; check --endpoints and that the cluster runs, then try again";
+          case UNAUTHENTICATED -> "; check --cert, --user or --token-file";
+          case PERMISSION_DENIED -> "; an admin can run 'ctl user grant'";
+          case TOO_OLD -> "; read again with 'scan --watch-token', and watch from that token";
+          case FUTURE_VERSION -> "; use a version or token that this cluster has returned";
+          case BUSY -> afterEffect + "try again later";
+          case NO_SPACE -> "; delete data, add a node, or free space on that disk";
+          case UNSUPPORTED -> "; " + FeatureLevel.ADVICE;
+          case LEASE_EXPIRED -> afterEffect + "grant a new lease";
+          case SESSION_EXPIRED -> afterEffect + "try again";
+          case UNKNOWN_OUTCOME -> effect + ": read before trying again";
+        };
   }
 
   /** The root command, run when no subcommand is given. */

@@ -1,9 +1,6 @@
 package io.flotilla.deploy.ctl;
 
-import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
-import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.v1.LeaveRequest;
 import picocli.CommandLine.Command;
@@ -48,23 +45,8 @@ final class LeaveCommand extends WaitingCommand {
             .setHold(hold)
             .setForce(discardsData || force)
             .build();
-    long version = leave(client, request);
+    long version = await(client.admin().leave(request)).getVersion();
     // The group's nodes must run until it is out of the map: they still have to acknowledge moves.
     return changed(client, version, map -> hold || !map.groups().containsKey(gid));
-  }
-
-  /** The controller's refusal names the field of the request, which is not the flag to give. */
-  private long leave(FlotillaClient client, LeaveRequest request) {
-    try {
-      return await(client.admin().leave(request)).getVersion();
-    } catch (FlotillaException refused) {
-      if (Reasons.of(refused).contains("force discards")) {
-        throw CommandFailure.usage(
-            "group %d is the last one, so all keys would be lost; join another group first, or give"
-                + " --discard-all-data",
-            gid);
-      }
-      throw refused;
-    }
   }
 }

@@ -3,7 +3,6 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -145,8 +144,7 @@ public final class Importer {
         file,
         line,
         exit == Exit.UNKNOWN ? "not confirmed" : "not imported",
-        // The client's words are about one record, and would be read as being about the file.
-        Reasons.of(failure).replace("; nothing was changed", ""),
+        FlotillaException.reasonOf(failure),
         imported.get(),
         later,
         unknown > 0 ? "; " + unknown + " more may be" : "");

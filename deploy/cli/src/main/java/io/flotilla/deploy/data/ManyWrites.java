@@ -2,7 +2,6 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.deploy.command.Await;
@@ -102,6 +101,6 @@ final class ManyWrites<T> {
         verb,
         doubt,
         ByteEscapes.escaped(worst.key()),
-        Reasons.of(worst.cause()).replace("; nothing was changed", ""));
+        FlotillaException.reasonOf(worst.cause()));
   }
 }

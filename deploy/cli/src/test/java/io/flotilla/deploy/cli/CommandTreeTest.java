@@ -14,8 +14,8 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,14 +173,16 @@ final class CommandTreeTest {
   @Test
   void theEffectOfAFailedCallIsStatedOnce() {
     assertThat(
-            CommandTree.withAdvice(
-                new FlotillaException(Code.UNKNOWN_OUTCOME, "late; it may have taken effect")))
-        .containsOnlyOnce("may have taken effect");
-    for (String reason : List.of("late; nothing was changed: the disk is full", "too many")) {
-      assertThat(CommandTree.withAdvice(new FlotillaException(Code.BUSY, reason)))
-          .startsWith(reason)
-          .containsOnlyOnce("nothing was changed");
-    }
+            CommandTree.withAdvice(FlotillaException.withEffect(Code.UNKNOWN_OUTCOME, "late", "")))
+        .isEqualTo("late; it may have taken effect: read before trying again");
+    assertThat(CommandTree.withAdvice(new FlotillaException(Code.BUSY, "too many")))
+        .isEqualTo("too many; nothing was changed: try again later");
+    FlotillaException full = FlotillaException.withEffect(Code.BUSY, "late", ": the disk is full");
+    FlotillaException rethrown = new FlotillaException(Code.BUSY, full.getMessage(), full);
+    assertThat(CommandTree.withAdvice(rethrown))
+        .isEqualTo("late; nothing was changed: the disk is full; try again later");
+    assertThat(FlotillaException.reasonOf(new CompletionException(rethrown)))
+        .isEqualTo("late: the disk is full");
   }
 
   @Test

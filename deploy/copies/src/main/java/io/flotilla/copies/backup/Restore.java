@@ -183,8 +183,7 @@ public final class Restore {
       throw CopyFailure.unfinished(
           failure,
           "%s; %s%s",
-          // The client's words are about one call, and would be read as being about the restore.
-          Reasons.of(failure).replace("; nothing was changed", ""),
+          FlotillaException.reasonOf(failure),
           destination.unfinished(),
           failure instanceof Damaged ? "; if the damage stays, restore an earlier backup" : "");
     }
