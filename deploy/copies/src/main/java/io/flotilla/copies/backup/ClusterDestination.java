@@ -2,7 +2,6 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.ReservedWriter;
@@ -13,7 +12,6 @@ import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.UserList;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * versions. A cluster that cannot be reserved gets ordinary puts.
  */
 final class ClusterDestination implements Destination {
-  private static final int LEVEL_LOOKS_MAX = 50;
-  private static final Duration LEVEL_PAUSE = Duration.ofMillis(200);
 
   private final FlotillaClient client;
   private final CopySeams seams;
@@ -131,7 +127,7 @@ final class ClusterDestination implements Destination {
 
   private Optional<String> whyNotReserved() {
     try {
-      if (!reachesFourthLevel(client.admin())) {
+      if (seams.await(client.admin().status()).getFeatureLevel() < FeatureLevel.FOURTH) {
         return Optional.of("the cluster is below feature level 4");
       }
       seams.await(client.reservations().first());
@@ -142,21 +138,6 @@ final class ClusterDestination implements Destination {
       }
       return Optional.of("you are no admin of the cluster");
     }
-  }
-
-  /** A cluster that was just set up needs a few seconds to rise to the level of its nodes. */
-  private boolean reachesFourthLevel(AdminClient admin) {
-    for (int looks = 0; looks < LEVEL_LOOKS_MAX; looks++) {
-      if (seams.await(admin.status()).getFeatureLevel() >= FeatureLevel.FOURTH) {
-        return true;
-      }
-      if (seams.await(admin.nodes()).getNodesList().stream()
-          .anyMatch(node -> node.getReachable() && node.getFeatureLevel() < FeatureLevel.FOURTH)) {
-        return false;
-      }
-      seams.pause(LEVEL_PAUSE);
-    }
-    return false;
   }
 
   private void requireFit(Standing standing) {
