@@ -96,6 +96,7 @@ final class FakeRows {
   long put(KeyValue.Builder row) {
     requireValueSize(row.getValue().size());
     KeyEvent.Builder event = KeyEvent.newBuilder().setKey(row.getKey()).setValue(row.getValue());
+    event.setCreated(!rows.containsKey(row.getKey()));
     row.setVersion(record(event.setExpiresAtMs(deadlines.applyAsLong(row.build()))));
     rows.put(row.getKey(), row.build());
     return row.getVersion();

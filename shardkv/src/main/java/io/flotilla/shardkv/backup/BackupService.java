@@ -275,6 +275,10 @@ public final class BackupService {
     ShardState state = pinned.shard(shard);
     BackupShard.Builder described = BackupShard.newBuilder();
     pinned.unreadable(shard).ifPresent(described::setUnreadable);
+    // Only a recovery reads the eras. A copy with gaps is no moment of the shard's history.
+    if (!described.hasUnreadable()) {
+      described.setEras(state.tally().eras().recoveredAt(state.tally().counter()).encode());
+    }
     return described
         .setShard(shard)
         .setVersion(state.tally().counter())
@@ -283,7 +287,6 @@ public final class BackupService {
         .setExpireBefore(state.tally().expireBefore())
         .setTimeMs(state.tally().time().now())
         .setLastLease(state.tally().time().lastLease())
-        .setEras(state.tally().eras().encode())
         .setUncommitted(pinned.uncommitted(shard))
         .build();
   }

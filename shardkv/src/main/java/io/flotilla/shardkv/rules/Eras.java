@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.Epochs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +41,16 @@ public record Eras(int current, long since, List<Era> earlier) {
 
   /** Gives the versions after {@code counter} to {@code era}. */
   Eras enter(int era, long counter) {
-    if (era == current) {
-      return this;
-    }
+    return era == current ? this : begin(era, counter);
+  }
+
+  /** Records that a forced recovery has kept the changes up to {@code counter}. */
+  public Eras recoveredAt(long counter) {
+    // Without an era of its own, the shard may be below feature level 5.
+    return current == 0 ? this : begin(Epochs.RECOVERY_ERA, counter);
+  }
+
+  private Eras begin(int era, long counter) {
     List<Era> ended = new ArrayList<>(List.of(new Era(current, since)));
     earlier.stream().limit(EARLIER_MAX - 1).forEach(ended::add);
     return new Eras(era, counter + 1, ended);

@@ -136,6 +136,7 @@ final class HistoryPage {
         .setDeleted(has(offset, DELETED))
         .setExpired(has(offset, EXPIRED))
         .setRewritten(has(offset, REWRITE))
+        .setCreated(previous(offset) == 0)
         .setExpiresAtMs(has(offset, HAS_DEADLINE) ? buffer.getLong(valueEnd(offset)) : 0)
         .build();
   }

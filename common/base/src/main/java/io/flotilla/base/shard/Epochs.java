@@ -14,6 +14,9 @@ public final class Epochs {
   /** The epochs by which a restored or promoted cluster starts ahead of its source. */
   public static final long MARGIN = 128;
 
+  /** The era of the versions that a forced recovery skips. Those of leaders are positive. */
+  public static final int RECOVERY_ERA = -1;
+
   private Epochs() {}
 
   /** An epoch whose versions end above {@code version} and the changes of one more epoch. */

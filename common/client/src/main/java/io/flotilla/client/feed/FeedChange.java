@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param deadline when the key or its lease was due at the time of the change; empty for never
  * @param isExpired whether it was deleted because its time to live or lease ended
  * @param isRewrite whether nobody wrote the key, and the server has changed only its deadline
+ * @param isCreation whether the key was absent before; always false from nodes of release 0.5
  */
 public record FeedChange(
     ByteString key,
@@ -21,15 +22,16 @@ public record FeedChange(
     long version,
     Optional<Instant> deadline,
     boolean isExpired,
-    boolean isRewrite) {
-  /** A change that is no rewrite. */
+    boolean isRewrite,
+    boolean isCreation) {
+  /** A change that is neither a rewrite nor known to be a creation. */
   public FeedChange(
       ByteString key,
       Optional<ByteString> value,
       long version,
       Optional<Instant> deadline,
       boolean isExpired) {
-    this(key, value, version, deadline, isExpired, false);
+    this(key, value, version, deadline, isExpired, false, false);
   }
 
   /** The change that a message describes. */
@@ -41,7 +43,8 @@ public record FeedChange(
         event.getVersion(),
         millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis)),
         event.getExpired(),
-        event.getRewritten());
+        event.getRewritten(),
+        event.getCreated());
   }
 
   /** This change as a message, for storing or sending it. */
@@ -53,6 +56,7 @@ public record FeedChange(
         .setDeleted(value.isEmpty())
         .setExpired(isExpired)
         .setRewritten(isRewrite)
+        .setCreated(isCreation)
         .setExpiresAtMs(deadline.map(Instant::toEpochMilli).orElse(0L))
         .build();
   }

@@ -67,6 +67,12 @@ public final class WatchToken {
     return Arrays.copyOfRange(flat().positions, from, from + count);
   }
 
+  /** How many shards it has positions for. */
+  @Internal
+  public int shardCount() {
+    return base.positions.length;
+  }
+
   /** The eras of the {@link #positions}. */
   @Internal
   public int[] eras(int firstShard, int count) {

@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
@@ -124,16 +125,28 @@ public final class ImportCommand extends DataCommand {
   private int replay(FlotillaClient client, InputFile file, LostFile lost) {
     OnConflict others = overwritesConflicts ? OnConflict.OVERWRITE : OnConflict.REFUSE;
     LostReplay replay = new LostReplay(client, lost, skipsConflicts ? OnConflict.SKIP : others);
+    lost.requireLineageOf(client);
     shell().say("%s: %s", file, lost.origin());
-    if (lost.mayBeOlder()) {
+    long doubtful = lost.writes().stream().filter(LostLine.Write::mayBeOlder).count();
+    if (doubtful > 0) {
       shell()
           .warn(
-              "that cluster may have lost writes itself, as in a forced recovery; a line may be an older state, which would undo a later write");
+              doubtful
+                  + " of its keys may only be older states, which no option writes; remove 'may_be_older' from each line that you know to be a lost write");
     }
     replay.check();
     if (isDryRun) {
       new ImportPreview(shell()).ofReplay(replay.steps(), overwritesConflicts);
-      replay.refuseConflicts();
+    }
+    replay.refuseConflicts();
+    if (replay.transactions() > 1) {
+      shell()
+          .warn(
+              "the replay needs "
+                  + replay.transactions()
+                  + " transactions, so readers may see a part of it; if it stops, import the file again to complete it");
+    }
+    if (isDryRun) {
       return Exit.DONE;
     }
     Runnable interrupted =

@@ -3,9 +3,12 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.TextLines;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.line.BadRecord;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,12 +52,26 @@ record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
   }
 
   private static LostLine.Write merged(LostLine.Write earlier, LostLine.Write later) {
-    return new LostLine.Write(later.change(), later.time(), earlier.expect(), later.isConflict());
+    return new LostLine.Write(
+        later.change(), later.time(), earlier.expect(), later.isConflict(), later.mayBeOlder());
   }
 
-  /** Whether a line may be a state that the cluster has passed. */
-  boolean mayBeOlder() {
-    return header.filter(LostLine.Header::mayBeOlder).isPresent();
+  /** Ends the command if the file is about clusters whose data this one does not continue. */
+  void requireLineageOf(FlotillaClient client) {
+    if (header.isEmpty()) {
+      return;
+    }
+    String id = Await.end(client.admin().clusterId());
+    String successor = header.get().successor();
+    if (!id.equals(successor)
+        && !Await.end(client.reservations().role())
+            .getLineage()
+            .getPredecessorsList()
+            .contains(successor)) {
+      throw CommandFailure.usage(
+          "the lost writes are for the cluster %s, which this cluster, %s, has not replaced; to replay them here anyway, remove the first line and give --lost-writes",
+          Printable.of(successor), id);
+    }
   }
 
   /** Says where the writes come from. */

@@ -36,9 +36,6 @@ final class LostReplay {
 
   private static final String CHOICES = "give --skip-conflicts or --overwrite-conflicts";
 
-  private static final String OLDER_STATES =
-      "remove all lines that you do not know to be newer, and give --overwrite-conflicts";
-
   enum OnConflict {
     REFUSE,
     SKIP,
@@ -51,6 +48,7 @@ final class LostReplay {
   private final Map<ByteString, LostLine.State> expected = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Set<ByteString> unknownKeys = new TreeSet<>(KeyOrder.UNSIGNED);
   private List<ImportStep> steps = List.of();
+  private List<List<ImportStep>> batches = List.of();
   private long written;
   private long skipped;
 
@@ -59,16 +57,30 @@ final class LostReplay {
     this.file = file;
     this.onConflict = onConflict;
     for (LostLine.Write write : file.writes()) {
-      write.expect().ifPresent(state -> expected.put(write.change().key(), state));
-      if (write.expect().isEmpty() && !write.isConflict()) {
+      write
+          .expect()
+          .filter(any -> !write.mayBeOlder())
+          .ifPresent(state -> expected.put(write.change().key(), state));
+      if ((write.expect().isEmpty() || write.mayBeOlder()) && !write.isConflict()) {
         unknownKeys.add(write.change().key());
       }
     }
   }
 
-  /** Reads all keys. */
+  /** Reads all keys. Not even an option writes a state that may be older. */
   void check() {
-    steps = read(file.writes().stream().map(LostLine.Write::change).toList());
+    steps =
+        read(
+            file.writes().stream()
+                .filter(write -> onConflict == OnConflict.REFUSE || !write.mayBeOlder())
+                .map(LostLine.Write::change)
+                .toList());
+    batches = split(due(steps));
+  }
+
+  /** How many transactions the writes need. */
+  int transactions() {
+    return batches.size();
   }
 
   /** What the check has found. */
@@ -84,20 +96,26 @@ final class LostReplay {
   /** Writes what the check has found. */
   void write() {
     refuseConflicts();
+    batches.forEach(this::commit);
+  }
+
+  private static List<List<ImportStep>> split(List<ImportStep> due) {
+    List<List<ImportStep>> all = new ArrayList<>();
     List<ImportStep> batch = new ArrayList<>();
     long bytes = 0;
-    for (ImportStep step : due(steps)) {
+    for (ImportStep step : due) {
       long more = STEP_BYTES + 2L * step.change().key().size() + step.write().getPut().size();
-      if (batch.size() == TransactionLimits.KEYS_MAX
+      if (all.isEmpty()
+          || batch.size() == TransactionLimits.KEYS_MAX
           || bytes + more > TransactionLimits.BYTES_MAX) {
-        commit(batch);
-        batch.clear();
+        batch = new ArrayList<>();
+        all.add(batch);
         bytes = 0;
       }
       batch.add(step);
       bytes += more;
     }
-    commit(batch);
+    return all;
   }
 
   String summary() {
@@ -165,7 +183,7 @@ final class LostReplay {
           KeyText.of(conflicts.get(0).change().key()),
           doubtAbout(conflicts),
           written == 0 ? "nothing was written" : written + " keys were written before that",
-          file.mayBeOlder() ? OLDER_STATES : CHOICES);
+          CHOICES);
     }
   }
 

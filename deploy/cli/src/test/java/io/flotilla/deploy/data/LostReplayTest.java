@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.data.LostReplay.OnConflict;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 final class LostReplayTest {
   private static final String HEADER =
-      "{'lost_writes':{'cluster':'a','successor':'b','since':'2026-01-31T12:00:00Z'}}\n";
+      "{'lost_writes':{'cluster':'a','successor':'HERE','since':'2026-01-31T12:00:00Z'}}\n";
   private static final String WRITES =
       """
       {'key':'ada','value':'90','expect':{'value':'100'}}
@@ -111,14 +112,42 @@ final class LostReplayTest {
   }
 
   @Test
-  void statesThatMayBeOlderAreNotReplayedUnasked() throws IOException {
-    String header = HEADER.replace("}}", ",'may_be_older':true}}");
+  void noOptionWritesAStateThatMayBeOlder() throws IOException {
+    String file = HEADER + WRITES + "{'key':'x','value':'older','expect':null,'may_be_older':true}";
 
-    CommandResult refused = run(header + "{'key':'ada','value':'older'}\n");
+    CommandResult refused = run(file);
 
     assertThat(refused.exit()).isOne();
-    assertThat(refused.err()).contains("may be an older state", "remove all lines");
+    assertThat(refused.err()).contains("1 of its keys may only be older", "such as x");
     assertThat(rows()).isEqualTo(BEFORE);
+    for (String option : List.of("--skip-conflicts", "--overwrite-conflicts")) {
+      assertThat(run(file, option).succeeded().err()).doesNotContain("transactions");
+      assertThat(rows()).isEqualTo(AFTER);
+    }
+  }
+
+  @Test
+  void aFileOfAnotherPairIsRefused() throws IOException {
+    run(HEADER.replace("HERE", "stranger") + WRITES).refused("for the cluster stranger");
+
+    assertThat(rows()).isEqualTo(BEFORE);
+  }
+
+  @Test
+  void aLargeReplaySaysThatItIsNotAtomicAndARepeatFinishesIt() throws IOException {
+    StringBuilder file = new StringBuilder(HEADER);
+    for (int i = 0; i <= TransactionLimits.KEYS_MAX; i++) {
+      file.append("{'key':'z" + i + "','value':'lost','expect':null}\n");
+    }
+    assertThat(run(file.toString(), "--dry-run").succeeded().err())
+        .contains("needs 2 transactions");
+    LostReplay replay = checked(file.toString(), OnConflict.REFUSE);
+    client.put("z" + TransactionLimits.KEYS_MAX, "meanwhile").join();
+
+    assertThatThrownBy(replay::write).hasMessageContaining("1024 keys were written before that");
+
+    client.delete("z" + TransactionLimits.KEYS_MAX).join();
+    assertThat(run(file.toString()).succeeded().err()).contains("replayed 1 keys; 1024 had");
   }
 
   @Test
@@ -131,14 +160,15 @@ final class LostReplayTest {
     client.put("ada", "70").join();
     client.delete("cart").join();
 
-    assertThat(run(file.toString()).succeeded().err()).contains("replayed 1502 keys; 2 had");
+    assertThat(run(file.toString()).succeeded().err())
+        .contains("transactions, so readers may see a part", "replayed 1502 keys; 2 had");
     assertThat(run(file.toString()).succeeded().err()).contains("replayed 0 keys");
   }
 
   @Test
   void aKeyThatChangesAfterTheCheckIsNotOverwritten() throws IOException {
-    LostReplay refusing = checked(OnConflict.REFUSE);
-    LostReplay skipping = checked(OnConflict.SKIP);
+    LostReplay refusing = checked(HEADER + WRITES, OnConflict.REFUSE);
+    LostReplay skipping = checked(HEADER + WRITES, OnConflict.SKIP);
     client.put("order", "new").join();
 
     assertThatThrownBy(refusing::write).hasMessageContaining("order; nothing was written");
@@ -180,8 +210,8 @@ final class LostReplayTest {
     assertThat(rows()).isEqualTo(BEFORE);
   }
 
-  private static LostReplay checked(OnConflict onConflict) throws IOException {
-    byte[] bytes = (HEADER + WRITES).replace('\'', '"').getBytes(UTF_8);
+  private static LostReplay checked(String text, OnConflict onConflict) throws IOException {
+    byte[] bytes = text.replace('\'', '"').getBytes(UTF_8);
     TextLines lines = TextLines.of(new ByteArrayInputStream(bytes));
     LostFile file = LostFile.read(lines.nextNonBlank(), lines, false).orElseThrow();
     LostReplay replay = new LostReplay(client, file, onConflict);
@@ -190,7 +220,10 @@ final class LostReplayTest {
   }
 
   private static CommandResult run(String text, String... options) throws IOException {
-    Path file = Files.writeString(temp.resolve("lost.jsonl"), text.replace('\'', '"'));
+    Path file =
+        Files.writeString(
+            temp.resolve("lost.jsonl"),
+            text.replace('\'', '"').replace("HERE", client.admin().clusterId().join()));
     return node.run(
         Stream.concat(Stream.of("import", file.toString()), Stream.of(options))
             .toArray(String[]::new));

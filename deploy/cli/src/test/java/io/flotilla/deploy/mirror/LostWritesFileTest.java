@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LostWritesFileTest {
-  private static final LostLine.Header HEADER =
-      new LostLine.Header("east", "west", Instant.EPOCH, false);
+  private static final LostLine.Header HEADER = new LostLine.Header("east", "west", Instant.EPOCH);
 
   @TempDir Path temp;
 
@@ -46,7 +45,7 @@ final class LostWritesFileTest {
     for (String key : deleted) {
       JsonLine.Change change =
           new JsonLine.Change(ByteString.copyFromUtf8(key), Optional.empty(), 0);
-      file.add(new LostLine.Write(change, Optional.empty(), Optional.empty(), false));
+      file.add(new LostLine.Write(change, Optional.empty(), Optional.empty(), false, false));
     }
     file.finish(deleted.length);
   }

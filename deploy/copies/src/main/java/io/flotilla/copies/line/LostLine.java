@@ -29,10 +29,8 @@ public final class LostLine {
    * @param cluster the id of the cluster that took the writes
    * @param successor the id of the cluster that lacks them
    * @param since the moment of the last cut that the successor had
-   * @param mayBeOlder whether a line may be no lost write, but a state that the successor has
-   *     passed
    */
-  public record Header(String cluster, String successor, Instant since, boolean mayBeOlder) {}
+  public record Header(String cluster, String successor, Instant since) {}
 
   /** What a key holds. It is absent if it has no value. */
   public record State(Optional<ByteString> value) {}
@@ -43,9 +41,14 @@ public final class LostLine {
    * @param time the moment of the cut before which it was written, if that is known
    * @param expect the state of the key at {@link Header#since}, if that is known
    * @param isConflict whether the successor had another state when the file was written
+   * @param mayBeOlder whether it may be no lost write, but a state that the successor has passed
    */
   public record Write(
-      JsonLine.Change change, Optional<Instant> time, Optional<State> expect, boolean isConflict) {}
+      JsonLine.Change change,
+      Optional<Instant> time,
+      Optional<State> expect,
+      boolean isConflict,
+      boolean mayBeOlder) {}
 
   /** Writes the first line, without an end of line. */
   public static void write(OutputStream out, Header header) throws IOException {
@@ -56,9 +59,7 @@ public final class LostLine {
           json.writeStringField("cluster", header.cluster());
           json.writeStringField("successor", header.successor());
           json.writeStringField("since", header.since().toString());
-          if (header.mayBeOlder()) {
-            json.writeBooleanField(MAY_BE_OLDER, true);
-          }
+
           json.writeEndObject();
         });
   }
@@ -77,6 +78,9 @@ public final class LostLine {
           }
           if (write.isConflict()) {
             json.writeBooleanField("conflict", true);
+          }
+          if (write.mayBeOlder()) {
+            json.writeBooleanField(MAY_BE_OLDER, true);
           }
         });
   }
@@ -124,8 +128,7 @@ public final class LostLine {
     if (cluster == null || successor == null || since == null || !endsHere) {
       throw badHeader();
     }
-    return new Header(
-        cluster, successor, instant("since", since), "true".equals(fields.get(MAY_BE_OLDER)));
+    return new Header(cluster, successor, instant("since", since));
   }
 
   private static BadRecord badHeader() {
@@ -137,7 +140,7 @@ public final class LostLine {
   public static Write readWrite(String line) throws BadRecord, IOException {
     FurtherFields further = new FurtherFields();
     JsonLine.Change change = JsonLine.parse(line, further);
-    return new Write(change, further.time, further.expect, further.isConflict);
+    return new Write(change, further.time, further.expect, further.isConflict, further.mayBeOlder);
   }
 
   private static Instant instant(String name, String text) throws BadRecord {
@@ -152,6 +155,7 @@ public final class LostLine {
     private Optional<Instant> time = Optional.empty();
     private Optional<State> expect = Optional.empty();
     private boolean isConflict;
+    private boolean mayBeOlder;
 
     @Override
     public void read(String name, JsonParser json) throws BadRecord, IOException {
@@ -159,6 +163,7 @@ public final class LostLine {
         case "time" -> time = Optional.of(instant(name, json.getText()));
         case "expect" -> expect = Optional.of(state(json));
         case "conflict" -> isConflict = json.getBooleanValue();
+        case MAY_BE_OLDER -> mayBeOlder = json.getBooleanValue();
         default -> throw new BadRecord("unknown field '" + name + "' in a lost write");
       }
     }

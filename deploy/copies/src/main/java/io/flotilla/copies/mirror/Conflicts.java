@@ -1,74 +1,55 @@
 package io.flotilla.copies.mirror;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import io.flotilla.client.ReadLevel;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.FeedChange;
-import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
-import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.KeyValue;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Finds out which keys of lost writes the successor has changed too, and what the others held. */
 final class Conflicts {
   /** With more changed keys, only the versions of the present ones are used. */
   private static final int CHANGED_MAX = 500_000;
 
-  private static final int GETS_AT_ONCE = 64;
-
   private final Link successor;
-  private final WatchToken start;
-  private final SortedSet<ByteString> changed =
-      new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+  private final Optional<WatchToken> start;
+  private final Instant time;
+
+  /** Each key that the successor has written, and whether it began by creating it. */
+  private final SortedMap<ByteString, Boolean> changed =
+      new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
   /** {@link #changed} is complete up to this token; empty once it cannot be. */
   private Optional<String> known;
 
-  /** At {@code start}, the successor had the keys of the last common cut. */
-  Conflicts(Link successor, String start) {
+  /**
+   * Reads nothing yet.
+   *
+   * @param start the successor's token of the last common cut, if it has one
+   * @param time a moment after all lost writes
+   */
+  Conflicts(Link successor, Optional<String> start, Instant time) {
     this.successor = successor;
-    this.start = WatchToken.parse(start);
-    this.known = Optional.of(start);
+    this.start = start.map(WatchToken::parse);
+    this.known = start;
+    this.time = time;
   }
 
-  /** Lines about writes whose keys have no known state at a common cut. */
-  static List<LostLine.Write> unknown(List<JsonLine.Change> writes, Instant time) {
-    return writes.stream()
-        .map(write -> new LostLine.Write(write, Optional.of(time), Optional.empty(), false))
-        .toList();
-  }
-
-  List<LostLine.Write> review(List<JsonLine.Change> writes, Instant time) {
-    List<GetResponse> rows = new ArrayList<>();
-    for (List<JsonLine.Change> round : Lists.partition(writes, GETS_AT_ONCE)) {
-      rows.addAll(
-          successor.await(
-              Futures.all(
-                  round.stream()
-                      .map(
-                          write ->
-                              successor.client().getResponse(write.key(), ReadLevel.LINEARIZABLE))
-                      .toList())));
-    }
-    // The changes are read afterwards, so they include all that these rows show.
-    if (known.isPresent() && Link.gapOf(this::readChanges).isPresent()) {
+  /** Must follow the reading of the successor's rows, so that it finds all that those show. */
+  void readChanges() {
+    if (known.isPresent() && Link.gapOf(this::readHistory).isPresent()) {
       known = Optional.empty();
     }
-    return IntStream.range(0, writes.size())
-        .mapToObj(at -> line(writes.get(at), time, rows.get(at)))
-        .toList();
   }
 
-  private void readChanges() {
+  private void readHistory() {
     Cut now =
         successor.changesSince(
             known.orElseThrow(), batch -> batch.stream().filter(Link::isWrite).forEach(this::add));
@@ -78,18 +59,43 @@ final class Conflicts {
   private void add(FeedChange change) {
     if (changed.size() < CHANGED_MAX) {
       // The copy lets go of the message that holds the values.
-      changed.add(ByteString.copyFrom(change.key().toByteArray()));
+      changed.putIfAbsent(ByteString.copyFrom(change.key().toByteArray()), change.isCreation());
     }
   }
 
-  private LostLine.Write line(JsonLine.Change write, Instant time, GetResponse row) {
-    boolean isNewer = row.getFound() && !start.includes(write.key(), row.getVersion());
-    boolean isConflict = changed.contains(write.key()) || (known.isEmpty() && isNewer);
+  /** Whether the successor has had this row since the common cut. */
+  boolean isInherited(KeyValue row) {
+    return start
+        .filter(cut -> cut.includes(row.getKey(), Rewrites.writtenVersion(row)))
+        .isPresent();
+  }
+
+  /** Whether the successor is known to have created this key. */
+  boolean isNew(ByteString key) {
+    return changed.getOrDefault(key, false);
+  }
+
+  /**
+   * The line of a write.
+   *
+   * @param row the successor's
+   * @param wasAbsent whether the old primary knows that it lacked the key at the common cut
+   */
+  LostLine.Write line(
+      JsonLine.Change write, Optional<KeyValue> row, boolean wasAbsent, boolean mayBeOlder) {
     // Without the changes, an absent key may have been deleted.
-    boolean isUntouched = !isConflict && (known.isPresent() || row.getFound());
+    boolean isUntouched = known.isPresent() || row.filter(this::isInherited).isPresent();
+    boolean isConflict =
+        changed.containsKey(write.key()) || (!isUntouched && start.isPresent() && row.isPresent());
     LostLine.State state =
-        new LostLine.State(Optional.of(row.getValue()).filter(any -> row.getFound()));
+        new LostLine.State(row.map(KeyValue::getValue).filter(any -> isUntouched));
+    // SAFETY conflicts-expect-nothing: a replay would overwrite the write of the successor
+    boolean isKnown = !isConflict && (isUntouched || wasAbsent);
     return new LostLine.Write(
-        write, Optional.of(time), Optional.of(state).filter(any -> isUntouched), isConflict);
+        write,
+        Optional.of(time),
+        Optional.of(state).filter(any -> isKnown),
+        isConflict,
+        mayBeOlder);
   }
 }

@@ -10,6 +10,7 @@ import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,12 @@ final class Differences {
           && both.get(0).getValue().equals(both.get(1).getValue())
           && both.stream().allMatch(row -> row.getExpiresAtMs() != 0)
           && both.stream().anyMatch(row -> Rewrites.isRewritten(row) || row.getLease() != 0);
+    }
+
+    /** Whether the copy may lack the key only because it has expired there first. */
+    boolean isDue(Instant now) {
+      long deadline = original.map(KeyValue::getExpiresAtMs).orElse(0L);
+      return copy.isEmpty() && deadline != 0 && deadline <= now.toEpochMilli();
     }
 
     /** What the repair undoes. */

@@ -1,6 +1,8 @@
 package io.flotilla.copies.mirror;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.View;
@@ -10,10 +12,10 @@ import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.WatchToken;
-import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.EraMark;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
@@ -25,11 +27,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Brings a standby from one cut of its primary to the next, as one writer. */
 final class Following {
   private static final long NOTE_NANOS = 10_000_000_000L;
+
+  private static final int ERAS_MAX = 512;
 
   private final MirrorSetting setting;
   private final Link primary;
@@ -51,9 +56,15 @@ final class Following {
   }
 
   /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
-  void run() {
+  void run(String primaryName) {
     isMirror = true;
     noteNanos = setting.seams().nanoTime();
+    if (!standby.state().getPrimary().equals(primaryName)) {
+      standby.recover();
+      if (!isCopying()) {
+        primary.withView(this::changePrimary);
+      }
+    }
     if (standby.state().hasProgress()) {
       resume(standby.state().getProgress());
     }
@@ -79,19 +90,24 @@ final class Following {
    * Compares all keys, and applies the differences as one interval. Until then, the standby keeps
    * the keys that it has.
    *
-   * @param isLost which of the differences go into {@code lost}
+   * @param judge gives the line for {@code lost}, if a difference has one
    */
-  void repair(View view, LostList lost, Predicate<Differences.Difference> isLost) {
+  void repair(
+      View view, LostList lost, Function<Differences.Difference, Optional<LostLine.Write>> judge) {
     beginToCompare();
     // No progress is kept, because a list of lost writes must be whole.
     Differences differences = new Differences(setting, view, ByteString.EMPTY);
     while (differences.hasMore()) {
       List<Differences.Difference> found = differences.next();
-      lost.addUndone(found.stream().filter(isLost));
+      Instant now = setting.seams().now();
+      lost.add(
+          found.stream().filter(each -> !each.isDue(now)).map(judge).flatMap(Optional::stream));
       stage(found.stream().map(Differences.Difference::repair).toList());
       note();
     }
     lost.finish(standby);
+    // The earlier eras may be of another history.
+    standby.assume(standby.state().toBuilder().clearEras().build());
     commit(view.cut());
   }
 
@@ -155,49 +171,78 @@ final class Following {
     WatchToken reached = WatchToken.parse(standby.state().getToken());
     // A switch-over ends the feed with a gap too, and has then fenced this writer.
     standby.record(standby.state());
-    facts = PrimaryFacts.of(setting);
     primary.withView(
         view -> {
+          facts = PrimaryFacts.of(setting);
+          newerFacts = Optional.empty();
           setting.listener().warn(String.valueOf(gap.getMessage()));
-          boolean isForked =
-              gap.code() != Code.TOO_OLD
-                  || gap.isOfOtherHistory()
-                  || Forks.hasForked(primary, reached, view.cut());
-          if (!isForked) {
+          boolean isUndone = gap.code() != Code.TOO_OLD || gap.isOfOtherHistory();
+          SharedPast past =
+              SharedPast.of(primary, reached, standby.state().getErasList(), view.cut(), isUndone);
+          if (!past.hasForked()) {
             beginToCompare();
             transfer(view, view.cut(), ByteString.EMPTY);
             commit(view.cut());
           } else if (isMirror) {
-            repair(view, listAtFork(), found -> mayBeUndone(found, reached));
+            repair(view, listAtFork(view), found -> judge(found, past));
           } else {
             throw new StandbyRefusal("the primary has gone back");
           }
         });
   }
 
-  /** Whether the standby's side of a difference may be a write that the primary has lost. */
-  private static boolean mayBeUndone(Differences.Difference found, WatchToken reached) {
-    if (found.copy().isPresent()) {
-      return !found.isOfServer();
-    }
-    KeyValue row = found.original().orElseThrow();
-    // The standby may have had this key and deleted it, unless the key is newer than its last cut.
-    // Its copy of a leased key ends by itself, because it learns of no renewal.
-    return row.getLease() == 0 && reached.includes(row.getKey(), Rewrites.writtenVersion(row));
+  /** Empty unless the standby's side of a difference may be a write that the primary has lost. */
+  private Optional<LostLine.Write> judge(Differences.Difference found, SharedPast past) {
+    // The copy of a leased key ends by itself, because the standby learns of no renewal.
+    boolean isLeaseOver = found.copy().isEmpty() && found.original().orElseThrow().getLease() != 0;
+    return past.isWhole(found.key()) || found.isOfServer() || isLeaseOver
+        ? Optional.empty()
+        : Optional.of(
+            line(found, past.originOf(found.key(), found.original()) == SharedPast.Origin.SHARED));
+  }
+
+  /** The standby's state is surely the newer one if the primary has not touched the key since. */
+  private LostLine.Write line(Differences.Difference found, boolean isNewer) {
+    return new LostLine.Write(
+        found.undone(),
+        Optional.of(Instant.ofEpochMilli(standby.state().getCutMs())),
+        Optional.of(new LostLine.State(found.original().map(KeyValue::getValue)))
+            .filter(any -> isNewer),
+        false,
+        !isNewer);
+  }
+
+  /** Goes on with a successor of the primary. It has all that the standby has, or may lack any. */
+  private void changePrimary(View view) {
+    StandbyState state = standby.state();
+    Cut now = view.cut();
+    Optional<String> ofSuccessor =
+        state.getRelayed().isEmpty()
+            ? facts
+                .state()
+                .filter(its -> SharedPast.includes(its, state))
+                .map(StandbyState::getStart)
+            : Optional.of(state.getRelayed());
+    // SAFETY a-successor-must-have-it-all: the standby may have the only copy of some writes
+    boolean hasAll =
+        ofSuccessor
+            .filter(token -> !token.isEmpty())
+            .map(WatchToken::parse)
+            .filter(now.token()::hasReached)
+            .filter(
+                token ->
+                    !SharedPast.of(primary, token, state.getErasList(), now, false).hasForked())
+            .isPresent();
+    repair(view, listAtFork(view), found -> Optional.of(line(found, false)).filter(any -> !hasAll));
+    setting.listener().tell("the standby now follows " + now.cluster());
   }
 
   /** Only a permission that was given after the last cut counts, because nobody expects a fork. */
-  private LostList listAtFork() {
+  private LostList listAtFork(View view) {
     StandbyState state = standby.state();
     Instant cut = Instant.ofEpochMilli(state.getCutMs());
-    LostLine.Header header =
-        new LostLine.Header(standby.site.name(), state.getPrimary(), cut, /* mayBeOlder= */ false);
-    return new LostList(
-        setting,
-        header,
-        writes -> Conflicts.unknown(writes, cut),
-        state.getFollowedWith(),
-        adviceAtFork());
+    LostLine.Header header = new LostLine.Header(standby.site.name(), view.cut().cluster(), cut);
+    return new LostList(setting, header, state.getFollowedWith(), adviceAtFork());
   }
 
   /** A promotion is no way out if the pair has got another primary meanwhile. */
@@ -304,8 +349,21 @@ final class Following {
   private StandbyState at(Cut cut) {
     StandbyState before = standby.state();
     long highest = Arrays.stream(cut.positions()).max().orElseThrow();
+    Stream<Integer> eras =
+        Streams.concat(
+            Arrays.stream(cut.eras()).boxed(),
+            cut.entered().stream().map(EraMark::getEra),
+            before.getErasList().stream());
     return before.toBuilder()
+        .setPrimary(cut.cluster())
         .setPhase(StandbyState.Phase.FOLLOWING)
+        .clearEras()
+        .addAllEras(
+            eras.distinct()
+                .limit(facts.featureLevel() >= FeatureLevel.SIXTH ? ERAS_MAX : 0)
+                .toList())
+        .setRelayed(
+            facts.state().filter(any -> facts.isStandby()).map(StandbyState::getToken).orElse(""))
         .setToken(cut.token().toString())
         .setCutMs(cut.time().toEpochMilli())
         .setHighestVersion(Math.max(highest, before.getHighestVersion()))

@@ -1,18 +1,15 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.base.shard.LockKeys;
-import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
-import io.flotilla.v1.KeyValue;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One list of lost writes. Without the permission to undo them, it stops the mirror instead. */
 final class LostList {
   private final MirrorSetting setting;
   private final LostLine.Header header;
-  private final Function<List<JsonLine.Change>, List<LostLine.Write>> review;
+
   private final String spent;
   private final String advice;
   private long writes;
@@ -20,25 +17,20 @@ final class LostList {
   /**
    * Saves nothing yet.
    *
-   * @param review adds what is known about each write
    * @param spent the name of a permission that does not count
    * @param advice begins the refusal
    */
-  LostList(
-      MirrorSetting setting,
-      LostLine.Header header,
-      Function<List<JsonLine.Change>, List<LostLine.Write>> review,
-      String spent,
-      String advice) {
+  LostList(MirrorSetting setting, LostLine.Header header, String spent, String advice) {
+
     this.setting = setting;
     this.header = header;
-    this.review = review;
+
     this.spent = spent;
     this.advice = advice;
   }
 
-  void add(Stream<JsonLine.Change> changes) {
-    List<JsonLine.Change> lost = changes.filter(write -> !LockKeys.is(write.key())).toList();
+  void add(Stream<LostLine.Write> lines) {
+    List<LostLine.Write> lost = lines.filter(line -> !LockKeys.is(line.change().key())).toList();
     if (lost.isEmpty()) {
       return;
     }
@@ -46,21 +38,8 @@ final class LostList {
     if (writes == 0) {
       place.begin(header);
     }
-    review.apply(lost).forEach(place::add);
+    lost.forEach(place::add);
     writes += lost.size();
-  }
-
-  /** Adds what the copy has for each key, unless the key has merely expired there. */
-  void addUndone(Stream<Differences.Difference> differences) {
-    long now = setting.seams().now().toEpochMilli();
-    add(
-        differences
-            .filter(
-                found -> {
-                  long deadline = found.original().map(KeyValue::getExpiresAtMs).orElse(0L);
-                  return found.copy().isPresent() || deadline == 0 || deadline > now;
-                })
-            .map(Differences.Difference::undone));
   }
 
   /**

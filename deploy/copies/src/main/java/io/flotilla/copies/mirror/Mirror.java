@@ -6,6 +6,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.time.Duration;
 import java.util.Optional;
@@ -127,17 +128,18 @@ public final class Mirror {
     String name = primary.await(primary.client().cut()).cluster();
     // The backup right allows a cut, but not the copy that would follow.
     primary.await(primary.client().scan(Range.all().keysOnly().pageSize(1)));
-    checkPair(target, name);
+    requireTwo(name, target);
     PrimaryFacts facts = PrimaryFacts.of(setting);
+    checkPair(target, name, facts.role());
     if (!hasStarted) {
       warnUnlessAdmin(primary);
     }
     Standby standby = Standby.take(target, becomeWriter(target));
     // A promotion may have been recorded since the look.
     if (standby.site.role() == ClusterRole.STANDBY) {
-      checkPair(standby.site, name);
+      checkPair(standby.site, name, facts.role());
       begin(standby, name, target.standing().writer());
-      new Following(setting, standby, facts).run();
+      new Following(setting, standby, facts).run(name);
     }
   }
 
@@ -182,10 +184,12 @@ public final class Mirror {
     }
   }
 
-  private static void checkPair(Site target, String name) {
-    requireTwo(name, target);
+  private static void checkPair(Site target, String name, ReservationResponse role) {
     String followed = target.state().map(StandbyState::getPrimary).orElse(name);
-    if (!followed.equals(name)) {
+    boolean isSuccessor =
+        role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+            && role.getLineage().getPredecessorsList().contains(followed);
+    if (!followed.equals(name) && !isSuccessor) {
       throw new StandbyRefusal("the standby follows the cluster %s, not %s", followed, name);
     }
     if (target.role() == ClusterRole.PRIMARY && target.standing().rows() > 0) {

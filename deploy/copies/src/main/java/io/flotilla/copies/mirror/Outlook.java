@@ -25,9 +25,10 @@ record Outlook(Optional<Site> primary, Optional<String> obstacle) {
       Link link = primary.link();
       Cut now = link.await(link.client().cut());
       // SAFETY no-copy-from-a-primary-that-went-back: the standby has the only copy of some writes
-      if (Forks.hasForked(link, WatchToken.parse(state.getToken()), now)) {
+      if (SharedPast.of(link, WatchToken.parse(state.getToken()), state.getErasList(), now, false)
+          .hasForked()) {
         return blocked(
-            "the primary has been put back, recovered or opened by force, so nothing is copied from it");
+            "the primary has been put back or recovered by force, so nothing is copied from it");
       }
       return new Outlook(Optional.of(primary), obstacleToDemoting(primary, standby));
     } catch (RuntimeException failure) {

@@ -1,25 +1,24 @@
 package io.flotilla.copies.mirror;
 
-import io.flotilla.client.watch.WatchToken;
-import io.flotilla.copies.Rewrites;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.KeyValue;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The last moment at which an old primary and its successor had the same keys. Pure.
  *
  * @param ofOld the old primary's token of that moment
  * @param ofSuccessor the successor's; empty if it has got the keys through a third cluster
+ * @param isFenced whether the old primary was demoted before that moment
  */
-record Parting(String ofOld, Optional<String> ofSuccessor, Instant time) {
+record Parting(String ofOld, Optional<String> ofSuccessor, Instant time, boolean isFenced) {
   /** Empty if the two have no known moment in common. */
   static Optional<Parting> of(Site old, Site successor) {
     return promotionOf(successor, old)
         .filter(state -> Standby.lineageOf(state).equals(successor.lineage()))
-        .map(state -> at(state.getToken(), state.getStart(), state.getCutMs()))
+        .map(
+            state ->
+                at(state.getToken(), state.getStart(), state.getCutMs(), state.getPrimaryFenced()))
         .or(() -> undonePromotion(old, successor))
         .or(() -> inherited(old, successor));
   }
@@ -31,7 +30,7 @@ record Parting(String ofOld, Optional<String> ofSuccessor, Instant time) {
     return promotionOf(old, successor)
         .filter(state -> Standby.lineageOf(state).getPromotions() == old.lineage().getPromotions())
         .filter(state -> ofSuccessor < old.lineage().getPromotions())
-        .map(state -> at(state.getStart(), state.getToken(), state.getCutMs()));
+        .map(state -> at(state.getStart(), state.getToken(), state.getCutMs(), false));
   }
 
   private static Optional<Parting> inherited(Site old, Site successor) {
@@ -40,7 +39,7 @@ record Parting(String ofOld, Optional<String> ofSuccessor, Instant time) {
         .filter(each -> each.getCluster().equals(old.name()) && !each.getToken().isEmpty())
         .filter(each -> each.getPromotions() == old.lineage().getPromotions())
         .findFirst()
-        .map(each -> at(each.getToken(), "", each.getCutMs()));
+        .map(each -> at(each.getToken(), "", each.getCutMs(), false));
   }
 
   private static Optional<StandbyState> promotionOf(Site promoted, Site primary) {
@@ -50,31 +49,11 @@ record Parting(String ofOld, Optional<String> ofSuccessor, Instant time) {
         .filter(state -> !state.getToken().isEmpty() && !state.getStart().isEmpty());
   }
 
-  private static Parting at(String ofOld, String ofSuccessor, long millis) {
+  private static Parting at(String ofOld, String ofSuccessor, long millis, boolean isFenced) {
     return new Parting(
         ofOld,
         Optional.of(ofSuccessor).filter(token -> !token.isEmpty()),
-        Instant.ofEpochMilli(millis));
-  }
-
-  /** A difference is the old primary's doing if its row is new, or if the successor's is not. */
-  Predicate<Differences.Difference> lostWrites() {
-    WatchToken old = WatchToken.parse(ofOld);
-    Optional<WatchToken> successor = ofSuccessor.map(WatchToken::parse);
-    return found ->
-        found.copy().filter(row -> !isWrittenBy(old, row)).isPresent()
-            || (!found.isOfServer()
-                && found
-                    .original()
-                    .filter(
-                        row ->
-                            successor
-                                .map(cut -> isWrittenBy(cut, row))
-                                .orElse(found.copy().isEmpty()))
-                    .isPresent());
-  }
-
-  private static boolean isWrittenBy(WatchToken cut, KeyValue row) {
-    return cut.includes(row.getKey(), Rewrites.writtenVersion(row));
+        Instant.ofEpochMilli(millis),
+        isFenced);
   }
 }

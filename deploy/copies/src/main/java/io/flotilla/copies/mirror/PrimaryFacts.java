@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 /**
  * What the standby needs of the primary beside its keys.
  *
+ * @param featureLevel 0 unless the mirror is an admin
  * @param state the primary's own memo, which only an admin may read
  */
 record PrimaryFacts(
     ShardMap map,
     UserList users,
     ReservationResponse role,
+    int featureLevel,
     Optional<StandbyState> state,
     List<SiteNote> sites) {
   /** Whether the primary follows another cluster itself. */
@@ -83,6 +85,7 @@ record PrimaryFacts(
           primary.await(map),
           ofPrimary,
           ifAllowed(role, none),
+          ifAllowed(first, none).getFeatureLevel(),
           Standby.stateOf(ifAllowed(first, none).getMemo()),
           ifAllowed(sites, List.of()));
     }

@@ -1,24 +1,29 @@
 package io.flotilla.copies.mirror;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.watch.WatchToken;
-import io.flotilla.copies.Gaps;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
+import io.flotilla.copies.mirror.Differences.Difference;
+import io.flotilla.copies.mirror.SharedPast.Origin;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.ReservedRow;
+import io.flotilla.v1.KeyValue;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Makes an old primary the standby of its successor. The two had equal keys at the promotion, so
@@ -38,6 +43,8 @@ final class WayBack {
   private final Standby standby;
   private final Optional<Parting> parting;
   private final Following following;
+  private final Conflicts conflicts;
+  private final StandbyState known;
   private final SortedSet<ByteString> changed =
       new TreeSet<>(ByteString.unsignedLexicographicalComparator());
 
@@ -50,6 +57,11 @@ final class WayBack {
     this.standby = standby;
     this.parting = Parting.of(old, successor);
     this.following = new Following(setting, standby, PrimaryFacts.of(setting));
+    // It is demoted, so it has taken all its writes before now.
+    this.conflicts =
+        new Conflicts(
+            successor.link(), parting.flatMap(Parting::ofSuccessor), setting.seams().now());
+    this.known = successor.state().or(old::state).orElse(StandbyState.getDefaultInstance());
   }
 
   /** Demotes {@code old}, and leaves it at a cut of {@code successor}, the setting's primary. */
@@ -71,106 +83,147 @@ final class WayBack {
   }
 
   private void begin() {
-    StandbyState known = successor.state().or(old::state).orElse(StandbyState.getDefaultInstance());
     standby.assume(
         StandbyState.newBuilder()
             .setPrimary(successor.name())
-            .setLeftEpochs(Forks.leftEpochs(old))
             .setToken(parting.flatMap(Parting::ofSuccessor).orElse(""))
             .setFollowedWith(known.getFollowedWith())
             .setUndoneWith(known.getUndoneWith())
             .addAllSharedUsers(known.getSharedUsersList())
             .build());
     standby.recover();
-    parting.ifPresentOrElse(this::rewind, () -> compare(any -> true, true));
+    parting.ifPresentOrElse(this::rewind, () -> compare(found -> Optional.of(line(found, true))));
   }
 
   private void rewind(Parting fork) {
-    LostList lost = newList(false);
-    if (Link.gapOf(() -> old.link().changesSince(fork.ofOld(), batch -> list(batch, lost)))
-        .isPresent()) {
-      // A primary that has gone back has issued some versions twice, so any of its keys may be new.
-      WatchToken token = WatchToken.parse(fork.ofOld());
-      boolean isUndone = old.link().await(Gaps.isUndone(old.link().client(), token));
-      compare(
-          fork.lostWrites()
-              .or(found -> isUndone && found.copy().isPresent() && !found.isOfServer()),
-          Forks.hasForked(old.link(), token, old.link().await(old.link().client().cut())));
+    LostList lost = newList("has");
+    Link link = old.link();
+    Optional<FlotillaException> gap =
+        Link.gapOf(() -> link.changesSince(fork.ofOld(), batch -> list(batch, lost)));
+    if (gap.isPresent()) {
+      SharedPast past =
+          SharedPast.of(
+              link,
+              WatchToken.parse(fork.ofOld()),
+              known.getErasList(),
+              link.await(link.client().cut()),
+              gap.get().isOfOtherHistory());
+      compare(found -> judge(found, past, fork.isFenced() && !past.hasForked()));
       return;
     }
     lost.finish(standby);
     if (fork.ofSuccessor().isEmpty()
         || changedBytes > CHANGED_BYTES_MAX
         || Link.gapOf(this::copyChanged).isPresent()) {
-      compare(listed -> false, false);
+      successor
+          .link()
+          .withView(view -> following.repair(view, newList("has"), listed -> Optional.empty()));
     }
   }
 
   private void list(List<FeedChange> batch, LostList lost) {
-    lost.add(batch.stream().filter(Link::isWrite).map(JsonLine.Change::of));
-    for (FeedChange change : batch) {
-      // The copy lets go of the message that holds the values.
-      if (changedBytes <= CHANGED_BYTES_MAX
-          && changed.add(ByteString.copyFrom(change.key().toByteArray()))) {
-        changedBytes += change.key().size() + KEY_OVERHEAD_BYTES;
-      }
+    List<FeedChange> writes = batch.stream().filter(Link::isWrite).toList();
+    if (!writes.isEmpty()) {
+      List<Optional<KeyValue>> rows = read(Lists.transform(writes, FeedChange::key));
+      conflicts.readChanges();
+      lost.add(
+          IntStream.range(0, writes.size()).mapToObj(at -> line(writes.get(at), rows.get(at))));
     }
+    batch.forEach(change -> note(change.key()));
+  }
+
+  private LostLine.Write line(FeedChange write, Optional<KeyValue> row) {
+    boolean isFirst = note(write.key());
+    return conflicts.line(JsonLine.Change.of(write), row, isFirst && write.isCreation(), false);
+  }
+
+  /** Returns whether this is known to be the first change of the key. */
+  private boolean note(ByteString key) {
+    // The copy lets go of the message that holds the values.
+    boolean isFirst =
+        changedBytes <= CHANGED_BYTES_MAX && changed.add(ByteString.copyFrom(key.toByteArray()));
+    changedBytes += isFirst ? key.size() + KEY_OVERHEAD_BYTES : 0;
+    return isFirst;
   }
 
   /** The successor's own changes come last, and so correct a value that was read before the cut. */
   private void copyChanged() {
     for (List<ByteString> keys : Iterables.partition(changed, GETS_AT_ONCE)) {
-      following.stage(successor.link().await(Futures.all(keys.stream().map(this::read).toList())));
+      List<Optional<KeyValue>> rows = read(keys);
+      following.stage(
+          IntStream.range(0, keys.size())
+              .mapToObj(at -> new Difference(keys.get(at), rows.get(at), Optional.empty()).repair())
+              .toList());
     }
     following.catchUp();
   }
 
-  private CompletableFuture<ReservedRow> read(ByteString key) {
+  /** The successor's rows of some keys. */
+  private List<Optional<KeyValue>> read(List<ByteString> keys) {
+    List<Optional<KeyValue>> rows = new ArrayList<>();
+    for (List<ByteString> round : Lists.partition(keys, GETS_AT_ONCE)) {
+      rows.addAll(successor.link().await(Futures.all(round.stream().map(this::read).toList())));
+    }
+    return rows;
+  }
+
+  private CompletableFuture<Optional<KeyValue>> read(ByteString key) {
     return setting
         .primary()
         .getResponse(key, ReadLevel.LINEARIZABLE)
         .thenApply(
             got ->
-                ReservedRow.newBuilder()
-                    .setKey(key)
-                    .setDeleted(!got.getFound())
-                    .setValue(got.getValue())
-                    .setExpiresAtMs(got.getExpiresAtMs())
-                    .build());
+                Optional.of(
+                        KeyValue.newBuilder()
+                            .setKey(key)
+                            .setValue(got.getValue())
+                            .setVersion(got.getVersion())
+                            .setExpiresAtMs(got.getExpiresAtMs())
+                            .build())
+                    .filter(any -> got.getFound()));
   }
 
-  private void compare(Predicate<Differences.Difference> isLost, boolean mayBeOlder) {
-    successor.link().withView(view -> following.repair(view, newList(mayBeOlder), isLost));
+  private void compare(Function<Difference, Optional<LostLine.Write>> judge) {
+    successor
+        .link()
+        .withView(
+            view -> {
+              conflicts.readChanges();
+              following.repair(view, newList("may have"), judge);
+            });
   }
 
-  /**
-   * A state that may be older than the successor's gets no expected value, because a replay would
-   * find that value, and undo the successor's write.
-   */
-  private LostList newList(boolean mayBeOlder) {
-    // It is demoted, so it has taken all its writes before now.
-    Instant time = setting.seams().now();
-    Optional<Conflicts> conflicts =
-        parting
-            .filter(any -> !mayBeOlder)
-            .flatMap(Parting::ofSuccessor)
-            .map(start -> new Conflicts(successor.link(), start));
+  /** Empty if the old primary has not caused the difference. */
+  private Optional<LostLine.Write> judge(Difference found, SharedPast past, boolean isFenced) {
+    Origin origin = past.originOf(found.key(), found.copy());
+    // SAFETY older-states-are-not-lost: a replay would undo a later write
+    if (origin == Origin.SHARED) {
+      return Optional.empty();
+    }
+    if (found.copy().isPresent()) {
+      return Optional.of(line(found, origin == Origin.UNKNOWN));
+    }
+    // A delete leaves no row, so only the successor can show that there was a key to delete.
+    boolean isDeleted =
+        past.isWhole(found.key()) && conflicts.isInherited(found.original().orElseThrow());
+    return Optional.of(line(found, !isDeleted))
+        .filter(any -> isDeleted || !(isFenced || conflicts.isNew(found.key())));
+  }
+
+  private LostLine.Write line(Difference found, boolean mayBeOlder) {
+    return conflicts.line(found.undone(), found.original(), false, mayBeOlder);
+  }
+
+  private LostList newList(String has) {
+    Instant since = parting.map(Parting::time).orElse(Instant.EPOCH);
     return new LostList(
         setting,
-        new LostLine.Header(
-            old.name(),
-            successor.name(),
-            parting.map(Parting::time).orElse(Instant.EPOCH),
-            mayBeOlder),
-        writes ->
-            conflicts
-                .map(known -> known.review(writes, time))
-                .orElseGet(() -> Conflicts.unknown(writes, time)),
+        new LostLine.Header(old.name(), successor.name(), since),
         standby.state().getUndoneWith(),
         "the old primary "
             + old.name()
-            + (mayBeOlder
-                ? " is demoted, and has keys that may be newer or older than its successor's;"
-                : " is demoted, and has writes that its successor lacks;"));
+            + " is demoted, and "
+            + has
+            + " writes that its successor lacks;");
   }
 }

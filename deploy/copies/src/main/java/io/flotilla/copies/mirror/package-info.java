@@ -15,7 +15,7 @@
  *
  * Following                              brings a standby to the next cut, as one writer
  * ├ PrimaryFacts, Differences            read the primary: its map and users, or all its keys
- * ├ Forks                                whether it still continues the standby's history
+ * ├ SharedPast                           how much of the standby's history it still has
  * └ Standby, LatestRows                  stages, records and applies an interval
  *
  * Site, ClusterRole                      the role of a cluster

@@ -16,7 +16,7 @@ class LostLineTest {
 
   @Test
   void theHeaderIsReadAsItWasWritten() throws Exception {
-    Header header = new Header("a1", "b2", NOON, false);
+    Header header = new Header("a1", "b2", NOON);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     LostLine.write(out, header);
 
@@ -34,6 +34,7 @@ class LostLineTest {
       strings = {
         "{'key':'k','value':null}",
         "{'key':'k','value':'1','expect':null}",
+        "{'key':'k','value':null,'may_be_older':true}",
         "{'key':'k','value':null,'expect':{'value_b64':'/w=='},'conflict':true}",
         "{'key':'k','value':'1','expires_at_ms':1900000000000,'time':'2026-01-31T12:00:00Z','expect':{'value':''}}"
       })

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.ReservedCodec;
 import io.flotilla.shardkv.rules.Answer;
+import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -74,6 +75,9 @@ public final class ReservedCalls {
           .setRows(machine.shard(shard).tally().rows())
           .setCounter(machine.shard(shard).tally().counter())
           .setShardCount(request.getShardCount());
+      Eras eras = machine.shard(shard).tally().eras();
+      response.addEras(eras.current()).addEraStarts(eras.since());
+      eras.earlier().forEach(era -> response.addEras(era.id()).addEraStarts(era.since()));
       if (note > 0) {
         machine.note(shard, note).ifPresent(response::setNote);
       }

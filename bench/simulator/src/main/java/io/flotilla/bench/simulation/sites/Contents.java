@@ -57,6 +57,12 @@ final class Contents {
     return Optional.ofNullable(alive.get(key));
   }
 
+  /** Whether either site may have ended the key by itself. */
+  boolean mayEnd(ByteString key, long nowMillis) {
+    return expired.containsKey(key)
+        || get(key).filter(row -> isDue(row, nowMillis) || row.lifetime().lease() != 0).isPresent();
+  }
+
   void forEach(BiConsumer<ByteString, Row> action) {
     alive.forEach(action);
   }

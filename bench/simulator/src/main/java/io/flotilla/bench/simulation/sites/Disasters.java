@@ -3,10 +3,14 @@ package io.flotilla.bench.simulation.sites;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimStandby.Job;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.Promotion;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The episodes in which a site is lost. Each ends when it has returned as the other's standby. */
@@ -43,6 +47,7 @@ record Disasters(
     troubles.awaitStep(operator.keepMirror(), INTERVAL_STEPS);
     long comparisons = operator.comparisons();
     settings.change();
+    Set<Site.Change> ofStandby = new LinkedHashSet<>(successor.changes());
     WatchToken fork = promote(old, fate);
     Check.that(
         fate != Fate.HEALTHY || old.isClosed(), "fencing: the promotion has left %s open", old);
@@ -55,6 +60,12 @@ record Disasters(
       operator.await("the mirror fences the old primary", old::isClosed);
       reached.add(Situation.OLD_PRIMARY_FENCED_BY_THE_MIRROR);
     }
+    Supplier<List<Site.Change>> own =
+        () ->
+            successor.changes().stream()
+                .filter(change -> change.isOwn() && !ofStandby.contains(change))
+                .toList();
+    List<Site.Change> early = own.get();
     JudgedLosses losses = goBack(successor);
     if (operator.statedLosses() == statedLosses) {
       Check.that(
@@ -63,12 +74,19 @@ record Disasters(
           old);
       count(Situation.PROMOTION_BESIDE_A_LIVING_PRIMARY_WITHOUT_LOSS, fate == Fate.HEALTHY ? 1 : 0);
     }
-    if (operator.comparisons() == comparisons) {
+    Contents atFork = new Contents(old.upTo(fork));
+    boolean hasHistory = operator.comparisons() == comparisons;
+    losses.requireReplayable(atFork, early, own.get(), hasHistory, judge.nowMillis());
+    count(
+        Situation.LOST_WRITE_THAT_A_REPLAY_RESTORES,
+        losses.countKeys(line -> line.expect().isPresent()));
+    count(Situation.LOST_WRITE_IN_CONFLICT, losses.countKeys(LostLine.Write::isConflict));
+    if (hasHistory) {
       losses.requireAll(old.after(fork));
       count(Situation.LOST_WRITE_FOUND_IN_THE_HISTORY, losses.count(any -> true));
     } else {
       losses.requireLastStates(
-          old.after(fork), new Contents(old.upTo(fork)), judge::isUntouched, judge.nowMillis());
+          old.after(fork), atFork, judge::isUntouched, own.get(), judge.nowMillis());
       count(Situation.LOST_WRITE_FOUND_BY_COMPARING, losses.count(any -> true));
       count(Situation.LOST_DELETE_FOUND_BY_COMPARING, losses.count(line -> line.value().isEmpty()));
       count(Situation.LOST_TTL_FOUND_BY_COMPARING, losses.count(line -> line.expiresAt() != 0));

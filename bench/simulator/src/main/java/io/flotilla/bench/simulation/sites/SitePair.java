@@ -156,7 +156,7 @@ public final class SitePair {
       enlargeHistories();
     }
     if (hasThird) {
-      new ThirdSite(judge, operator, 1 << random.nextInt(4)).follow(switches);
+      new ThirdSite(judge, operator, 1 << random.nextInt(4)).follow(switches, plan.nextBoolean());
       reached.add(Situation.SWITCH_FOLLOWED_BY_A_THIRD_CLUSTER);
     }
     if (!judge.primary().equals(home)) {

@@ -7,13 +7,13 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.mirror.MirrorListener;
 import java.time.Duration;
 
-/** The episode in which a second standby follows its primary through a planned switch. */
+/** The episode in which a second standby follows a planned switch. */
 final class ThirdSite implements MirrorListener {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   private final SitesJudge judge;
   private final Operator operator;
-  private final Site source;
+
   private final SimStandby commands;
   private final Site third;
   private long cuts;
@@ -21,19 +21,33 @@ final class ThirdSite implements MirrorListener {
   ThirdSite(SitesJudge judge, Operator operator, int shards) {
     this.judge = judge;
     this.operator = operator;
-    this.source = judge.primary();
+
     this.commands =
         new SimStandby(
-            source.cluster, ClusterConfig.smallest().with(1, 1).withShards(shards), "third-");
+            judge.primary().cluster,
+            ClusterConfig.smallest().with(1, 1).withShards(shards),
+            "third-");
     this.third = new Site(commands.cluster(), /* isPrimary= */ false);
   }
 
-  /** Its mirror has no file for lost writes, and so exits if it takes the switch for a fork. */
-  void follow(Switches switches) {
+  /**
+   * Its mirrors have no file for lost writes, and so exit if they take the switch for a fork.
+   *
+   * @param relays whether it gets some cuts through the old primary, before it asks the successor
+   */
+  void follow(Switches switches, boolean relays) {
     SimStandby.Job<?> mirror = commands.mirror(INTERVAL, this);
     awaitCuts(mirror, 1);
+    if (!relays) {
+      mirror.kill();
+    }
     switches.calm();
-    // The first of them may have been taken before the switch.
+    if (relays) {
+      // The first of them may have been taken before the switch.
+      awaitCuts(mirror, 2);
+      mirror.kill();
+    }
+    mirror = commands.mirror(judge.primary().cluster, INTERVAL, this);
     awaitCuts(mirror, 2);
     mirror.kill();
     third.machines().forEach(machine -> machine.crash(false));
@@ -47,6 +61,8 @@ final class ThirdSite implements MirrorListener {
 
   @Override
   public void reached(Cut cut, long changes) {
+    Site source =
+        cut.cluster().equals(judge.primary().cluster.id()) ? judge.primary() : judge.standby();
     // The command's future would swallow a failed check.
     source
         .cluster

@@ -3,15 +3,15 @@ package io.flotilla.bench.simulation.copies.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.shard.Epochs;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
-import io.flotilla.client.reserve.Reservations;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.SiteNote;
-import java.util.Optional;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each cluster knows its standbys and its unfenced predecessors, also if there are three. */
 @Tag("slow")
@@ -91,20 +91,62 @@ final class KnownSitesTest extends TwoSites {
     assertThat(notes(west)).containsExactly("DEMOTED " + north.id());
   }
 
-  @Test
-  void aSwitchDoesNotHideAnEarlierJumpOfThePrimary() {
-    put(east, "a", "east");
-    follow().kill();
-    // The counters jump as they do at a forced recovery.
-    Reservations reservations = east.operator().reservations();
-    await(
-        await(reservations.reserve(await(reservations.look()), Purpose.RESTORE, 5 * Epochs.CHANGES))
-            .release(0));
-    put(east, "a", "other");
-    await(commands.switchOver(east, standbyOf(east), this).end());
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSecondStandbyFollowsTheSuccessorWithoutTheOldPrimary(boolean hasFollowedThroughIt) {
+    List.of("a", "b", "c").forEach(key -> put(east, key, "east"));
+    SimCluster north = standbyOf(east);
+    SimStandby.Job<Void> second = follow();
+    if (!hasFollowedThroughIt) {
+      second.kill();
+    }
+    put(east, "a", "last");
+    await(commands.switchOver(east, north, this).end());
+    simulation.runFor(hasFollowedThroughIt ? 3 * SECOND : 0);
+    stop(east);
+    commands.killAll();
+    put(north, "b", "north");
+    copied = 0;
 
-    assertRefused(commands.mirror(INTERVAL, this), "the primary has changed its role");
-    assertThat(rows(west)).containsExactly("a=east");
+    commands.mirror(north, INTERVAL, this);
+    awaitCuts();
+
+    assertThat(rows(west)).containsExactly("a=last", "b=north", "c=east");
+    assertThat(copied).isEqualTo(hasFollowedThroughIt ? 1 : 2);
+    await(commands.switchOver(north, west, this).end());
+  }
+
+  @Test
+  void aSecondStandbyKeepsWhatTheSuccessorLacks() {
+    SimCluster north = standbyOf(east);
+    commands.killAll();
+    put(east, "a", "only at west");
+    follow().kill();
+    stop(east);
+    await(commands.naming(east, () -> promote(north, false)).end());
+
+    assertRefused(commands.mirror(north, INTERVAL, this), "may lack writes that the standby has");
+
+    assertThat(rows(west)).containsExactly("a=only at west");
+  }
+
+  @Test
+  void aSuccessorThatWasOverruledBeforeItsPromotionJustFollowsAgain() {
+    put(east, "a", "before");
+    follow().kill();
+    SimStandby.Job<?> switchOver = commands.switchOver(east, west, this);
+    while (!await(east.operator().reservations().role()).getPurpose().equals(Purpose.DEMOTED)) {
+      assertThat(switchOver.isRunning()).isTrue();
+    }
+    switchOver.kill();
+    stop(west);
+    await(promote(east, true).end());
+    put(east, "a", "after");
+    restart(west);
+
+    follow();
+
+    assertThat(rows(west)).containsExactly("a=after");
   }
 
   @Test
@@ -138,12 +180,5 @@ final class KnownSitesTest extends TwoSites {
 
     assertThat(isOpen(stranger)).isTrue();
     assertThat(isOpen(east)).isFalse();
-  }
-
-  private SimCluster standbyOf(SimCluster primary) {
-    SimCluster north = new SimStandby(east, shape(2), "north-").cluster();
-    commands.mirror(primary, north, INTERVAL, Optional.empty(), this);
-    simulation.runFor(3 * SECOND);
-    return north;
   }
 }

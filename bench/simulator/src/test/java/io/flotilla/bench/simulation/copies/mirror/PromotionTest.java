@@ -130,7 +130,7 @@ final class PromotionTest extends TwoSites {
     mirrorAndUndo(east, west);
     awaitCuts();
     assertThat(rows(west)).containsExactly("a=east", "c=east");
-    assertThat(lost).containsExactly("b=west");
+    assertThat(review()).containsExactly("b=west was absent");
   }
 
   @Test

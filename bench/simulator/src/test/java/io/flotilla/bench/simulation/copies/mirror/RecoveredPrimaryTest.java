@@ -3,9 +3,15 @@ package io.flotilla.bench.simulation.copies.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.bench.simulation.scene.RecoveryTool;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a forced recovery of the primary, the standby may have the only copy of some writes. */
 @Tag("slow")
@@ -20,42 +26,111 @@ final class RecoveredPrimaryTest extends TwoSites {
 
   @Test
   void theStandbyKeepsItsKeysUntilTheOperatorDecides() {
-    put(east, "a", "before");
-    follow().kill();
-    east.nodes().subList(3, 5).forEach(node -> node.process().crash(true));
-    assertThat(new RecoveryTool(east, "tool").run()).isEmpty();
-    await(east.operator().delete("a"));
-    commands.useDefaultDeadline();
+    leaveTheSurvivorBehind();
+    recover();
 
     assertRefused(commands.mirror(INTERVAL, this), "either promote the standby, or");
-    assertThat(rows(west)).containsExactly("a=before");
+    assertThat(rows(west)).allMatch(row -> row.endsWith("=newer"));
+
     mirrorAndUndo(east, west);
     awaitCuts();
-
-    assertThat(lost).containsExactly("a=before");
-    assertThat(rows(west)).isEmpty();
+    assertThat(review())
+        .hasSize(older().size())
+        .allMatch(line -> line.endsWith("=newer was older"));
   }
 
   @Test
-  void aRecoveredOldPrimaryMayBeOlderThanItsSuccessor() {
-    putAll("older");
-    simulation.runFor(5 * SECOND);
-    east.nodes().get(2).process().crash(false);
-    putAll("newer");
+  void aRecoveryThatHasKeptAllThatTheStandbyHasLosesNoWrite() {
+    putAll("before");
     follow().kill();
-    promoteWithout(east, west);
-    east.nodes().subList(3, 5).forEach(node -> node.process().crash(true));
-    east.nodes().get(2).restart();
-    simulation.runFor(5 * SECOND);
-    assertThat(new RecoveryTool(east, "tool").run()).isEmpty();
-    commands.useDefaultDeadline();
+    recover();
+    putAll("after");
 
-    assertRefused(commands.mirror(INTERVAL, this), "newer or older");
+    follow();
+
+    assertThat(rows(west)).hasSize(KEYS).allMatch(row -> row.endsWith("=after"));
+  }
+
+  @Test
+  void theOlderStatesOfARecoveredOldPrimaryAreNoLostWrites() {
+    leaveTheSurvivorBehind();
+    promoteWithout(east, west);
+    recover();
+    String key = older().get(0);
+    put(east, key, "lost");
+
     mirrorAndUndo(east, west);
     awaitCuts();
 
-    assertThat(lines).isNotEmpty().allMatch(line -> line.expect().isEmpty());
+    assertThat(review()).containsExactly(key + "=lost was newer");
     assertThat(rows(east)).hasSize(KEYS).allMatch(row -> row.endsWith("=newer"));
+  }
+
+  @Test
+  void aRecoveryKeepsTheLostWritesAndDeletesOfAnOldPrimary() {
+    putAll("old");
+    follow().kill();
+    promoteWithout(east, west);
+    List<String> expected = new ArrayList<>();
+    for (int key = 0; key < KEYS; key += 2) {
+      put(east, "k" + key, "lost");
+      await(east.operator().delete("k" + (key + 1)));
+      expected.addAll(List.of("k" + key + "=lost was old", "k" + (key + 1) + " deleted was old"));
+    }
+    simulation.runFor(SECOND);
+    recover();
+
+    mirrorAndUndo(east, west);
+    awaitCuts();
+
+    assertThat(comparisons).isOne();
+    assertThat(review()).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSwitchDoesNotHideARecoveryFromASecondStandby(boolean asksTheSuccessor) {
+    leaveTheSurvivorBehind();
+    recover();
+    SimCluster north = standbyOf(east);
+    await(commands.switchOver(east, north, this).end());
+
+    assertRefused(
+        commands.mirror(asksTheSuccessor ? north : east, INTERVAL, this),
+        "the primary has changed its role");
+
+    assertThat(rows(west)).allMatch(row -> row.endsWith("=newer"));
+  }
+
+  private void leaveTheSurvivorBehind() {
+    SimStandby.Job<Void> mirror = follow();
+    putAll("older");
+    simulation.runFor(5 * SECOND);
+    mirror.kill();
+    east.nodes().get(2).process().crash(false);
+    putAll("newer");
+    follow().kill();
+  }
+
+  private void recover() {
+    east.nodes().subList(3, 5).forEach(node -> node.process().crash(true));
+    if (!east.nodes().get(2).process().isAlive()) {
+      east.nodes().get(2).restart();
+      simulation.runFor(5 * SECOND);
+    }
+    assertThat(new RecoveryTool(east, "tool").run()).isEmpty();
+    commands.useDefaultDeadline();
+  }
+
+  /** The keys whose newer state the recovery has lost. */
+  private List<String> older() {
+    List<String> keys =
+        rows(east).stream()
+            .filter(row -> row.endsWith("=older"))
+            .map(row -> row.substring(0, row.indexOf('=')))
+            .toList();
+    assertThat(keys).isNotEmpty();
+    return keys;
   }
 
   private void putAll(String value) {

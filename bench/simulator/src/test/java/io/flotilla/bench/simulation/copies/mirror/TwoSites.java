@@ -10,6 +10,8 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.Standing;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.LostWrites;
@@ -105,6 +107,36 @@ abstract class TwoSites implements MirrorListener, LostWrites {
   @Override
   public void finish(long writes) {
     lost.addAll(unsaved);
+  }
+
+  /** The lines of the last list, with all that they say about their keys. */
+  List<String> review() {
+    return lines.stream().map(TwoSites::review).toList();
+  }
+
+  private static String review(LostLine.Write line) {
+    Optional<String> before =
+        line.expect().map(state -> state.value().map(ByteString::toStringUtf8).orElse("absent"));
+    return line.change().key().toStringUtf8()
+        + line.change().value().map(value -> "=" + value.toStringUtf8()).orElse(" deleted")
+        + before.map(" was "::concat).orElse("")
+        + (line.isConflict() ? " conflicts" : "")
+        + (line.mayBeOlder() ? "?" : "");
+  }
+
+  void leaveAGap(SimCluster cluster) {
+    Reservations reservations = cluster.operator().reservations();
+    Standing seen = await(reservations.look());
+    await(
+        await(reservations.reserve(seen, Purpose.RESTORE, seen.highestVersion() + 1_000))
+            .release(0));
+  }
+
+  SimCluster standbyOf(SimCluster primary) {
+    SimCluster north = new SimStandby(east, shape(2), "north-").cluster();
+    commands.mirror(primary, north, INTERVAL, Optional.empty(), this);
+    simulation.runFor(3 * SECOND);
+    return north;
   }
 
   /** A mirror that may undo no write, once it has reached some cuts. */

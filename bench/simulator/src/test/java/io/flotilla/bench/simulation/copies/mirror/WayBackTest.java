@@ -9,15 +9,15 @@ import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.reserve.Reservations;
-import io.flotilla.copies.line.LostLine;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An old primary is fenced, and becomes a standby only when its lost writes are saved. */
 @Tag("slow")
@@ -49,8 +49,9 @@ final class WayBackTest extends TwoSites {
 
     assertThat(comparisons).isZero();
     assertThat(copied).isEqualTo(7);
-    assertThat(lines.stream().map(WayBackTest::review))
-        .containsExactlyInAnyOrder("k1 was old", "k2 conflicts", "new was absent", "k3 was old");
+    assertThat(review())
+        .containsExactlyInAnyOrder(
+            "k1=east was old", "k2=east conflicts", "new=east was absent", "k3 deleted was old");
   }
 
   @Test
@@ -171,25 +172,76 @@ final class WayBackTest extends TwoSites {
   }
 
   @Test
-  void theOlderStatesOfAPrimaryThatWentBackHaveNoExpectedValue() {
-    put(east, "a", "older");
+  void onlyTheShardsThatWentBackHaveLinesInDoubt() {
+    SimStandby.Job<Void> mirror = follow();
+    List.of("{a}older", "{a}again", "{b}kept", "{b}gone").forEach(key -> put(east, key, "1"));
+    awaitCuts();
+    mirror.kill();
     stop(east);
     DiskImage copy = east.nodes().get(0).process().disk().image();
     restart(east);
-    put(east, "a", "newer");
-    put(east, "b", "newer");
+    List.of("{a}older", "{a}again", "{a}unseen").forEach(key -> put(east, key, "2"));
     follow().kill();
     stop(east);
     await(promote(west, false).end());
     east.nodes().get(0).restore(copy);
     restart(east);
+    List.of("{a}again", "{b}kept").forEach(key -> put(east, key, "3"));
+    await(east.operator().delete("{b}gone"));
 
-    assertRefused(commands.mirror(INTERVAL, this), "newer or older");
+    assertRefused(commands.mirror(INTERVAL, this), "may have writes");
     mirrorAndUndo(west, east);
     awaitCuts();
 
-    assertThat(lines.stream().map(WayBackTest::review)).containsExactlyInAnyOrder("a", "b");
-    assertThat(rows(east)).containsExactly("a=newer", "b=newer");
+    assertThat(review())
+        .containsExactlyInAnyOrder(
+            "{a}again=3 was 2?",
+            "{a}unseen deleted was 2?",
+            "{b}kept=3 was 1",
+            "{b}gone deleted was 1");
+    assertThat(rows(east)).isEqualTo(rows(west));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aComparisonListsADeleteOfAKeyThatTheSuccessorHasWritten(boolean successorHasHistory) {
+    put(east, "{a}both", "old");
+    follow().kill();
+    await(east.operator().delete("{a}both"));
+    promoteWithout(east, west);
+    leaveAGap(east);
+    if (!successorHasHistory) {
+      leaveAGap(west);
+    }
+    List.of("{a}both", "{a}new").forEach(key -> put(west, key, "west"));
+
+    mirrorAndUndo(west, east);
+    awaitCuts();
+
+    List<String> doubts = List.of("{a}both deleted conflicts?", "{a}new deleted conflicts?");
+    assertThat(review()).isEqualTo(doubts.subList(0, successorHasHistory ? 1 : 2));
+  }
+
+  @Test
+  void aPrimaryThatWentBackLeavesOnlyWhatItHasWrittenSinceInDoubt() {
+    SimStandby.Job<Void> mirror = follow();
+    List.of("{a}lost", "{a}again", "{b}later").forEach(key -> put(east, key, "1"));
+    awaitCuts();
+    mirror.kill();
+    stop(east);
+    DiskImage copy = east.nodes().get(0).process().disk().image();
+    restart(east);
+    List.of("{a}lost", "{a}again").forEach(key -> put(east, key, "2"));
+    follow().kill();
+    stop(east);
+    east.nodes().get(0).restore(copy);
+    restart(east);
+    List.of("{a}again", "{b}later", "{b}new").forEach(key -> put(east, key, "3"));
+
+    mirrorAndUndo(east, west);
+    awaitCuts();
+
+    assertThat(review()).containsExactlyInAnyOrder("{a}lost=2 was 1", "{a}again=2?");
   }
 
   @Test
@@ -203,14 +255,6 @@ final class WayBackTest extends TwoSites {
     assertRefused(mirrorAndUndo(west, east), "a new FILE");
 
     assertThat(rows(east)).contains("k1=lost again");
-  }
-
-  private static String review(LostLine.Write line) {
-    Optional<String> before =
-        line.expect().map(state -> state.value().map(ByteString::toStringUtf8).orElse("absent"));
-    return line.change().key().toStringUtf8()
-        + before.map(" was "::concat).orElse("")
-        + (line.isConflict() ? " conflicts" : "");
   }
 
   private void promoteBesideALease() {
@@ -227,12 +271,6 @@ final class WayBackTest extends TwoSites {
   private void goBackWithoutLoss() {
     follow();
     assertThat(rows(east)).containsExactly("address=east");
-  }
-
-  private void leaveAGap(SimCluster cluster) {
-    Reservations reservations = cluster.operator().reservations();
-    await(
-        await(reservations.reserve(await(reservations.look()), Purpose.RESTORE, 1_000)).release(0));
   }
 
   private void diverge() {
