@@ -32,18 +32,30 @@ final class Promotions implements Activity {
   }
 
   @Override
-  public void start(Run run, long nanos) {
-    SitePair pair = sites.orElseThrow();
-    long promoteFrom = random.nextLong(nanos / 3, nanos);
-    for (long at = 0; at < nanos; at += random.nextLong(DISTURB_NANOS_MAX)) {
-      boolean promotes = at >= promoteFrom && random.nextInt(10) < 4;
-      run.simulation.at(at, "promotion", promotes ? pair::beginToDetach : pair::disturb);
+  public void prepare(Run run) {
+    // The other seeds have their first copy during the faults. An old level may have no cuts.
+    if (random.nextBoolean() && !run.has(Feature.OLD_LEVEL)) {
+      sites.orElseThrow().awaitFirstCut();
     }
   }
 
   @Override
+  public void start(Run run, long nanos) {
+    SitePair pair = sites.orElseThrow();
+    long promoteFrom = random.nextLong(nanos / 3, nanos * 3 / 4);
+    for (long at = 0; at < nanos; at += random.nextLong(DISTURB_NANOS_MAX)) {
+      boolean promotes = at >= promoteFrom && random.nextInt(10) < 4;
+      run.simulation.at(at, "promotion", promotes ? pair::beginToDetach : pair::disturb);
+    }
+    run.simulation.at(
+        nanos - 1,
+        "the faults end",
+        () -> run.reached("promotion ended during the faults", pair.endedPromotions()));
+  }
+
+  @Override
   public void finish(Run run) {
-    run.reached("promotion ended during the faults", sites.orElseThrow().endedPromotions());
+
     sites.orElseThrow().detach();
   }
 

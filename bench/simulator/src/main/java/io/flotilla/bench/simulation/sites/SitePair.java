@@ -30,15 +30,13 @@ public final class SitePair {
   /** About twice the time of a promotion without faults. */
   private static final long PROMOTION_NANOS = 60_000_000;
 
-  /** At its end, a promotion removes its note at the primary, whose faults may delay that. */
-  private static final long NOTIFYING_NANOS = 4_000_000_000L;
-
   private final Simulation simulation;
   private final RandomGenerator random;
   private final Site home;
   private final SitesJudge judge;
   private final Operator operator;
   private final Troubles troubles;
+  private Optional<Job<?>> patient = Optional.empty();
   private long endedPromotions;
 
   /** Neither cluster may have had a write yet. */
@@ -67,11 +65,25 @@ public final class SitePair {
     }
   }
 
-  /** Starts a promotion that leaves the primary alone, and kills it soon. */
+  /** Brings the standby to its first cut, without which no promotion can end. */
+  public void awaitFirstCut() {
+    operator.awaitCut(operator.keepMirror());
+  }
+
+  /**
+   * Starts a promotion that leaves the primary alone. Half of them are killed soon. The others get
+   * the time to end, and no other promotion fences them meanwhile.
+   */
   public void beginToDetach() {
+    if (patient.filter(Job::isRunning).isPresent()) {
+      return;
+    }
     Job<?> job = operator.detach(judge.standby());
-    long lifeNanos = random.nextInt(3) == 0 ? NOTIFYING_NANOS : PROMOTION_NANOS;
-    simulation.at(random.nextLong(lifeNanos), "kill a promotion", job::kill);
+    if (random.nextBoolean()) {
+      patient = Optional.of(job);
+    } else {
+      simulation.at(random.nextLong(PROMOTION_NANOS), "kill a promotion", job::kill);
+    }
     var unused = job.end().thenRun(() -> endedPromotions++);
   }
 
