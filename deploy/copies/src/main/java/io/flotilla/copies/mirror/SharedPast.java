@@ -90,8 +90,7 @@ record SharedPast(boolean hasForked, List<Shard> shards) {
         .toList();
   }
 
-  private static Shard shard(
-      List<Span> spans, long position, int era, List<Integer> eras, long counter) {
+  static Shard shard(List<Span> spans, long position, int era, List<Integer> eras, long counter) {
     List<Span> early = spans.stream().filter(span -> span.from <= position).toList();
     Optional<Span> ofCut = early.stream().filter(span -> span.era == era).findFirst();
     long shared =
