@@ -17,6 +17,7 @@ final class Promotions implements Activity {
 
   private final RandomGenerator random;
   private Optional<SitePair> sites = Optional.empty();
+  private boolean hasCut;
 
   Promotions(RandomGenerator random) {
     this.random = random;
@@ -34,7 +35,8 @@ final class Promotions implements Activity {
   @Override
   public void prepare(Run run) {
     // The other seeds have their first copy during the faults. An old level may have no cuts.
-    if (random.nextBoolean() && !run.has(Feature.OLD_LEVEL)) {
+    hasCut = random.nextBoolean() && !run.has(Feature.OLD_LEVEL);
+    if (hasCut) {
       sites.orElseThrow().awaitFirstCut();
     }
   }
@@ -43,19 +45,23 @@ final class Promotions implements Activity {
   public void start(Run run, long nanos) {
     SitePair pair = sites.orElseThrow();
     long promoteFrom = random.nextLong(nanos / 3, nanos * 3 / 4);
+    if (hasCut) {
+      // Killed promotions come before it, and the faults leave it some time.
+      run.simulation.at(
+          random.nextLong(promoteFrom, nanos * 3 / 4), "promotion", () -> pair.beginToDetach(true));
+    }
     for (long at = 0; at < nanos; at += random.nextLong(DISTURB_NANOS_MAX)) {
       boolean promotes = at >= promoteFrom && random.nextInt(10) < 4;
-      run.simulation.at(at, "promotion", promotes ? pair::beginToDetach : pair::disturb);
+      run.simulation.at(
+          at, "promotion", promotes ? () -> pair.beginToDetach(false) : pair::disturb);
     }
-    run.simulation.at(
-        nanos - 1,
-        "the faults end",
-        () -> run.reached("promotion ended during the faults", pair.endedPromotions()));
   }
 
   @Override
   public void finish(Run run) {
 
+    // Its last step, at the primary, may have waited for the repair.
+    run.reached("promotion ended during the faults", sites.orElseThrow().endedPromotions());
     sites.orElseThrow().detach();
   }
 

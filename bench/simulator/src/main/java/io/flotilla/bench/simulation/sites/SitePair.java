@@ -51,6 +51,9 @@ public final class SitePair {
 
   /** Starts or kills a mirror, or harms the standby. The primary has faults of its own. */
   public void disturb() {
+    if (isPromoting()) {
+      return;
+    }
     int choice = random.nextInt(10);
     if (choice == 0 || operator.running().isEmpty()) {
       operator.mirror(home, Optional.empty());
@@ -71,20 +74,26 @@ public final class SitePair {
   }
 
   /**
-   * Starts a promotion that leaves the primary alone. Half of them are killed soon. The others get
-   * the time to end, and no other promotion fences them meanwhile.
+   * Starts a promotion that leaves the primary alone.
+   *
+   * @param mayEnd whether it meets no new fault of the standby and no rival; otherwise it is killed
+   *     soon
    */
-  public void beginToDetach() {
-    if (patient.filter(Job::isRunning).isPresent()) {
+  public void beginToDetach(boolean mayEnd) {
+    if (isPromoting()) {
       return;
     }
     Job<?> job = operator.detach(judge.standby());
-    if (random.nextBoolean()) {
+    if (mayEnd) {
       patient = Optional.of(job);
     } else {
       simulation.at(random.nextLong(PROMOTION_NANOS), "kill a promotion", job::kill);
     }
     var unused = job.end().thenRun(() -> endedPromotions++);
+  }
+
+  private boolean isPromoting() {
+    return patient.filter(Job::isRunning).isPresent();
   }
 
   /** How many of these promotions have come to their end. */
