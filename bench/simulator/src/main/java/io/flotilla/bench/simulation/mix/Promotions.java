@@ -35,7 +35,7 @@ final class Promotions implements Activity {
   @Override
   public void prepare(Run run) {
     // The other seeds have their first copy during the faults. An old level may have no cuts.
-    hasCut = random.nextBoolean() && !run.has(Feature.OLD_LEVEL);
+    hasCut = random.nextInt(5) > 0 && !run.has(Feature.OLD_LEVEL);
     if (hasCut) {
       sites.orElseThrow().awaitFirstCut();
     }
