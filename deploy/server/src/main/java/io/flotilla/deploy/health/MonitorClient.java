@@ -93,8 +93,8 @@ public final class MonitorClient {
 
   private <Q extends MessageLite, R extends MessageLite> CompletableFuture<Map<Integer, R>> askEach(
       NodeReports reports, Method<Q, R> method, Q request) {
-    Map<Integer, String> addresses =
-        Maps.filterKeys(reports.addresses(), reports.byNode()::containsKey);
+    Map<Integer, String> addresses = reports.addresses();
+    addresses.keySet().retainAll(reports.byNode().keySet());
     return caller
         .askAll(addresses, method, request, timeout.toNanos())
         .thenApply(answers -> Caller.Result.responses(Maps.transformValues(answers, this::noted)));

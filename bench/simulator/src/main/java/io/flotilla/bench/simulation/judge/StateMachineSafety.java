@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.judge;
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -50,7 +51,7 @@ final class StateMachineSafety implements Judge {
 
   /** The value of the first replica of the group that has applied as much. */
   private static long first(
-      TreeMap<GroupId, TreeMap<Long, Long>> values, ObservedReplica replica, long own) {
+      Map<GroupId, TreeMap<Long, Long>> values, ObservedReplica replica, long own) {
     return values
         .computeIfAbsent(replica.group, absent -> new TreeMap<>())
         .computeIfAbsent(replica.applied(), absent -> own);
