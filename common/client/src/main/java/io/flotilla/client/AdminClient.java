@@ -30,7 +30,6 @@ import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodesRequest;
 import io.flotilla.v1.NodesResponse;
-import io.flotilla.v1.NoteSiteResponse;
 import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
@@ -39,10 +38,11 @@ import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
+import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.SiteList;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.SitesRequest;
 import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
@@ -242,13 +242,15 @@ public final class AdminClient {
   }
 
   /**
-   * Records another cluster, in place of its earlier note. The backup right is enough. Below
+   * Records another cluster, in place of what was known of it. The backup right is enough. Below
    * feature level 6, it fails with UNSUPPORTED.
    */
   @Internal
-  public CompletableFuture<Void> noteSite(SiteNote note) {
+  public CompletableFuture<Void> recordSite(SiteRecord record) {
     return callSinceSixth(
-            Controller.NOTE_SITE, note, NoteSiteResponse.newBuilder().setUnsupported(true).build())
+            Controller.RECORD_SITE,
+            record,
+            RecordSiteResponse.newBuilder().setUnsupported(true).build())
         .thenAccept(
             response -> {
               if (response.getUnsupported()) {
@@ -261,13 +263,13 @@ public final class AdminClient {
   /**
    * The standbys and the unfenced predecessors of this cluster, by id; none below feature level 6.
    */
-  public CompletableFuture<List<SiteNote>> sites() {
+  public CompletableFuture<List<SiteRecord>> sites() {
     return callSinceSixth(
             Controller.SITES, SitesRequest.getDefaultInstance(), SiteList.getDefaultInstance())
         .thenApply(SiteList::getSitesList);
   }
 
-  /** Removes the note of another cluster, if there is one. That cluster is not changed. */
+  /** Removes the record of another cluster, if there is one. That cluster is not changed. */
   public CompletableFuture<ChangeResponse> forgetSite(String cluster) {
     return callSinceSixth(
         Controller.FORGET_SITE,

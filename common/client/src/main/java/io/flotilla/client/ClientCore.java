@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /** Assembles and closes the parts of one client, which all its variants share. Any thread. */
 final class ClientCore {
   final ClientSeams seams;
-  final Admission admission;
+  final CallAdmission admission;
   final Flushes flushes;
   final KeyCalls keys;
   final ScanCalls scans;
@@ -47,7 +47,7 @@ final class ClientCore {
   final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
 
   private final Calls calls;
-  private final Optional<Follower> follower;
+  private final Optional<ClusterChooser> chooser;
   private final Sessions sessions;
   private final Inbox<PendingCall> inbox;
   private final ConflictBackoff conflicts;
@@ -78,7 +78,7 @@ final class ClientCore {
     this.stopLoop = stopLoop;
     this.entrances = new ArrayList<>(config.endpoints().stream().distinct().toList());
     long deadlineNanos = config.deadline().toNanos();
-    this.admission = new Admission(seams.loop(), config.maxPending());
+    this.admission = new CallAdmission(seams.loop(), config.maxPending());
     this.runs = new PendingWork(seams.loop());
     this.maintenance = new PendingWork(seams.loop());
     this.conflicts = new ConflictBackoff(seams);
@@ -119,16 +119,16 @@ final class ClientCore {
     watch.onUndone(router::forget);
     watch.onMap(this::take);
     calls.readCopies(config.onSuccessor() == OnSuccessor.READ_COPY);
-    this.follower =
+    this.chooser =
         config.onSuccessor() == OnSuccessor.FOLLOW
             ? Optional.of(follow(config, endpoints, controllers, cutters))
             : Optional.empty();
     seams.loop().execute(watch::start);
   }
 
-  private Follower follow(
+  private ClusterChooser follow(
       ClientConfig config, Endpoints maps, Endpoints controllers, Endpoints cutters) {
-    Follower guide = new Follower(this, calls, config);
+    ClusterChooser guide = new ClusterChooser(this, calls, config);
     watch.guideBy(guide);
     watch.onMap(guide::take);
     calls.onSuccessor(guide::refused);
@@ -190,7 +190,7 @@ final class ClientCore {
 
   CompletableFuture<Views.Opened> openView(PinRequest pins, CallOptions options) {
     // SAFETY views-are-of-the-primary: the view would lack what the successor has acknowledged
-    if (follower.isPresent()) {
+    if (chooser.isPresent()) {
       return Probes.openView(this, pins, options);
     }
     return views.open(pins, options.deadlineNanos(), opened -> opened);
@@ -242,7 +242,7 @@ final class ClientCore {
   }
 
   private void disconnect() {
-    follower.ifPresent(Follower::close);
+    chooser.ifPresent(ClusterChooser::close);
     watch.close();
     sessions.close();
     calls.close();

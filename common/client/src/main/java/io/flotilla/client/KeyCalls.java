@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /** Starts the calls of a client on one key, and those that consist of many of them. Any thread. */
 final class KeyCalls {
   private final ClientSeams seams;
-  private final Admission admission;
+  private final CallAdmission admission;
   private final Flushes flushes;
   private final TransactionCalls transactions;
   private final Inbox<PendingCall> inbox;
@@ -27,7 +27,7 @@ final class KeyCalls {
 
   KeyCalls(
       ClientSeams seams,
-      Admission admission,
+      CallAdmission admission,
       Flushes flushes,
       TransactionCalls transactions,
       Inbox<PendingCall> inbox,
@@ -107,7 +107,7 @@ final class KeyCalls {
   private record FutureCompletion<T>(
       CompletableFuture<T> future,
       Function<Outcome, T> convert,
-      Admission admission,
+      CallAdmission admission,
       int bytes,
       CallOptions options,
       boolean isWrite)

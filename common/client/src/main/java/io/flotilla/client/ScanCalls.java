@@ -22,7 +22,7 @@ import java.util.function.LongFunction;
 /** Starts the scans and counts of a client. */
 final class ScanCalls {
   private final ClientSeams seams;
-  private final Admission admission;
+  private final CallAdmission admission;
   private final ShardRouter router;
   private final MapWatch watch;
   private final RangeCall.Context ranges;
@@ -30,7 +30,7 @@ final class ScanCalls {
 
   ScanCalls(
       ClientSeams seams,
-      Admission admission,
+      CallAdmission admission,
       ShardRouter router,
       MapWatch watch,
       Calls calls,

@@ -20,7 +20,7 @@ import java.util.function.Function;
 final class TransactionCalls {
   private final ClientSeams seams;
   private final TransactionRun.Context context;
-  private final Admission admission;
+  private final CallAdmission admission;
   private final Flushes flushes;
   private final ConflictBackoff conflicts;
   private final PendingWork pending;
@@ -31,7 +31,7 @@ final class TransactionCalls {
 
   TransactionCalls(
       TransactionRun.Context context,
-      Admission admission,
+      CallAdmission admission,
       Flushes flushes,
       ConflictBackoff conflicts,
       PendingWork pending,

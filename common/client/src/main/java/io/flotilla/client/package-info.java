@@ -52,10 +52,11 @@ package io.flotilla.client;
 
 // The map for contributors. ClientCore assembles the subpackages for all variants of one client,
 // and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
-// start the calls that Admission has room for. Flushes waits for the writes, and Listeners reports
-// the calls of a variant that is observed. LastRevokes frees the locks of a client that closes.
-// Follower chooses the cluster, by the rules of Ancestry and by what Survey, its Scouts and Probes
-// find out. Bulk and RangeDelete make one call out of many calls of a KeyValueStore.
+// start the calls that CallAdmission has room for. Flushes waits for the writes, and Listeners
+// reports the calls of a variant that is observed. LastRevokes frees the locks of a client that
+// closes. ClusterChooser chooses the cluster, by the rules of Ancestry and by what SiteSurvey, its
+// Scouts and Probes find out. Bulk and RangeDelete make one call out of many calls of a
+// KeyValueStore.
 //
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   coordination  builds locks, elections and caches from those calls

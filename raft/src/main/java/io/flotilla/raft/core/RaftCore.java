@@ -32,14 +32,14 @@ import java.util.random.RandomGenerator;
 public final class RaftCore {
   private final Replica replica;
   private final RaftLog log;
-  private final Admission admission;
+  private final TermCheck termCheck;
   private final HostView host;
 
   /** A replica as it was found on disk; it waits as a follower for its first tick. */
   public RaftCore(CoreConfig config, int self, RandomGenerator random, CoreStart start) {
     this.replica = new Replica(config, self, random, start);
     this.log = replica.log();
-    this.admission = new Admission(replica);
+    this.termCheck = new TermCheck(replica);
     this.host = new HostView(replica, start.hardState());
   }
 
@@ -77,7 +77,7 @@ public final class RaftCore {
    * the vote as in the paper (5.2). Called before anything else.
    */
   public void breakTies() {
-    admission.breakTies();
+    termCheck.breakTies();
   }
 
   /**
@@ -135,7 +135,7 @@ public final class RaftCore {
 
   /** Handles a message from replica {@code from}; invalid messages are dropped. */
   public void step(int from, Message message) {
-    admission.step(from, message);
+    termCheck.step(from, message);
   }
 
   /** Proposes a command; it leaves with the next {@link #ready}. */

@@ -6,7 +6,7 @@
  * RaftCore                            the entry point for the host
  * ├ CoreConfig, CoreStart             settings; the state found on disk
  * ├ ProposeOutcome                    whether a proposal was appended
- * ├ Admission                         checks the term of each message (5.1)
+ * ├ TermCheck                         checks the term of each message (5.1)
  * ├ Replica                           term, vote, log; role changes (figure 4)
  * │ ├ HardState                       the persisted term, vote and commit index
  * │ ├ VoteRules                       grants or refuses a vote (5.2, 5.4)

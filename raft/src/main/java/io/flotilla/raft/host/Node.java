@@ -13,8 +13,8 @@ import io.flotilla.raft.detour.Relay;
 import io.flotilla.raft.directory.Ballast;
 import io.flotilla.raft.directory.BootFile;
 import io.flotilla.raft.directory.DirectoryWatch;
-import io.flotilla.raft.rollback.LineageFile;
-import io.flotilla.raft.rollback.LineageWriter;
+import io.flotilla.raft.rollback.DirectoryHistoryFile;
+import io.flotilla.raft.rollback.DirectoryHistoryWriter;
 import io.flotilla.raft.rollback.RollbackGuard;
 import io.flotilla.raft.transport.PeerDirectory;
 import io.flotilla.raft.transport.PeerLinks;
@@ -59,7 +59,7 @@ public final class Node {
   private final PeerDirectory directory = new PeerDirectory();
   private long boot;
   private long nonce;
-  private Optional<LineageFile> history = Optional.empty();
+  private Optional<DirectoryHistoryFile> history = Optional.empty();
   private Optional<RollbackGuard> guard = Optional.empty();
   private Optional<RaftHost> host = Optional.empty();
   private Optional<PeerDiscovery> discovery = Optional.empty();
@@ -124,7 +124,7 @@ public final class Node {
 
   private void boot(Disk.Lock taken, Identity identity) {
     try {
-      LineageFile past = LineageFile.read(seams.disk());
+      DirectoryHistoryFile past = DirectoryHistoryFile.read(seams.disk());
       if (past.refusal().isPresent()) {
         taken.close();
         fail(new StartFailure(past.refusal().get()));
@@ -166,7 +166,8 @@ public final class Node {
     return uninitialized;
   }
 
-  private void directoryOpen(Disk.Lock taken, Identity identity, long number, LineageFile past) {
+  private void directoryOpen(
+      Disk.Lock taken, Identity identity, long number, DirectoryHistoryFile past) {
     history = Optional.of(past);
     boot = number;
     life.onClose(taken::close);
@@ -326,8 +327,9 @@ public final class Node {
   }
 
   private void startGuard(GuardedNode node) {
-    LineageWriter writer =
-        new LineageWriter(seams.loop(), seams.fileLoop(), seams.meter(), history.orElseThrow());
+    DirectoryHistoryWriter writer =
+        new DirectoryHistoryWriter(
+            seams.loop(), seams.fileLoop(), seams.meter(), history.orElseThrow());
     RollbackGuard started = new RollbackGuard(seams.loop(), directory, writer, node);
     guard = Optional.of(started);
     life.onClose(started::stop);

@@ -22,8 +22,8 @@ import java.util.TreeSet;
  */
 public final class RollbackGuard implements FrameGate {
   private final Host host;
-  private final LineageWriter writer;
-  private final Lineage lineage;
+  private final DirectoryHistoryWriter writer;
+  private final DirectoryHistory history;
   private final StartupWait startup;
 
   /** By store id of the peer: see {@link Stamps#confirmed}. */
@@ -54,16 +54,17 @@ public final class RollbackGuard implements FrameGate {
   }
 
   /** A guard that has not started. */
-  public RollbackGuard(EventLoop loop, PeerDirectory directory, LineageWriter writer, Host host) {
+  public RollbackGuard(
+      EventLoop loop, PeerDirectory directory, DirectoryHistoryWriter writer, Host host) {
     this.host = host;
     this.writer = writer;
-    this.lineage = writer.lineage();
-    this.startup = new StartupWait(loop, directory, lineage, host::pulse);
+    this.history = writer.history();
+    this.startup = new StartupWait(loop, directory, history, host::pulse);
   }
 
   /** Records this start and asks the peers. Called before anything is appended to the log. */
   public void start() {
-    lineage.started(host.now());
+    history.started(host.now());
     writer.sync(() -> {});
     startup.ask();
   }
@@ -89,7 +90,7 @@ public final class RollbackGuard implements FrameGate {
     return new Stamps(
         host.now(),
         startup.isWaiting(),
-        lineage.ofPeer(store),
+        history.ofPeer(store),
         confirmed.getOrDefault(store, Stamp.NONE));
   }
 
@@ -123,7 +124,7 @@ public final class RollbackGuard implements FrameGate {
       return Optional.empty();
     }
     Stamp now = host.now();
-    Optional<String> evidence = lineage.contradiction(echo, now);
+    Optional<String> evidence = history.contradiction(echo, now);
     if (echo.isOfSameStart(now)) {
       confirmed.remove(frame.header().fromStore());
     } else if (evidence.isEmpty()) {
@@ -164,14 +165,14 @@ public final class RollbackGuard implements FrameGate {
     if (own.equals(Stamp.NONE)) {
       return true;
     }
-    Stamp known = lineage.ofPeer(store);
+    Stamp known = history.ofPeer(store);
     boolean isSameStart = own.isOfSameStart(known);
     boolean isConfirmed = known.equals(Stamp.NONE) || known.equals(stamps.confirmed());
     if (stamps.isStarting() || !(isSameStart || isConfirmed)) {
       return false;
     }
     if (!isSameStart || own.batch() > known.batch()) {
-      lineage.remember(store, own);
+      history.remember(store, own);
       writer.changed();
     }
     return true;
@@ -181,7 +182,7 @@ public final class RollbackGuard implements FrameGate {
   private void refuse(String evidence) {
     stop();
     host.halt();
-    lineage.rolledBack(evidence);
+    history.rolledBack(evidence);
     writer.sync(() -> host.refuse(refusal(evidence)));
   }
 

@@ -21,7 +21,7 @@ final class StartupWait {
 
   private final EventLoop loop;
   private final PeerDirectory directory;
-  private final Lineage lineage;
+  private final DirectoryHistory history;
   private final IntConsumer pulse;
 
   /** Nodes that have answered or cannot be reached. */
@@ -30,12 +30,13 @@ final class StartupWait {
   private boolean hasDeadline;
   private boolean isOver;
 
-  StartupWait(EventLoop loop, PeerDirectory directory, Lineage lineage, IntConsumer pulse) {
+  StartupWait(
+      EventLoop loop, PeerDirectory directory, DirectoryHistory history, IntConsumer pulse) {
     this.loop = loop;
     this.directory = directory;
-    this.lineage = lineage;
+    this.history = history;
     this.pulse = pulse;
-    this.isOver = !lineage.hasPeers();
+    this.isOver = !history.hasPeers();
   }
 
   /** Asks until the deadline: the directory of peers fills while the node starts. */
@@ -64,7 +65,7 @@ final class StartupWait {
 
   private List<Integer> missing() {
     return directory.all().stream()
-        .filter(peer -> !lineage.ofPeer(peer.store()).equals(Stamp.NONE))
+        .filter(peer -> !history.ofPeer(peer.store()).equals(Stamp.NONE))
         .map(NodeAddress::node)
         .filter(node -> !settled.contains(node))
         .toList();

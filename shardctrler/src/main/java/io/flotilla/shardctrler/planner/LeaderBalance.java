@@ -18,11 +18,11 @@ final class LeaderBalance {
   /** An exchange must take this part off the busiest node's load; less may be noise. */
   private static final int GAIN_DIVISOR = 5;
 
-  private final Layout layout;
+  private final PlannedPlacement layout;
   private final Set<Integer> nodes;
   private final TreeMap<Integer, List<GroupFacts>> led = new TreeMap<>();
 
-  LeaderBalance(ClusterFacts facts, Layout layout) {
+  LeaderBalance(ClusterFacts facts, PlannedPlacement layout) {
     this.layout = layout;
     this.nodes = new LinkedHashSet<>(facts.dataNodes());
     // Such a node would hand its leaderships back.

@@ -16,7 +16,7 @@ final class NewGroups {
 
   private NewGroups() {}
 
-  static void plan(ClusterFacts facts, Layout layout) {
+  static void plan(ClusterFacts facts, PlannedPlacement layout) {
     List<Integer> nodes =
         facts.dataNodes().stream()
             .filter(node -> facts.groupsMade() == 0 || !layout.isAboveQuota(node))

@@ -15,7 +15,7 @@ public final class Planner {
 
   /** The plan for these facts. */
   public static Plan plan(ClusterFacts facts) {
-    Layout layout = new Layout(facts);
+    PlannedPlacement layout = new PlannedPlacement(facts);
     new Repairs(facts, layout).plan();
     // Moves that balance around a silent node would be undone when it returns.
     if (facts.isHealthy()) {
@@ -28,12 +28,12 @@ public final class Planner {
 
   /** The plan while placement is paused. A drain is an operator's order, so it continues. */
   public static Plan planDrains(ClusterFacts facts) {
-    Layout layout = new Layout(facts);
+    PlannedPlacement layout = new PlannedPlacement(facts);
     new Repairs(facts, layout).planDrains();
     return paced(facts, layout);
   }
 
-  private static Plan paced(ClusterFacts facts, Layout layout) {
+  private static Plan paced(ClusterFacts facts, PlannedPlacement layout) {
     List<PlacementStep> steps = layout.steps();
     return new Plan(steps, Pacing.next(facts, steps), Pacing.waiting(facts, steps));
   }

@@ -11,9 +11,9 @@ final class Repairs {
   private static final int CONTROLLER_REPLICAS = 3;
 
   private final ClusterFacts facts;
-  private final Layout layout;
+  private final PlannedPlacement layout;
 
-  Repairs(ClusterFacts facts, Layout layout) {
+  Repairs(ClusterFacts facts, PlannedPlacement layout) {
     this.facts = facts;
     this.layout = layout;
   }

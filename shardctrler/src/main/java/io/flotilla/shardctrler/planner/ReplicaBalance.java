@@ -9,10 +9,10 @@ import java.util.Optional;
 /** Spreads replicas over processes, hosts and zones, then away from full disks, then by count. */
 final class ReplicaBalance {
   private final ClusterFacts facts;
-  private final Layout layout;
+  private final PlannedPlacement layout;
   private final List<GroupFacts> movable;
 
-  ReplicaBalance(ClusterFacts facts, Layout layout) {
+  ReplicaBalance(ClusterFacts facts, PlannedPlacement layout) {
     this.facts = facts;
     this.layout = layout;
     this.movable = facts.groups().stream().filter(group -> !group.isManual()).toList();

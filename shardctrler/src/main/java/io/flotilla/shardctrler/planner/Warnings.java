@@ -18,13 +18,13 @@ public final class Warnings {
   private static final int NAMED_GROUPS_MAX = 12;
 
   private final ClusterFacts facts;
-  private final Layout layout;
+  private final PlannedPlacement layout;
   private final boolean isAutomatic;
   private final List<String> lines = new ArrayList<>();
 
   private Warnings(ClusterFacts facts, boolean isAutomatic) {
     this.facts = facts;
-    this.layout = new Layout(facts);
+    this.layout = new PlannedPlacement(facts);
     this.isAutomatic = isAutomatic;
   }
 

@@ -35,9 +35,9 @@ public final class LoadRebalancer {
 
   private int movesLeft;
 
-  private LoadRebalancer(List<Place> places, List<Load> loads, int movesMax) {
+  private LoadRebalancer(List<ShardAssignment> places, List<Load> loads, int movesMax) {
     this.loads = loads;
-    this.targets = new ArrayList<>(places.stream().map(Place::gid).toList());
+    this.targets = new ArrayList<>(places.stream().map(ShardAssignment::gid).toList());
     this.movesLeft = movesMax;
   }
 
@@ -51,7 +51,7 @@ public final class LoadRebalancer {
    * @param movesMax the most shards to reassign
    */
   public static List<Integer> targets(
-      List<Place> places,
+      List<ShardAssignment> places,
       List<Load> loads,
       SortedSet<Integer> gids,
       SortedSet<Integer> resting,
@@ -63,7 +63,7 @@ public final class LoadRebalancer {
       Group group = plan.groups.get(places.get(shard).gid());
       if (group != null) {
         group.add(shard);
-        if (places.get(shard).hold() == Place.Hold.HOME && !resting.contains(shard)) {
+        if (places.get(shard).hold() == ShardAssignment.Hold.HOME && !resting.contains(shard)) {
           group.free.add(shard);
         }
       }

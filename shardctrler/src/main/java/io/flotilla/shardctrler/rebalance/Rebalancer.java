@@ -26,7 +26,7 @@ public final class Rebalancer {
    * @param places one for each shard; a gid that is not in {@code groups} counts as none
    * @param groups the groups that may hold shards, at least one
    */
-  public static List<Integer> targets(List<Place> places, SortedSet<Integer> groups) {
+  public static List<Integer> targets(List<ShardAssignment> places, SortedSet<Integer> groups) {
     Check.that(!groups.isEmpty(), "shards for no group");
     List<Integer> targets = new ArrayList<>();
     TreeMap<Integer, List<Integer>> held = new TreeMap<>();
@@ -50,7 +50,7 @@ public final class Rebalancer {
 
   /** How many shards each group gets. */
   private static SortedMap<Integer, Integer> quotas(
-      List<Place> places, SortedMap<Integer, List<Integer>> held) {
+      List<ShardAssignment> places, SortedMap<Integer, List<Integer>> held) {
     TreeMap<Integer, Integer> pinned = new TreeMap<>();
     held.forEach(
         (gid, shards) ->
@@ -84,7 +84,8 @@ public final class Rebalancer {
   }
 
   /** Takes from {@code shards} what is above {@code quota}, the loosest and highest first. */
-  private static List<Integer> surplus(List<Place> places, List<Integer> shards, int quota) {
+  private static List<Integer> surplus(
+      List<ShardAssignment> places, List<Integer> shards, int quota) {
     List<Integer> order = new ArrayList<>(shards);
     order.sort(
         Comparator.comparing((Integer shard) -> places.get(shard).hold())
@@ -124,7 +125,7 @@ public final class Rebalancer {
     }
   }
 
-  private static boolean isPinned(List<Place> places, int shard) {
-    return places.get(shard).hold() == Place.Hold.PINNED;
+  private static boolean isPinned(List<ShardAssignment> places, int shard) {
+    return places.get(shard).hold() == ShardAssignment.Hold.PINNED;
   }
 }

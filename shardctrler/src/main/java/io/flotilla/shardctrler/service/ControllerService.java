@@ -90,7 +90,7 @@ final class ControllerService implements Backend {
           changes(Controller.FORGET_NODE, at -> at.placement::forget),
           changes(Controller.RAISE_EPOCHS, at -> at.placement::raiseEpochs),
           changes(Controller.FINISH_UPGRADE, at -> at.levels::finish),
-          changes(Controller.NOTE_SITE, at -> at.sites::note),
+          changes(Controller.RECORD_SITE, at -> at.sites::note),
           changes(Controller.FORGET_SITE, at -> at.sites::forget),
           changes(Users.CHANGE, at -> at.users::change),
           changes(Node.REGISTER, at -> at::register),

@@ -7,10 +7,10 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.ForgetSiteRequest;
-import io.flotilla.v1.NoteSiteResponse;
+import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.SiteList;
-import io.flotilla.v1.SiteNote;
-import io.flotilla.v1.SiteNote.Relation;
+import io.flotilla.v1.SiteRecord;
+import io.flotilla.v1.SiteRecord.Relation;
 import io.flotilla.v1.SitesRequest;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +23,11 @@ import java.util.function.Supplier;
  */
 final class SiteService {
   private static final int ENDPOINTS_MAX = 16;
-  private static final int NOTE_BYTES_MAX = 8 << 10;
+  private static final int RECORD_BYTES_MAX = 8 << 10;
 
   private static final int HEARD_MAX = 32;
 
-  /** A mirror repeats its note many times in this span. */
+  /** A mirror repeats its record many times in this span. */
   private static final long HEARD_NANOS = 300_000_000_000L;
 
   private final EventLoop loop;
@@ -36,12 +36,12 @@ final class SiteService {
   private final ControllerLog log;
 
   /**
-   * The standbys whose notes this leader had to refuse below level 6. The upgrade to that level
+   * The standbys whose records this leader had to refuse below level 6. The upgrade to that level
    * must know of them too.
    */
   private final TreeMap<String, Heard> heard = new TreeMap<>();
 
-  private record Heard(SiteNote note, long nanos) {}
+  private record Heard(SiteRecord note, long nanos) {}
 
   SiteService(EventLoop loop, String cluster, Supplier<ControllerState> state, ControllerLog log) {
     this.loop = loop;
@@ -50,8 +50,8 @@ final class SiteService {
     this.log = log;
   }
 
-  void note(SiteNote request, Reply<NoteSiteResponse> reply) {
-    SiteNote note =
+  void note(SiteRecord request, Reply<RecordSiteResponse> reply) {
+    SiteRecord note =
         request.toBuilder()
             .clearEndpoints()
             .addAllEndpoints(request.getEndpointsList().stream().limit(ENDPOINTS_MAX).toList())
@@ -63,7 +63,7 @@ final class SiteService {
   }
 
   /** What a status shows: the record, or below level 6 the standbys that have reported of late. */
-  List<SiteNote> known() {
+  List<SiteRecord> known() {
     dropSilent();
     return state.get().featureLevel() >= FeatureLevel.SIXTH
         ? state.get().sites().all()
@@ -81,7 +81,7 @@ final class SiteService {
         reply,
         () -> {
           heard.remove(request.getCluster());
-          // A cluster below level 6 has no note, so its log never gets the command.
+          // A cluster below level 6 has no record, so its log never gets the command.
           if (state.get().sites().find(request.getCluster()).isPresent()) {
             new Changes(log).change(new CtrlCommand.ForgetSite(request.getCluster()), reply);
           } else {
@@ -91,9 +91,9 @@ final class SiteService {
         });
   }
 
-  private Optional<String> objection(SiteNote note) {
+  private Optional<String> objection(SiteRecord note) {
     if (note.getCluster().isEmpty() || note.getCluster().equals(cluster)) {
-      return Optional.of("a note needs the id of another cluster");
+      return Optional.of("a record needs the id of another cluster");
     }
     if (note.getRelation() != Relation.STANDBY && note.getRelation() != Relation.PREDECESSOR) {
       return Optional.of("a site is a standby or a predecessor");
@@ -101,12 +101,12 @@ final class SiteService {
     if (note.getMomentMs() < 0) {
       return Optional.of("the moment of a standby is not before 1970");
     }
-    return note.getSerializedSize() > NOTE_BYTES_MAX
-        ? Optional.of("the note is above " + (NOTE_BYTES_MAX >> 10) + " KiB")
+    return note.getSerializedSize() > RECORD_BYTES_MAX
+        ? Optional.of("the record is above " + (RECORD_BYTES_MAX >> 10) + " KiB")
         : Optional.empty();
   }
 
-  private void hear(SiteNote note) {
+  private void hear(SiteRecord note) {
     dropSilent();
     heard.remove(note.getCluster());
     if (note.getRelation() == Relation.STANDBY && heard.size() < HEARD_MAX) {
@@ -118,15 +118,15 @@ final class SiteService {
     heard.values().removeIf(each -> loop.nanoTime() - each.nanos() > HEARD_NANOS);
   }
 
-  private void record(SiteNote note, Reply<NoteSiteResponse> reply) {
-    NoteSiteResponse done = NoteSiteResponse.getDefaultInstance();
+  private void record(SiteRecord note, Reply<RecordSiteResponse> reply) {
+    RecordSiteResponse done = RecordSiteResponse.getDefaultInstance();
     if (state.get().featureLevel() < FeatureLevel.SIXTH) {
       hear(note);
-      reply.answer(NoteSiteResponse.newBuilder().setUnsupported(true).build());
+      reply.answer(RecordSiteResponse.newBuilder().setUnsupported(true).build());
     } else if (state.get().sites().find(note.getCluster()).equals(Optional.of(note))) {
       reply.answer(done);
     } else {
-      log.change(new CtrlCommand.NoteSite(note), reply::fail, result -> reply.answer(done));
+      log.change(new CtrlCommand.RecordSite(note), reply::fail, result -> reply.answer(done));
     }
   }
 }

@@ -28,7 +28,7 @@ import io.flotilla.shardctrler.state.CtrlCommand.Register;
 import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.UserChange;
 
 /** Encodes commands for the log and decodes them. */
@@ -91,8 +91,8 @@ public final class CommandCodec {
       entry.setChangeUser4(user.change().toByteString());
     } else if (command instanceof CtrlCommand.ChangeUser user) {
       entry.setChangeUser(user.change().toByteString());
-    } else if (command instanceof CtrlCommand.NoteSite site) {
-      entry.setNoteSite(site.note().toByteString());
+    } else if (command instanceof CtrlCommand.RecordSite site) {
+      entry.setRecordSite(site.note().toByteString());
     } else if (command instanceof CtrlCommand.ForgetSite site) {
       entry.setForgetSite(site.cluster());
     } else if (!encodeOfReplica(command, entry)) {
@@ -162,7 +162,7 @@ public final class CommandCodec {
           new CtrlCommand.ChangeUser(UserChange.parseFrom(entry.getChangeUser()), false);
       case CHANGE_USER_4 ->
           new CtrlCommand.ChangeUser(UserChange.parseFrom(entry.getChangeUser4()), true);
-      case NOTE_SITE -> new CtrlCommand.NoteSite(SiteNote.parseFrom(entry.getNoteSite()));
+      case RECORD_SITE -> new CtrlCommand.RecordSite(SiteRecord.parseFrom(entry.getRecordSite()));
       case FORGET_SITE -> new CtrlCommand.ForgetSite(entry.getForgetSite());
       case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no command");
     };

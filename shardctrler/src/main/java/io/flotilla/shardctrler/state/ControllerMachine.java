@@ -97,7 +97,7 @@ public final class ControllerMachine {
       return shards.assignAll(all);
     } else if (command instanceof CtrlCommand.RaiseEpochs raise) {
       return shards.raiseEpochs(raise.epoch());
-    } else if (command instanceof CtrlCommand.NoteSite site) {
+    } else if (command instanceof CtrlCommand.RecordSite site) {
       return state.sites().note(site.note()) ? shards.changed() : new Refused(OtherSites.FULL);
     } else if (command instanceof CtrlCommand.ForgetSite site) {
       state.sites().forget(site.cluster());

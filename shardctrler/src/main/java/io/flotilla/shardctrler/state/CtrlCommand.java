@@ -2,7 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.UserChange;
 import java.util.List;
 
@@ -177,10 +177,10 @@ public sealed interface CtrlCommand {
   /** Gives all later moves an epoch above {@code epoch}. From feature level 4. */
   record RaiseEpochs(long epoch) implements CtrlCommand {}
 
-  /** Records another cluster, in place of its earlier note. From feature level 6. */
-  record NoteSite(SiteNote note) implements CtrlCommand {}
+  /** Records another cluster, in place of what was known of it. From feature level 6. */
+  record RecordSite(SiteRecord note) implements CtrlCommand {}
 
-  /** Removes the note of another cluster. From feature level 6. */
+  /** Removes the record of another cluster. From feature level 6. */
   record ForgetSite(String cluster) implements CtrlCommand {}
 
   /** A command of automatic placement. */

@@ -3,12 +3,12 @@ package io.flotilla.shardctrler.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.v1.SiteList;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The notes about other clusters. They are no part of the map, so a change wakes no watcher. */
+/** The records about other clusters. They are no part of the map, so a change wakes no watcher. */
 public final class OtherSites {
   private static final int SITES_MAX = 32;
 
@@ -17,10 +17,10 @@ public final class OtherSites {
           + SITES_MAX
           + " other sites, which is the most; run 'ctl sites forget' for those that are gone";
 
-  private final TreeMap<String, SiteNote> notes = new TreeMap<>();
+  private final TreeMap<String, SiteRecord> records = new TreeMap<>();
 
-  /** The notes in the bytes of {@link #encode}. */
-  public static List<SiteNote> decode(ByteString bytes) {
+  /** The records in the bytes of {@link #encode}. */
+  public static List<SiteRecord> decode(ByteString bytes) {
     try {
       return SiteList.parseFrom(bytes).getSitesList();
     } catch (InvalidProtocolBufferException unreadable) {
@@ -28,35 +28,35 @@ public final class OtherSites {
     }
   }
 
-  /** All notes, by the id of their cluster. */
-  public List<SiteNote> all() {
-    return List.copyOf(notes.values());
+  /** All records, by the id of their cluster. */
+  public List<SiteRecord> all() {
+    return List.copyOf(records.values());
   }
 
-  /** The note about {@code cluster}. */
-  public Optional<SiteNote> find(String cluster) {
-    return Optional.ofNullable(notes.get(cluster));
+  /** The record about {@code cluster}. */
+  public Optional<SiteRecord> find(String cluster) {
+    return Optional.ofNullable(records.get(cluster));
   }
 
   /** Returns false, and changes nothing, if there is no room for one more site. */
-  boolean note(SiteNote note) {
-    if (notes.size() >= SITES_MAX && !notes.containsKey(note.getCluster())) {
+  boolean note(SiteRecord record) {
+    if (records.size() >= SITES_MAX && !records.containsKey(record.getCluster())) {
       return false;
     }
-    notes.put(note.getCluster(), note);
+    records.put(record.getCluster(), record);
     return true;
   }
 
   void forget(String cluster) {
-    notes.remove(cluster);
+    records.remove(cluster);
   }
 
-  /** All notes as bytes. */
+  /** All records as bytes. */
   public ByteString encode() {
-    return SiteList.newBuilder().addAllSites(notes.values()).build().toByteString();
+    return SiteList.newBuilder().addAllSites(records.values()).build().toByteString();
   }
 
   void restore(ByteString bytes) {
-    decode(bytes).forEach(note -> notes.put(note.getCluster(), note));
+    decode(bytes).forEach(record -> records.put(record.getCluster(), record));
   }
 }

@@ -2,8 +2,8 @@ package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.ShardEntry;
-import io.flotilla.shardctrler.rebalance.Place;
 import io.flotilla.shardctrler.rebalance.Rebalancer;
+import io.flotilla.shardctrler.rebalance.ShardAssignment;
 import io.flotilla.shardctrler.state.CtrlCommand.Assign;
 import io.flotilla.shardctrler.state.CtrlCommand.AssignAll;
 import io.flotilla.shardctrler.state.CtrlCommand.Pin;
@@ -78,10 +78,10 @@ final class ShardRules {
   }
 
   /** Where the shards are assigned now. */
-  static List<Place> places(ControllerState state) {
-    List<Place> places = new ArrayList<>();
+  static List<ShardAssignment> places(ControllerState state) {
+    List<ShardAssignment> places = new ArrayList<>();
     for (int shard = 0; shard < state.draft().shardCount(); shard++) {
-      places.add(new Place(state.entry(shard).target(), hold(state, shard)));
+      places.add(new ShardAssignment(state.entry(shard).target(), hold(state, shard)));
     }
     return places;
   }
@@ -147,15 +147,17 @@ final class ShardRules {
     return new Changed(state.seal(), warnings);
   }
 
-  private static Place.Hold hold(ControllerState state, int shard) {
+  private static ShardAssignment.Hold hold(ControllerState state, int shard) {
     if (state.pinned.contains(shard)) {
-      return Place.Hold.PINNED;
+      return ShardAssignment.Hold.PINNED;
     }
     ShardEntry entry = state.entry(shard);
     if (entry.owner() == entry.target()) {
-      return Place.Hold.HOME;
+      return ShardAssignment.Hold.HOME;
     }
-    return state.moveOf(shard).isPresent() ? Place.Hold.MOVING : Place.Hold.LOOSE;
+    return state.moveOf(shard).isPresent()
+        ? ShardAssignment.Hold.MOVING
+        : ShardAssignment.Hold.LOOSE;
   }
 
   private boolean isOutOfRange(int shard) {

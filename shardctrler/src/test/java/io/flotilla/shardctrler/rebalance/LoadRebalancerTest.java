@@ -2,7 +2,7 @@ package io.flotilla.shardctrler.rebalance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.shardctrler.rebalance.Place.Hold;
+import io.flotilla.shardctrler.rebalance.ShardAssignment.Hold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +20,7 @@ final class LoadRebalancerTest {
     Random random = new Random(3);
     for (int round = 0; round < 3_000; round++) {
       SortedSet<Integer> groups = groups(1 + random.nextInt(6));
-      List<Place> places = places(random.nextInt(40), random);
+      List<ShardAssignment> places = places(random.nextInt(40), random);
       List<Load> loads = loads(places.size(), random);
       int movesMax = random.nextInt(12);
 
@@ -43,7 +43,7 @@ final class LoadRebalancerTest {
     int helped = 0;
     for (int round = 0; round < 3_000; round++) {
       SortedSet<Integer> groups = groups(2 + random.nextInt(4));
-      List<Place> places = places(random.nextInt(30), random);
+      List<ShardAssignment> places = places(random.nextInt(30), random);
       List<Load> loads = loads(places.size(), random);
 
       List<Integer> targets = LoadRebalancer.targets(places, loads, groups, NONE, 1_000);
@@ -63,7 +63,7 @@ final class LoadRebalancerTest {
     Random random = new Random(7);
     for (int round = 0; round < 1_000; round++) {
       SortedSet<Integer> groups = groups(2 + random.nextInt(4));
-      List<Place> places = places(64, random);
+      List<ShardAssignment> places = places(64, random);
       List<Load> loads = loads(places.size(), random);
       List<Integer> first = LoadRebalancer.targets(places, loads, groups, NONE, 1_000);
       assertThat(LoadRebalancer.targets(moved(places, first), loads, groups, NONE, 1_000))
@@ -78,7 +78,7 @@ final class LoadRebalancerTest {
     for (int round = 0; round < 100; round++) {
       SortedSet<Integer> groups = groups(3);
       List<Load> loads = loads(64, random);
-      List<Place> places = even(64, 3);
+      List<ShardAssignment> places = even(64, 3);
       places = moved(places, LoadRebalancer.targets(places, loads, groups, NONE, 1_000));
       for (int minute = 0; minute < 100; minute++) {
         List<Load> now =
@@ -98,7 +98,7 @@ final class LoadRebalancerTest {
     Random random = new Random(13);
     for (int round = 0; round < 1_000; round++) {
       int groups = 1 + random.nextInt(6);
-      List<Place> places = even(64, groups);
+      List<ShardAssignment> places = even(64, groups);
       List<Integer> byLoad =
           LoadRebalancer.targets(places, loads(64, random), groups(groups), NONE, 1_000);
       assertThat(Rebalancer.targets(moved(places, byLoad), groups(groups))).isEqualTo(byLoad);
@@ -107,8 +107,9 @@ final class LoadRebalancerTest {
 
   @Test
   void groupOfAHotShardShedsOthersExceptRecentlyMovedOnes() {
-    List<Place> places = new ArrayList<>(Collections.nCopies(3, new Place(1, Hold.HOME)));
-    places.addAll(Collections.nCopies(3, new Place(2, Hold.HOME)));
+    List<ShardAssignment> places =
+        new ArrayList<>(Collections.nCopies(3, new ShardAssignment(1, Hold.HOME)));
+    places.addAll(Collections.nCopies(3, new ShardAssignment(2, Hold.HOME)));
     List<Load> loads =
         IntStream.of(9_000, 4_000, 3_000, 10, 20, 30).mapToObj(n -> new Load(n, 0)).toList();
     SortedSet<Integer> groups = groups(2);
@@ -185,7 +186,7 @@ final class LoadRebalancerTest {
         .toList();
   }
 
-  private static List<Integer> free(List<Place> places) {
+  private static List<Integer> free(List<ShardAssignment> places) {
     return new ArrayList<>(
         IntStream.range(0, places.size())
             .filter(shard -> places.get(shard).hold() == Hold.HOME)
@@ -193,13 +194,13 @@ final class LoadRebalancerTest {
             .toList());
   }
 
-  private static List<Integer> gids(List<Place> places) {
-    return places.stream().map(Place::gid).toList();
+  private static List<Integer> gids(List<ShardAssignment> places) {
+    return places.stream().map(ShardAssignment::gid).toList();
   }
 
-  private static List<Place> moved(List<Place> places, List<Integer> targets) {
+  private static List<ShardAssignment> moved(List<ShardAssignment> places, List<Integer> targets) {
     return IntStream.range(0, places.size())
-        .mapToObj(shard -> new Place(targets.get(shard), places.get(shard).hold()))
+        .mapToObj(shard -> new ShardAssignment(targets.get(shard), places.get(shard).hold()))
         .toList();
   }
 
@@ -207,17 +208,19 @@ final class LoadRebalancerTest {
     return new TreeSet<>(IntStream.rangeClosed(1, count).boxed().toList());
   }
 
-  private static List<Place> even(int shards, int groups) {
+  private static List<ShardAssignment> even(int shards, int groups) {
     return IntStream.range(0, shards)
-        .mapToObj(shard -> new Place(1 + shard % groups, Hold.HOME))
+        .mapToObj(shard -> new ShardAssignment(1 + shard % groups, Hold.HOME))
         .toList();
   }
 
   /** Includes shards of removed groups and shards that may not move. */
-  private static List<Place> places(int count, Random random) {
+  private static List<ShardAssignment> places(int count, Random random) {
     return IntStream.range(0, count)
         .mapToObj(
-            shard -> new Place(random.nextInt(8), random.nextInt(5) == 0 ? Hold.PINNED : Hold.HOME))
+            shard ->
+                new ShardAssignment(
+                    random.nextInt(8), random.nextInt(5) == 0 ? Hold.PINNED : Hold.HOME))
         .toList();
   }
 

@@ -3,7 +3,7 @@ package io.flotilla.shardctrler.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.flotilla.shardctrler.rebalance.Place.Hold;
+import io.flotilla.shardctrler.rebalance.ShardAssignment.Hold;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +20,7 @@ final class RebalancerTest {
     Random random = new Random(7);
     for (int round = 0; round < 2_000; round++) {
       SortedSet<Integer> groups = groups(1 + random.nextInt(3), random);
-      List<Place> places = places(1 + random.nextInt(6), random);
+      List<ShardAssignment> places = places(1 + random.nextInt(6), random);
       List<Integer> targets = Rebalancer.targets(places, groups);
       Cost best = bestByForce(places, groups);
       assertThat(cost(places, targets))
@@ -34,9 +34,9 @@ final class RebalancerTest {
     Random random = new Random(11);
     for (int round = 0; round < 300; round++) {
       SortedSet<Integer> groups = groups(1 + random.nextInt(9), random);
-      List<Place> places = new ArrayList<>();
+      List<ShardAssignment> places = new ArrayList<>();
       for (int shard = 0; shard < 256; shard++) {
-        places.add(new Place(random.nextInt(14), Hold.HOME));
+        places.add(new ShardAssignment(random.nextInt(14), Hold.HOME));
       }
       int[] counts = counts(Rebalancer.targets(places, groups), groups);
       assertThat(counts[counts.length - 1] - counts[0]).isLessThanOrEqualTo(1);
@@ -49,8 +49,9 @@ final class RebalancerTest {
     for (int gid = 1; gid <= 8_192; gid++) {
       groups.add(gid);
     }
-    List<Place> places = new ArrayList<>(Collections.nCopies(8_192, new Place(1, Hold.HOME)));
-    places.addAll(Collections.nCopies(8_192, new Place(0, Hold.LOOSE)));
+    List<ShardAssignment> places =
+        new ArrayList<>(Collections.nCopies(8_192, new ShardAssignment(1, Hold.HOME)));
+    places.addAll(Collections.nCopies(8_192, new ShardAssignment(0, Hold.LOOSE)));
     assertTimeoutPreemptively(
         Duration.ofSeconds(5),
         () -> {
@@ -63,30 +64,31 @@ final class RebalancerTest {
 
   @Test
   void balancedShardsStayWhereTheyAre() {
-    List<Place> places = new ArrayList<>();
+    List<ShardAssignment> places = new ArrayList<>();
     for (int shard = 0; shard < 16; shard++) {
-      places.add(new Place(1 + shard % 3, Hold.HOME));
+      places.add(new ShardAssignment(1 + shard % 3, Hold.HOME));
     }
     assertThat(Rebalancer.targets(places, new TreeSet<>(List.of(1, 2, 3))))
-        .isEqualTo(places.stream().map(Place::gid).toList());
+        .isEqualTo(places.stream().map(ShardAssignment::gid).toList());
   }
 
   @Test
   void cheapestShardsMoveFirst() {
-    List<Place> places =
+    List<ShardAssignment> places =
         List.of(
-            new Place(1, Hold.PINNED),
-            new Place(1, Hold.MOVING),
-            new Place(1, Hold.LOOSE),
-            new Place(1, Hold.HOME));
+            new ShardAssignment(1, Hold.PINNED),
+            new ShardAssignment(1, Hold.MOVING),
+            new ShardAssignment(1, Hold.LOOSE),
+            new ShardAssignment(1, Hold.HOME));
     assertThat(Rebalancer.targets(places, new TreeSet<>(List.of(1, 2))))
         .isEqualTo(List.of(1, 1, 2, 2));
   }
 
   @Test
   void pinsBeatBalanceAndTheRestIsShared() {
-    List<Place> places = new ArrayList<>(Collections.nCopies(5, new Place(1, Hold.PINNED)));
-    places.addAll(Collections.nCopies(3, new Place(1, Hold.HOME)));
+    List<ShardAssignment> places =
+        new ArrayList<>(Collections.nCopies(5, new ShardAssignment(1, Hold.PINNED)));
+    places.addAll(Collections.nCopies(3, new ShardAssignment(1, Hold.HOME)));
     List<Integer> targets = Rebalancer.targets(places, new TreeSet<>(List.of(1, 2, 3)));
     assertThat(targets.subList(0, 5)).containsOnly(1);
     assertThat(targets.subList(5, 8)).containsOnly(2, 3);
@@ -96,7 +98,7 @@ final class RebalancerTest {
   void pinnedShardOfAGroupThatLeftMoves() {
     assertThat(
             Rebalancer.targets(
-                List.of(new Place(9, Hold.PINNED), new Place(1, Hold.HOME)),
+                List.of(new ShardAssignment(9, Hold.PINNED), new ShardAssignment(1, Hold.HOME)),
                 new TreeSet<>(List.of(1))))
         .isEqualTo(List.of(1, 1));
   }
@@ -109,7 +111,7 @@ final class RebalancerTest {
     }
   }
 
-  private static Cost bestByForce(List<Place> places, SortedSet<Integer> groups) {
+  private static Cost bestByForce(List<ShardAssignment> places, SortedSet<Integer> groups) {
     List<Integer> gids = new ArrayList<>(groups);
     int combinations = (int) Math.pow(gids.size(), places.size());
     List<Cost> costs = new ArrayList<>();
@@ -117,7 +119,7 @@ final class RebalancerTest {
       List<Integer> targets = new ArrayList<>();
       int rest = code;
       boolean isAllowed = true;
-      for (Place place : places) {
+      for (ShardAssignment place : places) {
         int gid = gids.get(rest % gids.size());
         rest /= gids.size();
         targets.add(gid);
@@ -131,7 +133,7 @@ final class RebalancerTest {
     return Collections.min(costs);
   }
 
-  private static Cost cost(List<Place> places, List<Integer> targets) {
+  private static Cost cost(List<ShardAssignment> places, List<Integer> targets) {
     int squares = 0;
     for (int count : counts(targets, new TreeSet<>(targets))) {
       squares += count * count;
@@ -157,12 +159,12 @@ final class RebalancerTest {
     return groups;
   }
 
-  private static List<Place> places(int count, Random random) {
-    List<Place> places = new ArrayList<>();
+  private static List<ShardAssignment> places(int count, Random random) {
+    List<ShardAssignment> places = new ArrayList<>();
     for (int shard = 0; shard < count; shard++) {
       int gid = random.nextInt(5);
       Hold hold = Hold.values()[random.nextInt(Hold.values().length)];
-      places.add(new Place(gid, gid == 0 ? Hold.LOOSE : hold));
+      places.add(new ShardAssignment(gid, gid == 0 ? Hold.LOOSE : hold));
     }
     return places;
   }

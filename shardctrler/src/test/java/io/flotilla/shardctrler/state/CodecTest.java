@@ -30,7 +30,7 @@ import io.flotilla.shardctrler.state.CtrlCommand.Register;
 import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.UserChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,8 @@ final class CodecTest {
           new AssignAll(List.of()),
           new Rebalance(),
           new CtrlCommand.RaiseEpochs(130),
-          new CtrlCommand.NoteSite(SiteNote.newBuilder().setCluster("west").setMomentMs(7).build()),
+          new CtrlCommand.RecordSite(
+              SiteRecord.newBuilder().setCluster("west").setMomentMs(7).build()),
           new CtrlCommand.ForgetSite("west"),
           new Pin(4, true),
           new Pin(4, false),

@@ -3,15 +3,15 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import org.junit.jupiter.api.Test;
 
-/** The notes about other sites outlive the log that has brought them. */
+/** The records about other sites outlive the log that has brought them. */
 final class OtherSitesStateTest {
-  private static final SiteNote WEST =
-      SiteNote.newBuilder()
+  private static final SiteRecord WEST =
+      SiteRecord.newBuilder()
           .setCluster("west")
-          .setRelation(SiteNote.Relation.STANDBY)
+          .setRelation(SiteRecord.Relation.STANDBY)
           .setMomentMs(7)
           .build();
 
@@ -19,7 +19,7 @@ final class OtherSitesStateTest {
   private final ControllerMachine fresh = machine();
 
   OtherSitesStateTest() {
-    noted.apply(CommandCodec.encode(new CtrlCommand.NoteSite(WEST)));
+    noted.apply(CommandCodec.encode(new CtrlCommand.RecordSite(WEST)));
   }
 
   @Test

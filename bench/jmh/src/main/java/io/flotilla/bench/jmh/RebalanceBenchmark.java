@@ -3,8 +3,8 @@ package io.flotilla.bench.jmh;
 import io.flotilla.base.check.Check;
 import io.flotilla.shardctrler.rebalance.Load;
 import io.flotilla.shardctrler.rebalance.LoadRebalancer;
-import io.flotilla.shardctrler.rebalance.Place;
 import io.flotilla.shardctrler.rebalance.Rebalancer;
+import io.flotilla.shardctrler.rebalance.ShardAssignment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,17 +34,20 @@ public class RebalanceBenchmark {
   private static final int MOVES_MAX = 64;
 
   private final TreeSet<Integer> groups = new TreeSet<>();
-  private final List<Place> nowhere = Collections.nCopies(SHARDS, new Place(0, Place.Hold.LOOSE));
-  private final List<Place> even = even();
+  private final List<ShardAssignment> nowhere =
+      Collections.nCopies(SHARDS, new ShardAssignment(0, ShardAssignment.Hold.LOOSE));
+  private final List<ShardAssignment> even = even();
   private final List<Load> loads = loads();
 
-  private List<Place> even() {
+  private List<ShardAssignment> even() {
     for (int gid = 1; gid <= GROUPS; gid++) {
       groups.add(gid);
     }
     List<Integer> targets = Rebalancer.targets(nowhere, groups);
     Check.that(targets.size() == SHARDS, "%d shards", targets.size());
-    return targets.stream().map(gid -> new Place(gid, Place.Hold.HOME)).toList();
+    return targets.stream()
+        .map(gid -> new ShardAssignment(gid, ShardAssignment.Hold.HOME))
+        .toList();
   }
 
   /** Most shards have little load, and a few are busy. */

@@ -54,13 +54,13 @@ import java.util.stream.Stream;
  * @param <V> the type of the values
  */
 public final class BlockingStore<K, V> implements Keyspace<K, V> {
-  final Layout<K, V> layout;
+  final KeyspaceLayout<K, V> layout;
   final Waits waits;
   private final KeyValueStore store;
   private final Optional<Duration> ttl;
 
   private BlockingStore(
-      KeyValueStore store, Waits waits, Layout<K, V> layout, Optional<Duration> ttl) {
+      KeyValueStore store, Waits waits, KeyspaceLayout<K, V> layout, Optional<Duration> ttl) {
     this.store = store;
     this.waits = waits;
     this.layout = layout;
@@ -73,7 +73,8 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
    * @param isOnLoop whether the calling thread is the one that completes the futures of the store
    */
   public static BlockingStore<String, String> over(KeyValueStore store, BooleanSupplier isOnLoop) {
-    Layout<String, String> text = new Layout<>(ByteString.EMPTY, Codec.TEXT, Codec.TEXT);
+    KeyspaceLayout<String, String> text =
+        new KeyspaceLayout<>(ByteString.EMPTY, Codec.TEXT, Codec.TEXT);
     return new BlockingStore<>(store, new Waits(isOnLoop), text, Optional.empty());
   }
 
@@ -82,7 +83,8 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
    * this store. Keys, ranges, watches and the names of locks are all relative to it.
    */
   public <L, W> BlockingStore<L, W> typed(String prefix, Codec<L> keys, Codec<W> values) {
-    return new BlockingStore<>(store, waits, new Layout<>(below(prefix), keys, values), ttl);
+    return new BlockingStore<>(
+        store, waits, new KeyspaceLayout<>(below(prefix), keys, values), ttl);
   }
 
   @Override

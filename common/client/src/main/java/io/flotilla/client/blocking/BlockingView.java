@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class BlockingView<K, V> implements AutoCloseable {
   private final View view;
   private final BlockingStore<K, V> store;
-  private final Layout<K, V> layout;
+  private final KeyspaceLayout<K, V> layout;
   private final Waits waits;
 
   BlockingView(View view, BlockingStore<K, V> store) {

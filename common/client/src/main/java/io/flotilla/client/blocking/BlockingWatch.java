@@ -16,12 +16,12 @@ public final class BlockingWatch<K, V> implements AutoCloseable {
   private static final Duration LISTENER_POLL = Duration.ofHours(1);
 
   private final Watch watch;
-  private final Layout<K, V> layout;
+  private final KeyspaceLayout<K, V> layout;
   private final Waits waits;
   private final AtomicBoolean hasListener = new AtomicBoolean();
   private volatile boolean isClosed;
 
-  BlockingWatch(Watch watch, Layout<K, V> layout, Waits waits) {
+  BlockingWatch(Watch watch, KeyspaceLayout<K, V> layout, Waits waits) {
     this.watch = watch;
     this.layout = layout;
     this.waits = waits;

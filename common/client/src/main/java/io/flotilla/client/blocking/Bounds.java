@@ -14,10 +14,10 @@ import io.flotilla.client.request.Requests;
  * @param <K> the type of the keys
  */
 public final class Bounds<K> {
-  private final Layout<K, ?> layout;
+  private final KeyspaceLayout<K, ?> layout;
   private final Range range;
 
-  Bounds(Layout<K, ?> layout, Range range) {
+  Bounds(KeyspaceLayout<K, ?> layout, Range range) {
     this.layout = layout;
     this.range = range;
   }

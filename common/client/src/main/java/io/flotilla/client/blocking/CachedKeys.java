@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  */
 public final class CachedKeys<K, V> implements AutoCloseable {
   private final PrefixCache cache;
-  private final Layout<K, V> layout;
+  private final KeyspaceLayout<K, V> layout;
   private final Waits waits;
 
-  CachedKeys(PrefixCache cache, Layout<K, V> layout, Waits waits) {
+  CachedKeys(PrefixCache cache, KeyspaceLayout<K, V> layout, Waits waits) {
     this.cache = cache;
     this.layout = layout;
     this.waits = waits;

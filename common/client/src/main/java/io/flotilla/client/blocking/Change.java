@@ -7,7 +7,7 @@ import io.flotilla.client.watch.WatchToken;
 public final class Change<K, V> extends DecodedChange<K, V> {
   private final WatchToken token;
 
-  Change(Layout<K, V> layout, KeyChange change) {
+  Change(KeyspaceLayout<K, V> layout, KeyChange change) {
     super(layout, change.key(), change.value(), change.version(), change.isExpired());
     this.token = change.token();
   }

@@ -8,14 +8,14 @@ import java.util.Optional;
  * you ask for them, so one that is UNREADABLE hides no other change.
  */
 public sealed class DecodedChange<K, V> permits Change {
-  private final Layout<K, V> layout;
+  private final KeyspaceLayout<K, V> layout;
   private final ByteString key;
   private final Optional<ByteString> value;
   private final long version;
   private final boolean isExpired;
 
   DecodedChange(
-      Layout<K, V> layout,
+      KeyspaceLayout<K, V> layout,
       ByteString key,
       Optional<ByteString> value,
       long version,

@@ -17,12 +17,12 @@ import java.util.stream.StreamSupport;
 
 /** The rows of a scan. It reads a page only when its first row is needed. */
 final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
-  private final Layout<K, V> layout;
+  private final KeyspaceLayout<K, V> layout;
   private final Function<Range, ScanPage> read;
   private Optional<Range> next;
   private Iterator<ScanPage.Row> rows = Collections.emptyIterator();
 
-  private Pages(Layout<K, V> layout, Range range, Function<Range, ScanPage> read) {
+  private Pages(KeyspaceLayout<K, V> layout, Range range, Function<Range, ScanPage> read) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
     this.layout = layout;
     this.read = read;
@@ -30,7 +30,7 @@ final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
   }
 
   static <K, V> Stream<Row<K, V>> stream(
-      Layout<K, V> layout, Range range, Function<Range, ScanPage> read) {
+      KeyspaceLayout<K, V> layout, Range range, Function<Range, ScanPage> read) {
     return StreamSupport.stream(new Pages<>(layout, range, read), false);
   }
 
@@ -42,7 +42,7 @@ final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
 
   /** Reads one page, from the start of the range or from a cursor. */
   static <K, V> Page<K, V> page(
-      Layout<K, V> layout,
+      KeyspaceLayout<K, V> layout,
       Range range,
       int rows,
       Optional<String> cursor,

@@ -8,11 +8,11 @@ import io.flotilla.client.VersionedValue;
  * UNREADABLE does not end a scan.
  */
 public final class Row<K, V> {
-  private final Layout<K, V> layout;
+  private final KeyspaceLayout<K, V> layout;
   private final ByteString key;
   private final VersionedValue value;
 
-  Row(Layout<K, V> layout, ByteString key, VersionedValue value) {
+  Row(KeyspaceLayout<K, V> layout, ByteString key, VersionedValue value) {
     this.layout = layout;
     this.key = key;
     this.value = value;

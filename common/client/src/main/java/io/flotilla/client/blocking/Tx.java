@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class Tx<K, V> implements Keyspace<K, V> {
   private final TransactionScope scope;
   private final BlockingStore<K, V> store;
-  private final Layout<K, V> layout;
+  private final KeyspaceLayout<K, V> layout;
   private final Waits waits;
 
   Tx(TransactionScope scope, BlockingStore<K, V> store) {

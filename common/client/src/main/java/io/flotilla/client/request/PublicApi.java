@@ -49,7 +49,6 @@ import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodesRequest;
 import io.flotilla.v1.NodesResponse;
-import io.flotilla.v1.NoteSiteResponse;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.OpenViewRequest;
@@ -71,12 +70,13 @@ import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
+import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.SiteList;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.SitesRequest;
 import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
@@ -163,8 +163,9 @@ public final class PublicApi {
             FinishUpgradeRequest.parser(),
             FinishUpgradeResponse.parser(),
             ADMIN);
-    Method<SiteNote, NoteSiteResponse> NOTE_SITE =
-        repeatable("Controller/NoteSite", SiteNote.parser(), NoteSiteResponse.parser(), BACKUP);
+    Method<SiteRecord, RecordSiteResponse> RECORD_SITE =
+        repeatable(
+            "Controller/RecordSite", SiteRecord.parser(), RecordSiteResponse.parser(), BACKUP);
     Method<SitesRequest, SiteList> SITES =
         repeatable("Controller/Sites", SitesRequest.parser(), SiteList.parser(), BACKUP);
     Method<ForgetSiteRequest, ChangeResponse> FORGET_SITE =

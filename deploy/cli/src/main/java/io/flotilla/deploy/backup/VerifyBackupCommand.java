@@ -1,7 +1,7 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Replay;
-import io.flotilla.copies.archive.Survey;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.backup.Verification;
@@ -64,7 +64,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     print("users", contents.users());
   }
 
-  private void print(Survey survey) {
+  private void print(ArchiveSurvey survey) {
     print("archive", survey.pieces() + " pieces");
     survey.spans().forEach(span -> print("restores", span.first() + " to " + span.last()));
     survey.stepsBack().forEach(shell()::warn);

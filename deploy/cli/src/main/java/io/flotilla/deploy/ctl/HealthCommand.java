@@ -20,7 +20,7 @@ import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
@@ -80,9 +80,9 @@ final class HealthCommand extends ListingCommand {
         controller.filter(got -> got.status().getFeatureLevel() < FeatureLevel.FOURTH).isPresent();
     Optional<ReservationResponse> own =
         hasNoRoles ? Optional.of(ReservationResponse.getDefaultInstance()) : answerOf(role);
-    List<SiteNote> notes = Checkup.notes(reports, controller);
+    List<SiteRecord> records = Checkup.notes(reports, controller);
     Map<String, List<String>> partners =
-        own.map(known -> partners(known, notes)).orElseGet(TreeMap::new);
+        own.map(known -> partners(known, records)).orElseGet(TreeMap::new);
     boolean isStandby = own.filter(known -> known.getPurpose() == Purpose.STANDBY).isPresent();
     CompletableFuture<NodeReports> ofPrimary =
         otherSite.reports(
@@ -101,12 +101,13 @@ final class HealthCommand extends ListingCommand {
   }
 
   /** The endpoints of the clusters that may have changed their role unnoticed, by their ids. */
-  private static Map<String, List<String>> partners(ReservationResponse own, List<SiteNote> notes) {
+  private static Map<String, List<String>> partners(
+      ReservationResponse own, List<SiteRecord> records) {
     Map<String, List<String>> partners = new TreeMap<>();
     if (isOpen(own)) {
-      notes.stream()
-          .filter(note -> note.getRelation() == SiteNote.Relation.STANDBY)
-          .forEach(note -> partners.put(note.getCluster(), note.getEndpointsList()));
+      records.stream()
+          .filter(record -> record.getRelation() == SiteRecord.Relation.STANDBY)
+          .forEach(record -> partners.put(record.getCluster(), record.getEndpointsList()));
     } else if (own.getPurpose() == Purpose.DEMOTED) {
       partners.put(own.getLineage().getSuccessor(), own.getLineage().getSuccessorEndpointsList());
     } else {

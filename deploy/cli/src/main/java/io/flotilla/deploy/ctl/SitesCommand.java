@@ -44,7 +44,7 @@ final class SitesCommand extends ListingCommand {
       name = "forget",
       header = "Forget a site that is gone for good.",
       description =
-          "Remove this cluster's note of CLUSTER, so that health, alerts, recoveries and upgrades no longer heed it. The other cluster is not changed: a former primary that returns takes writes again, and a running mirror notes its standby again.")
+          "Remove this cluster's record of CLUSTER, so that health, alerts, recoveries and upgrades no longer heed it. The other cluster is not changed: a former primary that returns takes writes again, and a running mirror notes its standby again.")
   static final class Forget extends NestedCommand {
     @Parameters(paramLabel = "CLUSTER")
     private String cluster = "";

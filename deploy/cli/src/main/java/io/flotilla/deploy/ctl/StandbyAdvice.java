@@ -17,7 +17,7 @@ import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.StandbyComparison;
 import io.flotilla.deploy.view.SiteStatus;
-import io.flotilla.v1.SiteNote.Lapse;
+import io.flotilla.v1.SiteRecord.Lapse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,7 +75,7 @@ final class StandbyAdvice {
           lines.addAll(compare(comparison, site.note().getEndpointsList(), tls, own.deadline()));
         }
       }
-      // A replica of a controller without a majority may have missed the note of a standby.
+      // A replica of a controller without a majority may have missed the record of a standby.
       boolean isRecordCurrent = health.hasController() && reports.sites().isPresent();
       return lines.isEmpty() && !isRecordCurrent ? List.of(UNKNOWN) : lines;
     }

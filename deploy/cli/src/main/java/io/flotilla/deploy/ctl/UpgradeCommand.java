@@ -11,7 +11,7 @@ import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.FinishUpgradeResponse;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.StatusResponse;
 import java.time.Instant;
 import java.util.List;
@@ -63,8 +63,8 @@ final class UpgradeCommand extends ClientCommand {
   /** One line for each standby that does not use {@code level} yet. */
   private static CompletableFuture<List<String>> standbysBelow(
       int level, FlotillaClient client, StatusResponse status) {
-    List<SiteNote> below =
-        status.getSitesList().stream().filter(note -> note.getFeatureLevel() < level).toList();
+    List<SiteRecord> below =
+        status.getSitesList().stream().filter(record -> record.getFeatureLevel() < level).toList();
     if (below.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }

@@ -11,8 +11,8 @@ import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
-import io.flotilla.v1.SiteNote;
-import io.flotilla.v1.SiteNote.Relation;
+import io.flotilla.v1.SiteRecord;
+import io.flotilla.v1.SiteRecord.Relation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -184,7 +184,7 @@ final class OtherSitesCommandTest {
         until(
             () ->
                 client.admin().sites().get().stream()
-                    .anyMatch(note -> note.getLapse() == SiteNote.Lapse.DEMOTED));
+                    .anyMatch(record -> record.getLapse() == SiteRecord.Lapse.DEMOTED));
       }
     }
   }
@@ -229,9 +229,9 @@ final class OtherSitesCommandTest {
     new SingleNode(temp, false, "upgrade:\n  feature-level: " + FeatureLevel.FIFTH + "\n").close();
     try (SingleNode east = new SingleNode(temp);
         FlotillaClient client = FlotillaClient.connect(east.endpoint())) {
-      SiteNote.Builder west = site("west", Relation.STANDBY).setFeatureLevel(FeatureLevel.FOURTH);
-      // As a mirror does, whose note is refused at this level.
-      client.admin().noteSite(west.build()).exceptionally(refused -> null).get();
+      SiteRecord.Builder west = site("west", Relation.STANDBY).setFeatureLevel(FeatureLevel.FOURTH);
+      // As a mirror does, whose record is refused at this level.
+      client.admin().recordSite(west.build()).exceptionally(refused -> null).get();
       assertThat(east.run("ctl", "upgrade").out())
           .contains("standby west at " + nowhere + " does not use feature level");
       CommandResult refused = east.run("ctl", "upgrade", "finish");
@@ -239,7 +239,7 @@ final class OtherSitesCommandTest {
       assertThat(refused.exit()).isOne();
       east.run("ctl", "upgrade", "finish", "--before-standbys").succeeded();
 
-      client.admin().noteSite(west.setMomentMs(System.currentTimeMillis()).build()).get();
+      client.admin().recordSite(west.setMomentMs(System.currentTimeMillis()).build()).get();
       assertThat(east.run("ctl", "health").out())
           .contains("its promotion could not demote this one");
     }
@@ -275,24 +275,24 @@ final class OtherSitesCommandTest {
     assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
   }
 
-  private SiteNote.Builder site(String id, Relation relation) {
-    return SiteNote.newBuilder()
+  private SiteRecord.Builder site(String id, Relation relation) {
+    return SiteRecord.newBuilder()
         .setCluster(id)
         .addEndpoints(nowhere)
         .setRelation(relation)
         .setFeatureLevel(FeatureLevel.LATEST);
   }
 
-  private SiteNote.Builder standby(RealCluster cluster) throws Exception {
+  private SiteRecord.Builder standby(RealCluster cluster) throws Exception {
     try (FlotillaClient client = connect(cluster)) {
       return site(client.admin().clusterId().get(), Relation.STANDBY)
           .setEndpoints(0, endpoint(cluster));
     }
   }
 
-  private static void note(RealCluster cluster, SiteNote.Builder note) throws Exception {
+  private static void note(RealCluster cluster, SiteRecord.Builder record) throws Exception {
     try (FlotillaClient client = connect(cluster)) {
-      client.admin().noteSite(note.build()).get();
+      client.admin().recordSite(record.build()).get();
     }
   }
 

@@ -167,14 +167,14 @@ public final class ArchiveJob implements Archiver.Source {
 
   @Override
   public Optional<UserList> users() {
-    Optional<Origin> origin = Origin.ask(job.client(), seams, CONTROLLER_WAIT);
+    Optional<DataOrigin> origin = DataOrigin.ask(job.client(), seams, CONTROLLER_WAIT);
     origin.ifPresent(this::warnOnceIfStale);
     return seams
         .awaitAtMost(job.client().admin().exportUsers(), CONTROLLER_WAIT)
         .flatMap(own -> origin.map(known -> known.users(own)));
   }
 
-  private void warnOnceIfStale(Origin origin) {
+  private void warnOnceIfStale(DataOrigin origin) {
     Optional<String> staleness = origin.staleness(seams.now());
     staleness.filter(any -> !wasStale).ifPresent(seams::warn);
     wasStale = staleness.isPresent();

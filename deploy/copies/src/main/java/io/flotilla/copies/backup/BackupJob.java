@@ -94,15 +94,15 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
     }
   }
 
-  private Origin origin(Manifest.Coverage coverage) {
+  private DataOrigin origin(Manifest.Coverage coverage) {
     boolean hasCut = coverage.cut().isPresent();
-    Optional<Origin> origin = Origin.ask(client, seams, hasCut ? timeout : OUTAGE_WAIT);
+    Optional<DataOrigin> origin = DataOrigin.ask(client, seams, hasCut ? timeout : OUTAGE_WAIT);
     if (origin.isEmpty() && hasCut) {
       seams.warn(
           "shard 0 does not answer; if this is a standby, its primary's users are not saved");
     }
     origin.flatMap(known -> known.staleness(seams.now())).ifPresent(seams::warn);
-    return origin.orElse(Origin.ITSELF);
+    return origin.orElse(DataOrigin.ITSELF);
   }
 
   /** The backup to build on. If {@code last} is of no use for that, it says why. */

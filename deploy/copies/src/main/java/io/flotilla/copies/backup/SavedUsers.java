@@ -15,7 +15,7 @@ final class SavedUsers {
   private SavedUsers() {}
 
   /** The users with their hashes. It warns if there may be users that it cannot read. */
-  static UserList read(FlotillaClient client, CopySeams seams, Origin origin) {
+  static UserList read(FlotillaClient client, CopySeams seams, DataOrigin origin) {
     int level = seams.await(client.admin().status()).getFeatureLevel();
     Optional<UserList> users =
         level < FeatureLevel.FOURTH ? Optional.empty() : export(client, seams).map(origin::users);

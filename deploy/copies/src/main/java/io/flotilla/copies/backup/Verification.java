@@ -3,7 +3,7 @@ package io.flotilla.copies.backup;
 import com.google.common.collect.Iterables;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
-import io.flotilla.copies.archive.Survey;
+import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.storage.Place;
 import java.io.IOException;
 import java.util.List;
@@ -48,11 +48,12 @@ public record Verification(CopySeams seams) {
   /**
    * Reads the archive. Each backup is the start of some restores, so it checks the older ones too.
    */
-  public Survey survey(Place series) throws IOException {
+  public ArchiveSurvey survey(Place series) throws IOException {
     Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
     for (SavedBackup older : Iterables.limit(backups.values(), Math.max(0, backups.size() - 1))) {
       older.check(seams, "bytes of " + older);
     }
-    return Survey.of(series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
+    return ArchiveSurvey.of(
+        series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
   }
 }

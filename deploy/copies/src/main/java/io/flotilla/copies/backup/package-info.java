@@ -26,7 +26,7 @@
  * Verification                     reads backups and the archive without a cluster
  * PartialBackup                    makes a backup of the shards that a recovery has saved
  * SavedUsers                       copies the users out of a cluster and into another
- * Origin                           whether the data and users are a primary's, and how old
+ * DataOrigin                       whether the data and users are a primary's, and how old
  * Cleanup                          deletes files where the store allows it
  * Workers, Tally                   several shards at once; their progress
  * </pre>

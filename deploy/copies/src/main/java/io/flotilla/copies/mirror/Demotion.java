@@ -63,7 +63,7 @@ public final class Demotion {
         VersionFloor.above(
             demoted.standing().highestVersion(), PrimaryFacts.highestEpoch(link.map()), now);
     ReservedWriter writer = take(demoted).with(Lineages.overruling(demoted.lineage()));
-    SiteNotes.notePredecessor(
+    SiteRecords.recordPredecessor(
         link, demoted.lineage().getSuccessor(), demoted.lineage().getSuccessorEndpointsList());
     link.await(writer.release(VersionFloor.above(ofSuccessor, 0, now)));
   }
@@ -85,7 +85,7 @@ public final class Demotion {
             PrimaryFacts.highestEpoch(promoted.link().map()),
             now);
     demoted.link().await(writer.release(floor));
-    SiteNotes.noteDemoted(demoted.link(), promoted);
+    SiteRecords.noteDemoted(demoted.link(), promoted);
   }
 
   private static ReservedWriter take(Site demoted) {

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Demotes the clusters that a primary has replaced. Those that do not answer keep their notes. */
+/**
+ * Demotes the clusters that a primary has replaced. Those that do not answer keep their records.
+ */
 record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
   /** Refuses if the named cluster answers, and may still take writes afterwards. */
   void run() {
@@ -25,8 +27,8 @@ record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
           "a promotion below feature level 5 cannot demote the old primary; stop that, and give the applications the new endpoints");
       return;
     }
-    SiteNotes.predecessorsOf(primary.link())
-        .forEach(note -> open.put(note.getCluster(), note.getEndpointsList()));
+    SiteRecords.predecessorsOf(primary.link())
+        .forEach(record -> open.put(record.getCluster(), record.getEndpointsList()));
     try {
       others
           .named()
@@ -75,12 +77,12 @@ record Fencing(Site primary, OtherClusters others, MirrorListener listener) {
 
   private void fence(Site old) {
     demote(old, true);
-    if (SiteNotes.predecessorsOf(primary.link()).stream()
-        .anyMatch(note -> note.getCluster().equals(old.name()))) {
-      SiteNotes.forget(primary.link(), old.name());
+    if (SiteRecords.predecessorsOf(primary.link()).stream()
+        .anyMatch(record -> record.getCluster().equals(old.name()))) {
+      SiteRecords.forget(primary.link(), old.name());
     }
     if (old.role() != ClusterRole.STANDBY) {
-      SiteNotes.noteDemoted(primary.link(), old);
+      SiteRecords.noteDemoted(primary.link(), old);
     }
     listener.tell("the old primary " + old.name() + " takes no writes");
   }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** Brings a standby from one cut of its primary to the next, as one writer. */
 final class Following {
-  private static final long NOTE_NANOS = 10_000_000_000L;
+  private static final long RECORD_NANOS = 10_000_000_000L;
 
   private static final int ERAS_MAX = 512;
 
@@ -45,8 +45,8 @@ final class Following {
 
   private boolean isMirror;
 
-  /** When the primary gets the next note of its standby. */
-  private long noteNanos;
+  /** When the primary gets the next record of its standby. */
+  private long recordNanos;
 
   Following(MirrorSetting setting, Standby standby, PrimaryFacts facts) {
     this.setting = setting;
@@ -58,7 +58,7 @@ final class Following {
   /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
   void run(String primaryName) {
     isMirror = true;
-    noteNanos = setting.seams().nanoTime();
+    recordNanos = setting.seams().nanoTime();
     if (!standby.state().getPrimary().equals(primaryName)) {
       standby.recover();
       if (!isCopying()) {
@@ -310,19 +310,19 @@ final class Following {
     boolean isFirst = standby.state().getCutMs() == 0;
     standby.commit(at(cut));
     if (isFirst) {
-      noteNanos = setting.seams().nanoTime();
+      recordNanos = setting.seams().nanoTime();
     }
     note();
     setting.listener().reached(cut, changes);
     changes = 0;
   }
 
-  /** Nothing waits for a note, and a lost one shows as the lag of the standby. */
+  /** Nothing waits for a record, and a lost one shows as the lag of the standby. */
   private void note() {
     long now = setting.seams().nanoTime();
-    if (isMirror && now - noteNanos >= 0) {
-      noteNanos = now + NOTE_NANOS;
-      var unused = SiteNotes.noteStandby(setting, standby);
+    if (isMirror && now - recordNanos >= 0) {
+      recordNanos = now + RECORD_NANOS;
+      var unused = SiteRecords.recordStandby(setting, standby);
     }
   }
 

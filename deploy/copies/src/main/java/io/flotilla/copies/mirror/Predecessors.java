@@ -3,7 +3,7 @@ package io.flotilla.copies.mirror;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.internal.v1.StandbyState.Predecessor;
 import io.flotilla.v1.Lineage;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,13 +35,14 @@ final class Predecessors {
   static List<Predecessor> inherited(PrimaryFacts primary, String name) {
     Map<String, Predecessor.Builder> all = new TreeMap<>();
     for (Predecessor each : primary.state().map(Predecessors::of).orElse(List.of())) {
-      // The notes of a primary say which it has fenced or forgotten since its promotion.
+      // The records of a primary say which it has fenced or forgotten since its promotion.
       all.put(
           each.getCluster(),
           each.toBuilder().setUnfenced(each.getUnfenced() && primary.isStandby()));
     }
-    for (SiteNote note : SiteNotes.predecessors(primary.sites())) {
-      all.computeIfAbsent(note.getCluster(), cluster -> unknown(cluster, note.getEndpointsList()))
+    for (SiteRecord record : SiteRecords.predecessors(primary.sites())) {
+      all.computeIfAbsent(
+              record.getCluster(), cluster -> unknown(cluster, record.getEndpointsList()))
           .setUnfenced(true);
     }
     // A primary that has handed over passes on the data of its successor, which takes the writes.

@@ -5,7 +5,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.ReservationResponse;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.UserList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ record PrimaryFacts(
     ReservationResponse role,
     int featureLevel,
     Optional<StandbyState> state,
-    List<SiteNote> sites) {
+    List<SiteRecord> sites) {
   /** Whether the primary follows another cluster itself. */
   boolean isStandby() {
     return state.filter(own -> own.getPhase() != StandbyState.Phase.PROMOTED).isPresent();
@@ -50,7 +50,7 @@ record PrimaryFacts(
     private final CompletableFuture<ShardMap> map;
     private final CompletableFuture<ReservationResponse> role;
     private final CompletableFuture<ReservationResponse> first;
-    private final CompletableFuture<List<SiteNote>> sites;
+    private final CompletableFuture<List<SiteRecord>> sites;
     private final CompletableFuture<UserList> users;
     private final CompletableFuture<UserList> ofStandby;
 

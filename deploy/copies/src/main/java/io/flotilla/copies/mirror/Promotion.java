@@ -276,10 +276,10 @@ public record Promotion(
         .map(token -> new Reached(Instant.ofEpochMilli(state.getCutMs()), WatchToken.parse(token)));
   }
 
-  /** Removes the note that the primary has of a detached standby. */
+  /** Removes the record that the primary has of a detached standby. */
   private void leave(Site detached, StandbyState state) {
     try {
-      SiteNotes.forget(
+      SiteRecords.forget(
           others.find(seams, state.getPrimary(), state.getPrimaryEndpointsList()).link(),
           detached.name());
     } catch (RuntimeException failure) {

@@ -1,7 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.v1.Lineage;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -70,11 +70,11 @@ record Reopening(
             .orElseGet(
                 () ->
                     link.await(link.client().admin().sites()).stream()
-                        .filter(note -> note.getRelation() == SiteNote.Relation.STANDBY)
+                        .filter(record -> record.getRelation() == SiteRecord.Relation.STANDBY)
                         .map(
-                            note ->
+                            record ->
                                 others.at(
-                                    link.seams(), note.getCluster(), note.getEndpointsList())));
+                                    link.seams(), record.getCluster(), record.getEndpointsList())));
     return standbys
         .filter(site -> site.succeeds(primary) && isPromotedFrom(site, primary))
         .findFirst();

@@ -27,7 +27,7 @@ final class Takeover {
       promoted.setStart(watch.token().toString());
     }
     standby.record(promoted.build());
-    noteUnfenced(link, last);
+    recordUnfenced(link, last);
     link.await(withLineage(standby.site, standby.writer, last).release(0));
   }
 
@@ -35,16 +35,17 @@ final class Takeover {
   static void finish(Site site, boolean isBrief) {
     StandbyState state = site.promotion().orElseThrow();
     long floor = state.getStart().isEmpty() ? floor(state, site.link().seams()) : 0;
-    noteUnfenced(site.link(), state);
+    recordUnfenced(site.link(), state);
     site.link().await(withLineage(site, site.nextWriter(isBrief), state).releaseRest(floor));
   }
 
-  /** The notes come before the first write, so that no kill hides a second primary. */
-  private static void noteUnfenced(Link promoted, StandbyState state) {
+  /** The records come before the first write, so that no kill hides a second primary. */
+  private static void recordUnfenced(Link promoted, StandbyState state) {
     Predecessors.of(state).stream()
         .filter(Predecessor::getUnfenced)
         .forEach(
-            old -> SiteNotes.notePredecessor(promoted, old.getCluster(), old.getEndpointsList()));
+            old ->
+                SiteRecords.recordPredecessor(promoted, old.getCluster(), old.getEndpointsList()));
   }
 
   private static ReservedWriter withLineage(Site site, ReservedWriter writer, StandbyState state) {

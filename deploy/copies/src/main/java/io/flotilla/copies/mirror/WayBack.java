@@ -71,14 +71,14 @@ final class WayBack {
     if (old.role() == ClusterRole.PRIMARY) {
       setting.listener().tell("the old primary " + old.name() + " is demoted");
     }
-    SiteNotes.turnRound(old, successor);
+    SiteRecords.turnRound(old, successor);
     // An earlier writer may have recorded its interval since the look.
     if (standby.site.role() == ClusterRole.STANDBY) {
       standby.recover();
     } else {
       new WayBack(setting, successor, standby).begin();
     }
-    setting.seams().await(SiteNotes.noteStandby(setting, standby));
+    setting.seams().await(SiteRecords.recordStandby(setting, standby));
     return standby;
   }
 

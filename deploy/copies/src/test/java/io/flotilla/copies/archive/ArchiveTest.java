@@ -48,7 +48,7 @@ class ArchiveTest {
         }
       }
       assertThat(killed.restore(LATEST).reached().time()).isAfter(killed.now.minusSeconds(11));
-      assertThat(Survey.of(killed.series, killed.backups, cut -> 0).problems()).isEmpty();
+      assertThat(ArchiveSurvey.of(killed.series, killed.backups, cut -> 0).problems()).isEmpty();
       if (!wasKilled) {
         assertThat(kill).isGreaterThan(40);
         assertThat(killed.storage.shared.files.firstKey()).doesNotEndWith("001.jsonl");
@@ -115,8 +115,8 @@ class ArchiveTest {
     assertThat(cluster.screen.text()).contains("gap after " + before);
     assertThat(cluster.spans())
         .containsExactly(
-            new Survey.Span(cluster.backups.get(0).time(), before),
-            new Survey.Span(after, cluster.now));
+            new ArchiveSurvey.Span(cluster.backups.get(0).time(), before),
+            new ArchiveSurvey.Span(after, cluster.now));
     assertRefused(
         before.plusSeconds(1), Kind.BAD_INPUT, "nearest moments are " + before + " and " + after);
     cluster.backups.remove(1);
@@ -163,7 +163,7 @@ class ArchiveTest {
     assertThat(cluster.restore(cluster.now).doubt()).isPresent();
     assertThat(cluster.restore(LATEST).doubt()).isEmpty();
     assertThat(cluster.screen.text()).containsOnlyOnce("go back from");
-    assertThat(Survey.of(cluster.series, cluster.backups, cut -> 0).stepsBack()).hasSize(1);
+    assertThat(ArchiveSurvey.of(cluster.series, cluster.backups, cut -> 0).stepsBack()).hasSize(1);
     assertThat(cluster.spans()).hasSize(2).allMatch(span -> span.first().isBefore(span.last()));
   }
 
@@ -184,7 +184,7 @@ class ArchiveTest {
     cluster.now = cluster.now.minus(FakeCluster.INTERVAL).minusSeconds(1);
     cluster.archive(1, tick -> cluster.write());
 
-    assertThat(cluster.spans()).containsExactly(new Survey.Span(backup, backup));
+    assertThat(cluster.spans()).containsExactly(new ArchiveSurvey.Span(backup, backup));
   }
 
   @Test
@@ -261,10 +261,10 @@ class ArchiveTest {
 
     assertRefused(LATEST, Kind.REFUSED, third + ": is missing", advice);
     cluster.restore(cluster.reported.get(1).time());
-    Survey survey = Survey.of(cluster.series, cluster.backups, cut -> 0);
+    ArchiveSurvey survey = ArchiveSurvey.of(cluster.series, cluster.backups, cut -> 0);
     assertThat(survey.problems()).containsExactly("memory/" + third + ": is missing");
     assertThat(survey.spans())
-        .map(Survey.Span::last)
+        .map(ArchiveSurvey.Span::last)
         .containsExactly(cluster.reported.get(1).time());
   }
 

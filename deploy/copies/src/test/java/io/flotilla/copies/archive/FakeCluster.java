@@ -100,8 +100,8 @@ final class FakeCluster implements Archiver.Source {
     return replay;
   }
 
-  List<Survey.Span> spans() throws IOException {
-    return Survey.of(series, backups, cut -> 0).spans();
+  List<ArchiveSurvey.Span> spans() throws IOException {
+    return ArchiveSurvey.of(series, backups, cut -> 0).spans();
   }
 
   @Override

@@ -39,8 +39,9 @@ public final class AuditedCalls {
           Controller.STATUS,
           Controller.PLACEMENT,
           Controller.SITES,
-          // A mirror repeats its note every few seconds, which would push all else out of the log.
-          Controller.NOTE_SITE,
+          // A mirror repeats its record every few seconds, which would push all else out of the
+          // log.
+          Controller.RECORD_SITE,
           Users.LIST,
           Users.SELF);
 

@@ -11,7 +11,7 @@ import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.ReservationResponse;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,8 +67,8 @@ public final class Checkup implements JsonText {
     this.reports = reports;
     this.health = new ClusterHealth(reports);
     this.reserved = role.flatMap(first -> ReservedStatus.of(first, now));
-    List<SiteNote> notes = new ArrayList<>();
-    for (SiteNote note : notes(reports, controller)) {
+    List<SiteRecord> notes = new ArrayList<>();
+    for (SiteRecord note : notes(reports, controller)) {
       ReservationResponse its = ofOthers.get(note.getCluster());
       notes.add(
           its == null || role.isEmpty()
@@ -95,7 +95,7 @@ public final class Checkup implements JsonText {
   }
 
   /** The other sites that the controller knows, or else those that its replicas know. */
-  public static List<SiteNote> notes(NodeReports reports, Optional<Controller> controller) {
+  public static List<SiteRecord> notes(NodeReports reports, Optional<Controller> controller) {
     return controller
         .map(known -> known.status().getSitesList())
         .or(reports::sites)

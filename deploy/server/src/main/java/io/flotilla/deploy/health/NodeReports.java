@@ -3,7 +3,7 @@ package io.flotilla.deploy.health;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.Topology;
 import io.flotilla.shardctrler.state.OtherSites;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ public record NodeReports(Map<String, NodeHealth> byAddress) {
    * The other sites in the newest replica of the controller that answers. It is empty if none does,
    * and below feature level 6.
    */
-  public Optional<List<SiteNote>> sites() {
+  public Optional<List<SiteRecord>> sites() {
     return byAddress.values().stream()
         .map(NodeHealth::getTopology)
         .filter(Topology::hasSites)

@@ -9,7 +9,7 @@ import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
-import io.flotilla.v1.SiteNote.Lapse;
+import io.flotilla.v1.SiteRecord.Lapse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

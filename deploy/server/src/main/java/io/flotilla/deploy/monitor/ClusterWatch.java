@@ -7,7 +7,7 @@ import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -31,8 +31,8 @@ final class ClusterWatch {
     this.askedNanos = node.seams().loop().nanoTime();
   }
 
-  /** The notes of other sites are empty unless this node leads the controller. */
-  void sample(long nowNanos, Optional<List<SiteNote>> sites) {
+  /** The records of other sites are empty unless this node leads the controller. */
+  void sample(long nowNanos, Optional<List<SiteRecord>> sites) {
     SiteGauges.export(node.seams().meter(), sites);
     if (sites.isEmpty()) {
       askedNanos = nowNanos;

@@ -1,9 +1,9 @@
 package io.flotilla.deploy.monitor;
 
 import io.flotilla.base.Meter;
-import io.flotilla.v1.SiteNote;
-import io.flotilla.v1.SiteNote.Lapse;
-import io.flotilla.v1.SiteNote.Relation;
+import io.flotilla.v1.SiteRecord;
+import io.flotilla.v1.SiteRecord.Lapse;
+import io.flotilla.v1.SiteRecord.Relation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ final class SiteGauges {
    *
    * @param sites empty unless this node leads the controller
    */
-  static void export(Meter meter, Optional<List<SiteNote>> sites) {
+  static void export(Meter meter, Optional<List<SiteRecord>> sites) {
     meter.gauge(
         "flotilla_cluster_standbys", count(sites, Relation.STANDBY, Lapse.LAPSE_UNSPECIFIED));
     meter.gauge(
@@ -28,18 +28,18 @@ final class SiteGauges {
     meter.gauge(
         "flotilla_cluster_standby_timestamp_seconds",
         with(sites, Relation.STANDBY)
-            .mapToDouble(note -> note.getMomentMs() / 1e3)
+            .mapToDouble(record -> record.getMomentMs() / 1e3)
             .min()
             .orElse(Double.NaN));
   }
 
-  private static double count(Optional<List<SiteNote>> sites, Relation relation, Lapse lapse) {
+  private static double count(Optional<List<SiteRecord>> sites, Relation relation, Lapse lapse) {
     return sites.isPresent()
-        ? (double) with(sites, relation).filter(note -> note.getLapse() == lapse).count()
+        ? (double) with(sites, relation).filter(record -> record.getLapse() == lapse).count()
         : Double.NaN;
   }
 
-  private static Stream<SiteNote> with(Optional<List<SiteNote>> sites, Relation relation) {
-    return sites.orElse(List.of()).stream().filter(note -> note.getRelation() == relation);
+  private static Stream<SiteRecord> with(Optional<List<SiteRecord>> sites, Relation relation) {
+    return sites.orElse(List.of()).stream().filter(record -> record.getRelation() == relation);
   }
 }

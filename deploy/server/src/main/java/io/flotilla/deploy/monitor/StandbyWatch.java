@@ -7,13 +7,14 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks the standbys that have stopped reporting for their roles, and corrects their notes. Without
- * a mirror, nothing else tells a primary of a promotion that it has missed. Owned by the loop.
+ * Asks the standbys that have stopped reporting for their roles, and corrects their records.
+ * Without a mirror, nothing else tells a primary of a promotion that it has missed. Owned by the
+ * loop.
  */
 final class StandbyWatch {
   /** A mirror reports about every ten seconds, and a standby that reports is not asked. */
@@ -22,21 +23,21 @@ final class StandbyWatch {
   private StandbyWatch() {}
 
   /** One round. A call that fails changes nothing, and the next round repeats it. */
-  static void ask(NodeAccess node, List<SiteNote> notes) {
-    for (SiteNote note : notes) {
+  static void ask(NodeAccess node, List<SiteRecord> records) {
+    for (SiteRecord record : records) {
       boolean isSilent =
-          note.getMomentMs() != 0
-              && System.currentTimeMillis() - note.getMomentMs() > SILENCE_MILLIS;
-      if (isSilent || note.getLapse() != SiteNote.Lapse.LAPSE_UNSPECIFIED) {
-        correct(node, note);
+          record.getMomentMs() != 0
+              && System.currentTimeMillis() - record.getMomentMs() > SILENCE_MILLIS;
+      if (isSilent || record.getLapse() != SiteRecord.Lapse.LAPSE_UNSPECIFIED) {
+        correct(node, record);
       }
     }
   }
 
-  private static void correct(NodeAccess node, SiteNote note) {
+  private static void correct(NodeAccess node, SiteRecord record) {
     FlotillaClient standby;
     try {
-      standby = client(node, note.getEndpointsList());
+      standby = client(node, record.getEndpointsList());
     } catch (FlotillaException noUsableEndpoints) {
       return;
     }
@@ -51,12 +52,12 @@ final class StandbyWatch {
                 its ->
                     own.reservations()
                         .role()
-                        .thenApply(role -> SiteStatus.corrected(note, its, cluster, role)))
+                        .thenApply(role -> SiteStatus.corrected(record, its, cluster, role)))
             .thenCompose(
                 now ->
-                    now.equals(note)
+                    now.equals(record)
                         ? CompletableFuture.<Void>completedFuture(null)
-                        : own.admin().noteSite(now))
+                        : own.admin().recordSite(now))
             .whenComplete((done, failure) -> List.of(standby, own).forEach(FlotillaClient::close));
   }
 

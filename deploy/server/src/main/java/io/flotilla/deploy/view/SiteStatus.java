@@ -4,21 +4,21 @@ import io.flotilla.base.text.Printable;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
-import io.flotilla.v1.SiteNote;
-import io.flotilla.v1.SiteNote.Lapse;
+import io.flotilla.v1.SiteRecord;
+import io.flotilla.v1.SiteRecord.Lapse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** What a status says about another cluster: a standby, or a predecessor that is not fenced. */
-public record SiteStatus(SiteNote note, Instant now) {
+public record SiteStatus(SiteRecord note, Instant now) {
   /**
-   * The notes that hold for a cluster in this role. Only a primary has standbys, and one that has
-   * handed over may keep their notes until its mirror runs again.
+   * The records that hold for a cluster in this role. Only a primary has standbys, and one that has
+   * handed over may keep their records until its mirror runs again.
    */
   public static List<SiteStatus> of(
-      List<SiteNote> notes, Optional<ReservedStatus> reserved, Instant now) {
+      List<SiteRecord> notes, Optional<ReservedStatus> reserved, Instant now) {
     return notes.stream()
         .map(note -> new SiteStatus(note, now))
         .filter(site -> !site.isStandby() || reserved.isEmpty())
@@ -26,13 +26,13 @@ public record SiteStatus(SiteNote note, Instant now) {
   }
 
   /**
-   * The note of a standby, with the lapse that the roles of both clusters show.
+   * The record of a standby, with the lapse that the roles of both clusters show.
    *
-   * @param cluster the id of the cluster that has the note
+   * @param cluster the id of the cluster that has the record
    * @param own its role, which must not have been read before that of the standby
    */
-  public static SiteNote corrected(
-      SiteNote note, ReservationResponse its, String cluster, ReservationResponse own) {
+  public static SiteRecord corrected(
+      SiteRecord note, ReservationResponse its, String cluster, ReservationResponse own) {
 
     Lapse lapse = Lapse.LAPSE_UNSPECIFIED;
     if (its.getPurpose() == Purpose.DEMOTED && its.getLineage().getSuccessor().equals(cluster)) {
@@ -62,7 +62,7 @@ public record SiteStatus(SiteNote note, Instant now) {
 
   /** Whether it is a standby, or should be one; otherwise it is an unfenced predecessor. */
   public boolean isStandby() {
-    return note.getRelation() == SiteNote.Relation.STANDBY;
+    return note.getRelation() == SiteRecord.Relation.STANDBY;
   }
 
   /** Whether a standby is in a full copy, or as far behind as its alert allows. */

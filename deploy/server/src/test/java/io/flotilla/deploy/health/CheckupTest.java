@@ -10,7 +10,7 @@ import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -162,11 +162,11 @@ final class CheckupTest {
 
   @Test
   void theLagOfAStandbyGrowsWithoutNewNotesButCountsOnlyAtAPrimary() {
-    SiteNote.Builder west =
+    SiteRecord.Builder west =
         status
             .addSitesBuilder()
             .setCluster("west")
-            .setRelation(SiteNote.Relation.STANDBY)
+            .setRelation(SiteRecord.Relation.STANDBY)
             .setFeatureLevel(level);
     west.setMomentMs(ago(Duration.ofSeconds(15)));
     assertThat(checkup().line())
@@ -178,7 +178,7 @@ final class CheckupTest {
 
     role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
     assertThat(checkup().problems()).isEmpty();
-    west.setRelation(SiteNote.Relation.PREDECESSOR);
+    west.setRelation(SiteRecord.Relation.PREDECESSOR);
     assertThat(checkup().problems())
         .singleElement()
         .asString()
@@ -192,7 +192,7 @@ final class CheckupTest {
           .addSitesBuilder()
           .setCluster(id)
           .addEndpoints(id + ":1")
-          .setRelation(SiteNote.Relation.STANDBY)
+          .setRelation(SiteRecord.Relation.STANDBY)
           .setFeatureLevel(level)
           .setMomentMs(ago(Duration.ofSeconds(38)));
     }

@@ -10,8 +10,8 @@ import io.flotilla.lua.runtime.LuaTable;
 import io.flotilla.lua.runtime.Meter;
 import io.flotilla.lua.runtime.Nil;
 import io.flotilla.lua.runtime.Operations;
-import io.flotilla.lua.runtime.Origin;
 import io.flotilla.lua.runtime.Run;
+import io.flotilla.lua.runtime.ValueOrigin;
 import io.flotilla.lua.runtime.Values;
 
 /** The functions of the library {@code string} that take a pattern. */
@@ -120,7 +120,7 @@ final class Searches {
   private static String lookUp(Run run, Object rule, PatternMatcher matcher) {
     Object value =
         rule instanceof LuaTable
-            ? Operations.index(run, rule, Origin.UNKNOWN, matcher.capture(0))
+            ? Operations.index(run, rule, ValueOrigin.UNKNOWN, matcher.capture(0))
             : run.apply(rule, matcher.captures(1));
     if (!Values.isTrue(value)) {
       return matcher.whole();

@@ -7,10 +7,10 @@ import static io.flotilla.lua.runtime.Nil.NIL;
  */
 public final class Arguments {
   private final Run run;
-  private final Origin callee;
+  private final ValueOrigin callee;
   private final Object[] values;
 
-  Arguments(Run run, Origin callee, Object[] values) {
+  Arguments(Run run, ValueOrigin callee, Object[] values) {
     this.run = run;
     this.callee = callee;
     this.values = values;

@@ -19,7 +19,8 @@ public enum Arithmetic {
 
   private final String event = "__" + name().toLowerCase(Locale.ROOT);
 
-  public Object apply(Run run, Object left, Origin leftOrigin, Object right, Origin rightOrigin) {
+  public Object apply(
+      Run run, Object left, ValueOrigin leftOrigin, Object right, ValueOrigin rightOrigin) {
     Object leftNumber = Values.toNumber(run.meter(), left);
     if (leftNumber instanceof Double x && Values.toNumber(run.meter(), right) instanceof Double y) {
       return compute(run.meter(), x, y);

@@ -17,7 +17,7 @@ public final class Builtin extends LuaFunction {
   }
 
   @Override
-  protected Object invoke(Run run, Origin origin, Object[] arguments) {
+  protected Object invoke(Run run, ValueOrigin origin, Object[] arguments) {
     run.meter().descend(LEVELS);
     Object results = body.apply(new Arguments(run, origin, arguments));
     run.meter().ascend(LEVELS);

@@ -14,5 +14,5 @@ public abstract class LuaFunction {
   }
 
   /** Returns the results. Only {@link Run#call} calls this, because it keeps the stack. */
-  protected abstract Object invoke(Run run, Origin origin, Object[] arguments);
+  protected abstract Object invoke(Run run, ValueOrigin origin, Object[] arguments);
 }

@@ -8,7 +8,7 @@ public final class Operations {
 
   private Operations() {}
 
-  public static Object index(Run run, Object target, Origin origin, Object key) {
+  public static Object index(Run run, Object target, ValueOrigin origin, Object key) {
     Object holder = target;
     for (int i = 0; i < METATABLE_CHAIN_MAX; i++) {
       Object value = holder instanceof LuaTable table ? table.get(key) : NIL;
@@ -21,7 +21,7 @@ public final class Operations {
       } else if (handler == NIL && holder instanceof LuaTable) {
         return NIL;
       } else if (handler == NIL) {
-        throw run.wrongType("index", holder, i == 0 ? origin : Origin.UNKNOWN);
+        throw run.wrongType("index", holder, i == 0 ? origin : ValueOrigin.UNKNOWN);
       }
       run.meter().step(1);
       holder = handler;
@@ -29,7 +29,7 @@ public final class Operations {
     throw run.fault("loop in gettable");
   }
 
-  public static void assign(Run run, Object target, Origin origin, Object key, Object value) {
+  public static void assign(Run run, Object target, ValueOrigin origin, Object key, Object value) {
     Object holder = target;
     for (int i = 0; i < METATABLE_CHAIN_MAX; i++) {
       Object handler = run.metamethod(holder, "__newindex");
@@ -41,7 +41,7 @@ public final class Operations {
         run.apply(handler, holder, key, value);
         return;
       } else if (handler == NIL) {
-        throw run.wrongType("index", holder, i == 0 ? origin : Origin.UNKNOWN);
+        throw run.wrongType("index", holder, i == 0 ? origin : ValueOrigin.UNKNOWN);
       }
       run.meter().step(1);
       holder = handler;
@@ -60,7 +60,7 @@ public final class Operations {
     return key;
   }
 
-  public static double length(Run run, Object value, Origin origin) {
+  public static double length(Run run, Object value, ValueOrigin origin) {
     if (value instanceof String text) {
       return text.length();
     } else if (value instanceof LuaTable table) {
@@ -70,7 +70,7 @@ public final class Operations {
   }
 
   public static Object concat(
-      Run run, Object left, Origin leftOrigin, Object right, Origin rightOrigin) {
+      Run run, Object left, ValueOrigin leftOrigin, Object right, ValueOrigin rightOrigin) {
     if (Values.isText(left) && Values.isText(right)) {
       String head = Values.toText(run.meter(), left);
       String tail = Values.toText(run.meter(), right);

@@ -109,11 +109,11 @@ public final class Run {
 
   /** Calls a value, and returns its first result. */
   public Object apply(Object callee, Object... arguments) {
-    return Values.first(call(callee, Origin.UNKNOWN, arguments));
+    return Values.first(call(callee, ValueOrigin.UNKNOWN, arguments));
   }
 
   /** Calls a value, and returns its results. */
-  public Object call(Object callee, Origin origin, Object[] arguments) {
+  public Object call(Object callee, ValueOrigin origin, Object[] arguments) {
     meter.step(CALL_STEPS + arguments.length);
     if (callee instanceof LuaFunction function) {
       int caller = top;
@@ -136,7 +136,7 @@ public final class Run {
     int caller = top;
     int levels = meter.levels();
     try {
-      Object[] results = Values.all(call(callee, Origin.UNKNOWN, arguments));
+      Object[] results = Values.all(call(callee, ValueOrigin.UNKNOWN, arguments));
       meter.step(results.length);
       return Values.prepend(true, results);
     } catch (LuaError error) {
@@ -195,7 +195,7 @@ public final class Run {
     return error(message, 0);
   }
 
-  LuaError wrongType(String action, Object value, Origin origin) {
+  LuaError wrongType(String action, Object value, ValueOrigin origin) {
     String what = "a " + Values.type(value) + " value";
     if (!origin.kind().isEmpty()) {
       what = origin.kind() + " '" + origin.name() + "' (" + what + ")";

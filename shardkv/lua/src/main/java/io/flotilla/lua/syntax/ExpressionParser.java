@@ -3,10 +3,10 @@ package io.flotilla.lua.syntax;
 import static io.flotilla.lua.runtime.Nil.NIL;
 
 import io.flotilla.lua.runtime.Arithmetic;
-import io.flotilla.lua.runtime.Origin;
+import io.flotilla.lua.runtime.ValueOrigin;
+import io.flotilla.lua.tree.Assignable;
 import io.flotilla.lua.tree.Call;
 import io.flotilla.lua.tree.Expression;
-import io.flotilla.lua.tree.Place;
 import io.flotilla.lua.tree.TableConstructor;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,8 @@ final class ExpressionParser {
     }
   }
 
-  Place field(Expression table) {
-    return new Place.Field(table, new Expression.Constant(tokens.name()), tokens.lastLine());
+  Assignable field(Expression table) {
+    return new Assignable.Field(table, new Expression.Constant(tokens.name()), tokens.lastLine());
   }
 
   private Expression tighterThan(int limit) {
@@ -138,11 +138,11 @@ final class ExpressionParser {
       if (tokens.accept(".")) {
         expression = field(expression);
       } else if (tokens.isAt("[")) {
-        expression = new Place.Field(expression, bracketedKey(), tokens.lastLine());
+        expression = new Assignable.Field(expression, bracketedKey(), tokens.lastLine());
       } else {
-        Optional<Origin> method =
+        Optional<ValueOrigin> method =
             tokens.accept(":")
-                ? Optional.of(new Origin.Named("method", tokens.name()))
+                ? Optional.of(new ValueOrigin.Named("method", tokens.name()))
                 : Optional.empty();
         int line = tokens.line();
         expression = new Call(expression, method, arguments(), line);

@@ -1,9 +1,9 @@
 package io.flotilla.lua.syntax;
 
+import io.flotilla.lua.tree.Assignable;
 import io.flotilla.lua.tree.Call;
 import io.flotilla.lua.tree.Expression;
 import io.flotilla.lua.tree.Loop;
-import io.flotilla.lua.tree.Place;
 import io.flotilla.lua.tree.Prototype;
 import io.flotilla.lua.tree.Statement;
 import io.flotilla.lua.tree.Variable;
@@ -214,7 +214,7 @@ public final class Parser {
   private Statement namedFunction() {
     Token opener = tokens.take();
     nesting.enter();
-    Place place = scopes.resolve(tokens.name(), opener.line());
+    Assignable place = scopes.resolve(tokens.name(), opener.line());
     boolean isMethod = false;
     while (!isMethod && (tokens.isAt(".") || tokens.isAt(":"))) {
       isMethod = tokens.take().kind().equals(":");
@@ -225,7 +225,7 @@ public final class Parser {
     return assignFunction(place, opener, isMethod);
   }
 
-  private Statement assignFunction(Place place, Token opener, boolean isMethod) {
+  private Statement assignFunction(Assignable place, Token opener, boolean isMethod) {
     return new Statement.Assignment(
         List.of(place), List.of(function(opener, isMethod)), opener.line());
   }
@@ -237,7 +237,7 @@ public final class Parser {
       // The variable is declared first, so that the function can call itself.
       List<Variable> itself = scopes.declare(List.of(tokens.name()));
       Statement declaration = new Statement.Declaration(itself, List.of());
-      Statement assignment = assignFunction(new Place.Local(itself.get(0)), opener, false);
+      Statement assignment = assignFunction(new Assignable.Local(itself.get(0)), opener, false);
       return new Statement.Block(List.of(declaration, assignment), 0);
     }
     List<String> names = names();
@@ -258,7 +258,7 @@ public final class Parser {
     if (first instanceof Call call) {
       return call;
     }
-    List<Place> places = new ArrayList<>(List.of(asPlace(first)));
+    List<Assignable> places = new ArrayList<>(List.of(asPlace(first)));
     while (tokens.accept(",")) {
       places.add(asPlace(expressions.suffixed()));
       expressions.checkLength(places);
@@ -267,8 +267,8 @@ public final class Parser {
     return new Statement.Assignment(places, expressions.list(), tokens.lastLine());
   }
 
-  private Place asPlace(Expression expression) {
-    if (expression instanceof Place place) {
+  private Assignable asPlace(Expression expression) {
+    if (expression instanceof Assignable place) {
       return place;
     }
     throw tokens.error("syntax error");

@@ -1,6 +1,6 @@
 package io.flotilla.lua.syntax;
 
-import io.flotilla.lua.tree.Place;
+import io.flotilla.lua.tree.Assignable;
 import io.flotilla.lua.tree.Prototype;
 import io.flotilla.lua.tree.Statement;
 import io.flotilla.lua.tree.Variable;
@@ -28,7 +28,7 @@ final class Scopes {
     private final int line;
     private final List<Binding> locals = new ArrayList<>();
     private final List<Variable> upvalues = new ArrayList<>();
-    private final List<Place> captures = new ArrayList<>();
+    private final List<Assignable> captures = new ArrayList<>();
     private int slotCount;
     boolean hasVarargs;
     int openLoops;
@@ -86,17 +86,17 @@ final class Scopes {
     return variables;
   }
 
-  Place resolve(String name, int line) {
+  Assignable resolve(String name, int line) {
     return Optional.ofNullable(visible.get(name))
         .map(binding -> reach(binding, functions.size() - 1))
-        .orElseGet(() -> new Place.Global(name, line));
+        .orElseGet(() -> new Assignable.Global(name, line));
   }
 
   /** Makes the variable an upvalue of every function from its owner down to the given one. */
-  private Place reach(Binding binding, int user) {
+  private Assignable reach(Binding binding, int user) {
     Variable variable = binding.variable();
     if (binding.owner() == user) {
-      return new Place.Local(variable);
+      return new Assignable.Local(variable);
     }
     OpenFunction function = functions.get(user);
     if (!function.upvalues.contains(variable)) {
@@ -106,7 +106,7 @@ final class Scopes {
       function.captures.add(reach(binding, user - 1));
       captureCount++;
     }
-    return new Place.Upvalue(variable.name(), function.upvalues.indexOf(variable));
+    return new Assignable.Upvalue(variable.name(), function.upvalues.indexOf(variable));
   }
 
   int captureCount() {

@@ -1,13 +1,14 @@
 package io.flotilla.lua.tree;
 
 import io.flotilla.lua.runtime.Operations;
-import io.flotilla.lua.runtime.Origin;
+import io.flotilla.lua.runtime.ValueOrigin;
 import io.flotilla.lua.runtime.Values;
 import java.util.List;
 import java.util.Optional;
 
 /** The call {@code target(arguments)} or {@code target:method(arguments)}. */
-public record Call(Expression target, Optional<Origin> method, List<Expression> arguments, int line)
+public record Call(
+    Expression target, Optional<ValueOrigin> method, List<Expression> arguments, int line)
     implements Expression, Statement {
   @Override
   public Object value(Frame frame) {

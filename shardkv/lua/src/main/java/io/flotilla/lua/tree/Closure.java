@@ -3,8 +3,8 @@ package io.flotilla.lua.tree;
 import io.flotilla.lua.runtime.Holder;
 import io.flotilla.lua.runtime.LuaFunction;
 import io.flotilla.lua.runtime.Meter;
-import io.flotilla.lua.runtime.Origin;
 import io.flotilla.lua.runtime.Run;
+import io.flotilla.lua.runtime.ValueOrigin;
 import io.flotilla.lua.runtime.Values;
 import java.util.List;
 
@@ -54,7 +54,7 @@ final class Closure extends LuaFunction implements Holder {
   }
 
   @Override
-  protected Object invoke(Run run, Origin origin, Object[] arguments) {
+  protected Object invoke(Run run, ValueOrigin origin, Object[] arguments) {
     Object outcome = prepare(run, arguments).execute();
     if (outcome instanceof Pending) {
       // For the levels of error(), a function that made a tail call is a caller without a line.

@@ -2,14 +2,14 @@ package io.flotilla.lua.tree;
 
 import io.flotilla.lua.runtime.Arithmetic;
 import io.flotilla.lua.runtime.Operations;
-import io.flotilla.lua.runtime.Origin;
 import io.flotilla.lua.runtime.Run;
+import io.flotilla.lua.runtime.ValueOrigin;
 import io.flotilla.lua.runtime.Values;
 import java.util.Arrays;
 import java.util.List;
 
 /** A node that has a value. */
-public interface Expression extends Origin {
+public interface Expression extends ValueOrigin {
   Object value(Frame frame);
 
   /** Returns all results, which differ from the value only for a call and for {@code ...}. */

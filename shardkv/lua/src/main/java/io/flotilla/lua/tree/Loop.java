@@ -3,8 +3,8 @@ package io.flotilla.lua.tree;
 import static io.flotilla.lua.runtime.Nil.NIL;
 
 import io.flotilla.lua.runtime.Meter;
-import io.flotilla.lua.runtime.Origin;
 import io.flotilla.lua.runtime.Run;
+import io.flotilla.lua.runtime.ValueOrigin;
 import io.flotilla.lua.runtime.Values;
 import java.util.List;
 
@@ -84,7 +84,7 @@ public sealed interface Loop extends Statement {
   /** The statement {@code for variables in source}. */
   record Iterating(List<Variable> variables, List<Expression> source, int line, Statement body)
       implements Loop {
-    private static final Origin GENERATOR = new Origin.Named("", "(for generator)");
+    private static final ValueOrigin GENERATOR = new ValueOrigin.Named("", "(for generator)");
 
     @Override
     public Object execute(Frame frame) {

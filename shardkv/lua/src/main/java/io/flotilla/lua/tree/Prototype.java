@@ -12,7 +12,7 @@ import java.util.List;
 public record Prototype(
     List<Variable> parameters,
     boolean hasVarargs,
-    List<Place> captures,
+    List<Assignable> captures,
     int slotCount,
     int height,
     Statement body)
@@ -28,9 +28,9 @@ public record Prototype(
     Cell[] cells = new Cell[captures.size()];
     for (int i = 0; i < cells.length; i++) {
       cells[i] =
-          captures.get(i) instanceof Place.Local local
+          captures.get(i) instanceof Assignable.Local local
               ? local.variable().cell(frame)
-              : frame.upvalues[((Place.Upvalue) captures.get(i)).index()];
+              : frame.upvalues[((Assignable.Upvalue) captures.get(i)).index()];
     }
     return frame.run.keep(new Closure(frame.run.nextId(), this, cells));
   }

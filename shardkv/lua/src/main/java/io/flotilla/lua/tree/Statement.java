@@ -43,14 +43,15 @@ public interface Statement {
   }
 
   /** An assignment, which evaluates both sides before it changes anything. */
-  record Assignment(List<Place> places, List<Expression> values, int line) implements Statement {
+  record Assignment(List<Assignable> places, List<Expression> values, int line)
+      implements Statement {
     @Override
     public Object execute(Frame frame) {
       if (places.size() == 1 && values.size() == 1) {
         places.get(0).pinned(frame).assign(frame, values.get(0).value(frame), line);
         return Flow.NEXT;
       }
-      Place[] pinned = new Place[places.size()];
+      Assignable[] pinned = new Assignable[places.size()];
       for (int i = 0; i < pinned.length; i++) {
         pinned[i] = places.get(i).pinned(frame);
       }

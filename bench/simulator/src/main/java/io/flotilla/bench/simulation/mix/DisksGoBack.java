@@ -4,8 +4,8 @@ import com.google.common.collect.Maps;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Moment;
-import io.flotilla.copies.archive.Survey;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class DisksGoBack {
     Cut last = series.archive();
     series.stopArchiver();
     series.requireRestored(Moment.LATEST, site.rows());
-    List<Survey.Span> spans = series.spans();
+    List<ArchiveSurvey.Span> spans = series.spans();
     Check.that(
         spans.size() == 2
             && spans.get(1).first().isAfter(undone.time())

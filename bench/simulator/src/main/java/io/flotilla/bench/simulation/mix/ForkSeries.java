@@ -5,8 +5,8 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.copies.SimStore;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Moment;
-import io.flotilla.copies.archive.Survey;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupJob;
 import io.flotilla.copies.backup.Restore;
@@ -102,8 +102,8 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
   }
 
   /** The times that {@code ctl verify-backup} promises. */
-  public List<Survey.Span> spans() {
-    List<Survey.Span> spans = new ArrayList<>();
+  public List<ArchiveSurvey.Span> spans() {
+    List<ArchiveSurvey.Span> spans = new ArrayList<>();
     complete((command, place) -> spans.addAll(new Verification(command).survey(place).spans()));
     return spans;
   }

@@ -9,8 +9,8 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Moment;
-import io.flotilla.copies.archive.Survey;
 import io.flotilla.copies.backup.Preview;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.Risk;
@@ -55,7 +55,7 @@ final class Restores {
   private final RandomGenerator random;
   private final Series series;
   private final List<Cut> backups = new ArrayList<>();
-  private final List<Survey.Span> spans = new ArrayList<>();
+  private final List<ArchiveSurvey.Span> spans = new ArrayList<>();
 
   Restores(Run run, RandomGenerator random, Series series) {
     this.run = run;
@@ -81,7 +81,7 @@ final class Restores {
         saved.cut().ifPresent(cut -> requireRecords(cut, records));
       }
     }
-    Survey survey = verification.survey(place);
+    ArchiveSurvey survey = verification.survey(place);
     Check.that(survey.problems().isEmpty(), "archive: it has problems: %s", survey.problems());
     spans.addAll(survey.spans());
   }
@@ -157,7 +157,7 @@ final class Restores {
     if (random.nextBoolean()) {
       return new Moment(cuts.get(random.nextInt(cuts.size())).time());
     }
-    Survey.Span span = spans.get(random.nextInt(spans.size()));
+    ArchiveSurvey.Span span = spans.get(random.nextInt(spans.size()));
     return new Moment(
         Instant.ofEpochMilli(
             random.nextLong(span.first().toEpochMilli(), span.last().toEpochMilli() + 1)));

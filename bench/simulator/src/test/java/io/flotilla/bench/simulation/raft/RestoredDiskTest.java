@@ -12,7 +12,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.core.message.Message;
-import io.flotilla.raft.rollback.LineageFile;
+import io.flotilla.raft.rollback.DirectoryHistoryFile;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.Simulation;
@@ -176,7 +176,7 @@ final class RestoredDiskTest {
     node(1).wipe();
     for (ClusterNode node : cluster.nodes()) {
       node.restart();
-      node.process().disk().delete(LineageFile.NAME);
+      node.process().disk().delete(DirectoryHistoryFile.NAME);
     }
     assertNoAlarm();
     node(3).process().crash(false);
@@ -232,7 +232,7 @@ final class RestoredDiskTest {
 
     for (int id = 1; id <= 2; id++) {
       node(id).restart();
-      node(id).process().disk().delete(LineageFile.NAME);
+      node(id).process().disk().delete(DirectoryHistoryFile.NAME);
     }
 
     assertThat(get()).isEqualTo("new");
@@ -240,7 +240,7 @@ final class RestoredDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"boots", LineageFile.NAME})
+  @ValueSource(strings = {"boots", DirectoryHistoryFile.NAME})
   void aLostRecordOfStartsIsNoAlarm(String file) throws DiskException {
     beginWithJudges(1);
     writeWithoutNode3(2);

@@ -6,7 +6,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.v1.Purpose;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,10 +21,10 @@ final class KnownSitesTest extends TwoSites {
     follow();
     simulation.runFor(25 * SECOND);
 
-    SiteNote note = await(east.operator().admin().sites()).get(0);
-    assertThat(note.getEndpointsList()).isEqualTo(west.addresses());
-    assertThat(note.getFeatureLevel()).isGreaterThanOrEqualTo(FeatureLevel.SIXTH);
-    assertThat(east.trueMillis() - note.getMomentMs()).isBetween(0L, 11_000L);
+    SiteRecord record = await(east.operator().admin().sites()).get(0);
+    assertThat(record.getEndpointsList()).isEqualTo(west.addresses());
+    assertThat(record.getFeatureLevel()).isGreaterThanOrEqualTo(FeatureLevel.SIXTH);
+    assertThat(east.trueMillis() - record.getMomentMs()).isBetween(0L, 11_000L);
 
     await(commands.promote(false).end());
     assertThat(notes(east)).isEmpty();

@@ -11,7 +11,7 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.sim.Simulation;
-import io.flotilla.v1.SiteNote;
+import io.flotilla.v1.SiteRecord;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -28,9 +28,9 @@ final class OtherSitesTest {
   void aNoteReplacesTheEarlierOneAndOutlivesARestartUntilItIsForgotten() {
     AdminClient admin = start(FeatureLevel.LATEST);
     long version = await(admin.query(-1)).version();
-    await(admin.noteSite(standby("west", 0)));
-    await(admin.noteSite(standby("north", 5)));
-    await(admin.noteSite(standby("west", 7)));
+    await(admin.recordSite(standby("west", 0)));
+    await(admin.recordSite(standby("north", 5)));
+    await(admin.recordSite(standby("west", 7)));
     cluster.nodes().forEach(node -> node.process().crash(true));
     cluster.nodes().forEach(ClusterNode::restart);
 
@@ -45,24 +45,25 @@ final class OtherSitesTest {
   void theRecordIsBounded() {
     AdminClient admin = start(FeatureLevel.LATEST);
     for (int site = 0; site < 32; site++) {
-      await(admin.noteSite(standby("site" + site, 1)));
+      await(admin.recordSite(standby("site" + site, 1)));
     }
-    assertFails(admin.noteSite(standby("one more", 1)), Code.INVALID_ARGUMENT);
-    SiteNote known = standby("site0", 2);
+    assertFails(admin.recordSite(standby("one more", 1)), Code.INVALID_ARGUMENT);
+    SiteRecord known = standby("site0", 2);
     assertFails(
-        admin.noteSite(known.toBuilder().addEndpoints("x".repeat(9000)).build()),
+        admin.recordSite(known.toBuilder().addEndpoints("x".repeat(9000)).build()),
         Code.INVALID_ARGUMENT);
-    assertFails(admin.noteSite(known.toBuilder().clearRelation().build()), Code.INVALID_ARGUMENT);
+    assertFails(admin.recordSite(known.toBuilder().clearRelation().build()), Code.INVALID_ARGUMENT);
 
     await(
-        admin.noteSite(known.toBuilder().addAllEndpoints(Collections.nCopies(99, "a:1")).build()));
+        admin.recordSite(
+            known.toBuilder().addAllEndpoints(Collections.nCopies(99, "a:1")).build()));
     assertThat(await(admin.sites()).get(0).getEndpointsList()).hasSize(16);
   }
 
   @Test
   void aClusterBelowLevelSixRefusesANote() {
     AdminClient admin = start(FeatureLevel.FIFTH);
-    assertFails(admin.noteSite(standby("west", 1)), Code.UNSUPPORTED);
+    assertFails(admin.recordSite(standby("west", 1)), Code.UNSUPPORTED);
     assertThat(await(admin.sites())).isEmpty();
     await(admin.forgetSite("west"));
     assertThat(await(admin.status()).getSitesList()).isEmpty();
@@ -71,7 +72,7 @@ final class OtherSitesTest {
   @Test
   void belowLevelSixTheStatusShowsAStandbyAsLongAsItsMirrorReports() {
     AdminClient admin = start(FeatureLevel.FIFTH);
-    assertFails(admin.noteSite(standby("west", 1)), Code.UNSUPPORTED);
+    assertFails(admin.recordSite(standby("west", 1)), Code.UNSUPPORTED);
     assertThat(await(admin.status()).getSitesList()).containsExactly(standby("west", 1));
     simulation.runFor(301 * SECOND);
     assertThat(await(admin.status()).getSitesList()).isEmpty();
@@ -89,11 +90,11 @@ final class OtherSitesTest {
     return cluster.operator().admin();
   }
 
-  private static SiteNote standby(String id, long momentMs) {
-    return SiteNote.newBuilder()
+  private static SiteRecord standby(String id, long momentMs) {
+    return SiteRecord.newBuilder()
         .setCluster(id)
         .addEndpoints(id + ":7101")
-        .setRelation(SiteNote.Relation.STANDBY)
+        .setRelation(SiteRecord.Relation.STANDBY)
         .setMomentMs(momentMs)
         .build();
   }

@@ -28,8 +28,8 @@ import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Moment;
-import io.flotilla.copies.archive.Survey;
 import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.sim.Simulation;
 import java.lang.reflect.Proxy;
@@ -288,7 +288,9 @@ final class OtherHistoryTest {
       series.backUp();
 
       series.requireRestored(Moment.LATEST, site.rows());
-      assertThat(series.spans()).hasSize(2).isSortedAccordingTo(comparing(Survey.Span::last));
+      assertThat(series.spans())
+          .hasSize(2)
+          .isSortedAccordingTo(comparing(ArchiveSurvey.Span::last));
       series.requireRestored(new Moment(undone.time()), Map.of(KEY, "undone"));
     }
   }

@@ -15,11 +15,11 @@ import io.flotilla.raft.core.message.MessageCheck;
  * Checks the term of each message before the role sees it (5.1). A higher term is entered first,
  * unless that would only depose a live leader. The sender of a lower term is sent the current one.
  */
-final class Admission {
+final class TermCheck {
   private final Replica replica;
   private boolean breaksTies;
 
-  Admission(Replica replica) {
+  TermCheck(Replica replica) {
     this.replica = replica;
   }
 

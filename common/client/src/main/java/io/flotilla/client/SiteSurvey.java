@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Finds out which cluster answers at each endpoint, and what its role is. Owned by the loop. */
-final class Survey {
+final class SiteSurvey {
   private static final long QUERY_NANOS = 1_000_000_000L;
 
   /** A login that was refused is not tried again sooner. */
@@ -37,7 +37,7 @@ final class Survey {
   private final Set<String> unheard = new TreeSet<>();
   private final Map<String, Scout> scouts = new TreeMap<>();
 
-  Survey(ClientSeams seams, Scope scope, Runnable onNews) {
+  SiteSurvey(ClientSeams seams, Scope scope, Runnable onNews) {
     this.seams = seams;
     this.scope = scope;
     this.onNews = onNews;

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** Reads all pieces that follow the oldest backup, and finds the times that can be restored. */
-public final class Survey {
+public final class ArchiveSurvey {
   private final List<Span> spans = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private final Deque<Cut> backups;
@@ -33,16 +33,16 @@ public final class Survey {
   /** A restore can go to any time from {@code first} to {@code last}. */
   public record Span(Instant first, Instant last) {}
 
-  private Survey(List<Cut> backups, Pieces pieces) {
+  private ArchiveSurvey(List<Cut> backups, Pieces pieces) {
     this.times = new CutTimes(pieces);
     this.backups = new ArrayDeque<>(backups);
   }
 
   /** Surveys a series. Its backups are described as for {@link Replay#to}. */
-  public static Survey of(Place series, List<Cut> backups, ToLongFunction<Cut> piecesBefore)
+  public static ArchiveSurvey of(Place series, List<Cut> backups, ToLongFunction<Cut> piecesBefore)
       throws IOException {
     Pieces pieces = new Pieces(series);
-    Survey survey = new Survey(backups, pieces);
+    ArchiveSurvey survey = new ArchiveSurvey(backups, pieces);
     long last = pieces.last();
     for (Cut backup : backups) {
       survey.starts.put(backup, pieces.startFor(backup, piecesBefore.applyAsLong(backup), last));

@@ -11,13 +11,13 @@ import java.util.function.Supplier;
 /**
  * Counts the pending calls of a client, and delays or refuses those above its limit. Any thread.
  */
-final class Admission {
+final class CallAdmission {
   private static final long PENDING_BYTES_MAX = 256L << 20;
 
   private final EventLoop loop;
   private final PendingLimit pending;
 
-  Admission(EventLoop loop, int callsMax) {
+  CallAdmission(EventLoop loop, int callsMax) {
     this.loop = loop;
     this.pending = new PendingLimit(callsMax, PENDING_BYTES_MAX);
   }

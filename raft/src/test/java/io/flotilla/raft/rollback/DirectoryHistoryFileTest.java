@@ -10,15 +10,15 @@ import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
 /** What a history keeps through crashes, and how large it gets. */
-final class LineageFileTest {
-  private final Lineage history = new Lineage(HistoryRecord.getDefaultInstance());
+final class DirectoryHistoryFileTest {
+  private final DirectoryHistory history = new DirectoryHistory(HistoryRecord.getDefaultInstance());
 
   @Test
   void aKillKeepsTheLastWriteAndAPowerLossAtLeastTheLastSync() throws DiskException {
     SimNode node = new Simulation(1).node("node1");
     long start = 0;
     for (int round = 0; round < 100; round++) {
-      LineageFile file = LineageFile.read(node.disk());
+      DirectoryHistoryFile file = DirectoryHistoryFile.read(node.disk());
       for (int write = 0; write < 3; write++) {
         history.started(new Stamp(++start, start, start));
         file.write(history.toRecord(), write == 0);
@@ -27,7 +27,7 @@ final class LineageFileTest {
       node.crash(losesPower);
       node.restart(() -> {});
 
-      assertThat(LineageFile.read(node.disk()).lastStart())
+      assertThat(DirectoryHistoryFile.read(node.disk()).lastStart())
           .isBetween(losesPower ? start - 2 : start, start);
     }
   }
@@ -42,9 +42,9 @@ final class LineageFileTest {
     }
     history.rolledBack("x".repeat(200));
 
-    LineageFile.read(node.disk()).write(history.toRecord(), true);
+    DirectoryHistoryFile.read(node.disk()).write(history.toRecord(), true);
 
-    Lineage read = new Lineage(LineageFile.read(node.disk()).found());
+    DirectoryHistory read = new DirectoryHistory(DirectoryHistoryFile.read(node.disk()).found());
     assertThat(read.ofPeer(1_000)).isEqualTo(largest);
     assertThat(read.ofPeer(1)).isEqualTo(Stamp.NONE);
   }

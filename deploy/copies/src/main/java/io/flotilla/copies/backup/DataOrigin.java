@@ -18,19 +18,19 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param first the reservation of shard 0
  */
-record Origin(ReservationResponse first) {
-  static final Origin ITSELF = new Origin(ReservationResponse.getDefaultInstance());
+record DataOrigin(ReservationResponse first) {
+  static final DataOrigin ITSELF = new DataOrigin(ReservationResponse.getDefaultInstance());
 
   /** The alert FlotillaStandbyBehind has the same limit. */
   private static final Duration LAG_MAX = Duration.ofMinutes(1);
 
   /** Empty if shard 0 does not answer in time. Release 0.4.0 tells only admins. */
-  static Optional<Origin> ask(FlotillaClient client, CopySeams seams, Duration patience) {
+  static Optional<DataOrigin> ask(FlotillaClient client, CopySeams seams, Duration patience) {
     return seams.awaitAtMost(
         client
             .reservations()
             .first()
-            .thenApply(Origin::new)
+            .thenApply(DataOrigin::new)
             .exceptionallyCompose(
                 thrown ->
                     Futures.causeOf(thrown) instanceof FlotillaException refused

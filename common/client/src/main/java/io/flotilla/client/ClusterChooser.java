@@ -19,10 +19,11 @@ import java.util.concurrent.CompletableFuture;
  * Decides which cluster a client uses, and takes it to the successor. Owned by the loop.
  *
  * <p>A client whose endpoints are all of one cluster asks nothing, until a refusal names a
- * successor. Its calls then wait, while a {@link Survey} looks for the cluster that takes writes
- * again. A client that knows two sites keeps looking, because a dead primary sends no refusal.
+ * successor. Its calls then wait, while a {@link SiteSurvey} looks for the cluster that takes
+ * writes again. A client that knows two sites keeps looking, because a dead primary sends no
+ * refusal.
  */
-final class Follower implements MapWatch.Guide {
+final class ClusterChooser implements MapWatch.Guide {
   private static final long WAITING_LOOK_NANOS = 40_000_000;
   private static final long USUAL_LOOK_NANOS = 1_000_000_000L;
 
@@ -35,7 +36,7 @@ final class Follower implements MapWatch.Guide {
   private final ClientCore core;
   private final Calls calls;
   private final Scope scope;
-  private final Survey survey;
+  private final SiteSurvey survey;
   private final Alarm alarm;
   private final boolean isNamed;
   private final CallOptions options;
@@ -73,11 +74,11 @@ final class Follower implements MapWatch.Guide {
   /** The calls are paused, while the home cluster answers the open writes. */
   private record Draining(long sinceNanos) implements State {}
 
-  Follower(ClientCore core, Calls calls, ClientConfig config) {
+  ClusterChooser(ClientCore core, Calls calls, ClientConfig config) {
     this.core = core;
     this.calls = calls;
     this.scope = new Scope(core.seams.loop());
-    this.survey = new Survey(core.seams, scope, this::decide);
+    this.survey = new SiteSurvey(core.seams, scope, this::decide);
     this.alarm = new Alarm(scope, this::look);
     this.options = CallOptions.of(config);
     this.isNamed = !config.cluster().isEmpty();

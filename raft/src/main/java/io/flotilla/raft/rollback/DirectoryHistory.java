@@ -12,10 +12,10 @@ import java.util.Optional;
 /**
  * What a data directory remembers of its own starts and of its peers' directories. Pure.
  *
- * <p>Only a contradiction is evidence of a rollback, never a gap. So any part of a lineage may be
+ * <p>Only a contradiction is evidence of a rollback, never a gap. So any part of a history may be
  * lost without a false alarm.
  */
-final class Lineage {
+final class DirectoryHistory {
   static final int STARTS_MAX = 64;
   static final int PEERS_MAX = 300;
 
@@ -27,7 +27,7 @@ final class Lineage {
 
   private String rollback;
 
-  Lineage(HistoryRecord record) {
+  DirectoryHistory(HistoryRecord record) {
     record.getStartsList().forEach(start -> starts.add(decode(start)));
     record.getPeersList().forEach(peer -> peers.put(peer.getStore(), decode(peer)));
     rollback = record.getRollback();

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The placement as it will be after the steps planned so far. */
-final class Layout {
+final class PlannedPlacement {
   /** Bounds the time that one plan takes on the loop. The next plan continues. */
   private static final int STEPS_MAX = 64;
 
@@ -27,7 +27,7 @@ final class Layout {
     long addedBytes;
   }
 
-  Layout(ClusterFacts facts) {
+  PlannedPlacement(ClusterFacts facts) {
     this.facts = facts;
     for (GroupFacts group : facts.groups()) {
       members.put(group.gid(), new ArrayList<>(group.nodes()));

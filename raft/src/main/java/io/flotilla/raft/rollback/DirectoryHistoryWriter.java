@@ -6,10 +6,10 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.HistoryRecord;
 
 /**
- * Saves a changing {@link Lineage} in the background. No request waits for it, and an idle node
- * writes nothing. Owned by the loop.
+ * Saves a changing {@link DirectoryHistory} in the background. No request waits for it, and an idle
+ * node writes nothing. Owned by the loop.
  */
-public final class LineageWriter {
+public final class DirectoryHistoryWriter {
   /** A killed process forgets at most this much of its peers. */
   private static final long WRITE_NANOS = 100_000_000L;
 
@@ -19,24 +19,25 @@ public final class LineageWriter {
   private final EventLoop loop;
   private final EventLoop fileLoop;
   private final Meter meter;
-  private final LineageFile file;
-  private final Lineage lineage;
+  private final DirectoryHistoryFile file;
+  private final DirectoryHistory history;
   private int unsyncedRounds;
   private boolean isChanged;
   private boolean isActive;
   private boolean isStopped;
 
-  /** Continues the lineage that was read from {@code file}. */
-  public LineageWriter(EventLoop loop, EventLoop fileLoop, Meter meter, LineageFile file) {
+  /** Continues the history that was read from {@code file}. */
+  public DirectoryHistoryWriter(
+      EventLoop loop, EventLoop fileLoop, Meter meter, DirectoryHistoryFile file) {
     this.loop = loop;
     this.fileLoop = fileLoop;
     this.meter = meter;
     this.file = file;
-    this.lineage = new Lineage(file.found());
+    this.history = new DirectoryHistory(file.found());
   }
 
-  Lineage lineage() {
-    return lineage;
+  DirectoryHistory history() {
+    return history;
   }
 
   void changed() {
@@ -72,7 +73,7 @@ public final class LineageWriter {
 
   private void write(boolean sync, Runnable then) {
     isChanged = false;
-    HistoryRecord record = lineage.toRecord();
+    HistoryRecord record = history.toRecord();
     fileLoop.execute(
         () -> {
           try {

@@ -3,16 +3,16 @@ package io.flotilla.lua.tree;
 import io.flotilla.lua.runtime.Operations;
 
 /** An expression that can be assigned to. */
-public sealed interface Place extends Expression {
+public sealed interface Assignable extends Expression {
   void assign(Frame frame, Object value, int line);
 
   /** Evaluates the table and the key, if there are any, so that no assignment can change them. */
-  default Place pinned(Frame frame) {
+  default Assignable pinned(Frame frame) {
     return this;
   }
 
   /** A variable of the running function. */
-  record Local(Variable variable) implements Place {
+  record Local(Variable variable) implements Assignable {
     @Override
     public Object value(Frame frame) {
       return variable.get(frame);
@@ -35,7 +35,7 @@ public sealed interface Place extends Expression {
   }
 
   /** A variable of an enclosing function. */
-  record Upvalue(String name, int index) implements Place {
+  record Upvalue(String name, int index) implements Assignable {
     @Override
     public Object value(Frame frame) {
       return frame.upvalues[index].value;
@@ -53,7 +53,7 @@ public sealed interface Place extends Expression {
   }
 
   /** A name that is not declared. */
-  record Global(String name, int line) implements Place {
+  record Global(String name, int line) implements Assignable {
     @Override
     public Object value(Frame frame) {
       return Operations.index(frame.run.at(line), frame.run.globals(), UNKNOWN, name);
@@ -71,7 +71,7 @@ public sealed interface Place extends Expression {
   }
 
   /** The expressions {@code table[key]} and {@code table.key}. */
-  record Field(Expression table, Expression key, int line) implements Place {
+  record Field(Expression table, Expression key, int line) implements Assignable {
     @Override
     public Object value(Frame frame) {
       Object target = table.value(frame);
@@ -80,7 +80,7 @@ public sealed interface Place extends Expression {
     }
 
     @Override
-    public Place pinned(Frame frame) {
+    public Assignable pinned(Frame frame) {
       Expression target =
           new Enclosed(new Constant(table.value(frame)), table.kind(), table.name());
       return new Field(target, new Constant(key.value(frame)), line);

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** How the keys and values of a typed store become rows. */
-record Layout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
+record KeyspaceLayout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
   ByteString key(K key) {
     return prefix.concat(encode(keys, key, "key"));
   }

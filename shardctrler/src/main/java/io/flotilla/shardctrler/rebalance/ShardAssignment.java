@@ -6,7 +6,7 @@ package io.flotilla.shardctrler.rebalance;
  * @param gid the group, 0 for none
  * @param hold what taking it away would cost
  */
-public record Place(int gid, Hold hold) {
+public record ShardAssignment(int gid, Hold hold) {
   /** What taking a shard away from its group would cost; the cheapest go first. */
   public enum Hold {
     /** Assigned, but its rows are elsewhere: nothing is lost. */

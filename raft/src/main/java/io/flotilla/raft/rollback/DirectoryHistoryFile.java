@@ -18,7 +18,7 @@ import java.util.Optional;
  * write, and a power loss keeps at least the last synced one. Writing in place needs no directory
  * sync, which would delay the log. On the file loop.
  */
-public final class LineageFile {
+public final class DirectoryHistoryFile {
   /** Its name in the data directory. */
   public static final String NAME = "history";
 
@@ -32,7 +32,7 @@ public final class LineageFile {
   private int slot;
   private boolean isAllocated;
 
-  private LineageFile(Disk disk, HistoryRecord found, int slot) {
+  private DirectoryHistoryFile(Disk disk, HistoryRecord found, int slot) {
     this.disk = disk;
     this.found = found;
     this.sequence = found.getSequence();
@@ -40,9 +40,9 @@ public final class LineageFile {
   }
 
   /** Reads the file. A missing or damaged one is an empty history. */
-  public static LineageFile read(Disk disk) throws DiskException {
+  public static DirectoryHistoryFile read(Disk disk) throws DiskException {
     if (!disk.exists(NAME)) {
-      return new LineageFile(disk, EMPTY, 0);
+      return new DirectoryHistoryFile(disk, EMPTY, 0);
     }
     try (DiskFile file = disk.open(NAME)) {
       // The newer slot may be only in the page cache, and the older one is overwritten next.
@@ -50,8 +50,8 @@ public final class LineageFile {
       HistoryRecord first = readSlot(file, 0);
       HistoryRecord second = readSlot(file, 1);
       return first.getSequence() > second.getSequence()
-          ? new LineageFile(disk, first, 1)
-          : new LineageFile(disk, second, 0);
+          ? new DirectoryHistoryFile(disk, first, 1)
+          : new DirectoryHistoryFile(disk, second, 0);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.flotilla.lua.runtime;
 
 /** Says where a value came from, for messages such as "attempt to call local 'f'". */
-public interface Origin {
-  Origin UNKNOWN = new Origin() {};
+public interface ValueOrigin {
+  ValueOrigin UNKNOWN = new ValueOrigin() {};
 
   /** Returns "local", "upvalue", "global", "field" or "method", or nothing for a computed value. */
   default String kind() {
@@ -14,5 +14,5 @@ public interface Origin {
   }
 
   /** An origin that is no expression. */
-  record Named(String kind, String name) implements Origin {}
+  record Named(String kind, String name) implements ValueOrigin {}
 }
