@@ -15,7 +15,8 @@
   <name>Flotilla measurements</name>
   <description>The program behind bench/run, which writes the manual's figures. No package ships it.</description>
 
-  <!-- bench/run takes these from deploy/target/lib, so name only what the command depends on too. -->
+  <!-- bench/run takes these from deploy/target/lib, so name only what the command depends on too.
+       The exception is JMH, whose statistics it takes from the jar of bench/jmh. -->
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>
@@ -26,8 +27,8 @@
       <artifactId>flotilla-simulator</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -45,7 +46,6 @@
           <java>
             <includes combine.children="append">
               <include>peers/src/**/*.java</include>
-              <include>rocksdb/src/**/*.java</include>
             </includes>
           </java>
         </configuration>

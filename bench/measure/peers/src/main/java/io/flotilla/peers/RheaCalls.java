@@ -51,6 +51,13 @@ public final class RheaCalls implements Closeable {
             });
   }
 
+  /** Reads all rows of a prefix that ends in a digit, and answers their number. */
+  public CompletableFuture<Integer> scan(byte[] prefix) {
+    byte[] behind = prefix.clone();
+    behind[behind.length - 1]++;
+    return store.scan(prefix, behind, true).thenApply(List::size);
+  }
+
   @Override
   public void close() {
     store.shutdown();

@@ -34,7 +34,7 @@ final class CountingRelay implements Closeable {
   }
 
   /** The bytes that have gone to the nodes of a cluster or come from them. */
-  long bytesOf(Cluster cluster) {
+  long bytesOf(Servers cluster) {
     return cluster.config.endpoints().stream().mapToLong(to -> bytes.getOrDefault(to, 0L)).sum();
   }
 

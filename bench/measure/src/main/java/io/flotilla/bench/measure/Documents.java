@@ -1,8 +1,10 @@
 package io.flotilla.bench.measure;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.Target;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -26,9 +28,23 @@ final class Documents {
     return store.put(key(number), value(number));
   }
 
-  /** Fails if the document is missing. */
-  static CompletableFuture<?> get(Target store, long number) {
-    return store.get(key(number)).thenApply(value -> value.orElseThrow());
+  /** A client whose get reads the document with its key's number, and fails if that is missing. */
+  static Target byNumber(Target store) {
+    return new Target() {
+      @Override
+      public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+        return store.get(key(numberOf(key))).thenApply(value -> Optional.of(value.orElseThrow()));
+      }
+
+      @Override
+      public CompletableFuture<Void> put(ByteString key, ByteString value) {
+        return store.put(key(numberOf(key)), value);
+      }
+    };
+  }
+
+  private static long numberOf(ByteString key) {
+    return Long.parseLong(key.substring(KeyNames.PREFIX.length()).toStringUtf8());
   }
 
   private static ByteString value(long number) {

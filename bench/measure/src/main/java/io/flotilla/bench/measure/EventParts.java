@@ -1,9 +1,16 @@
 package io.flotilla.bench.measure;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.math.Quantiles;
 import com.google.protobuf.ByteString;
+import io.flotilla.v1.JoinGroup;
+import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.MoveMessage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What a client notices while something else happens in the cluster. */
 final class EventParts {
@@ -11,77 +18,125 @@ final class EventParts {
   private static final int MOVED_VALUES = 128 << 10;
   private static final int MOVED_VALUE_BYTES = 1 << 10;
 
+  /** Placement numbers its own groups from 9001. */
+  private static final int GID = 1;
+
   private EventParts() {}
 
   static void moves(Lab lab, Section section) throws Exception {
-    Cluster cluster = lab.cluster();
-    Bystander writer = warmWriter(lab);
+    Servers cluster = lab.cluster();
     Driver.fill(
         lab.sized(MOVED_VALUES),
         FILL_OUTSTANDING,
         i ->
             cluster.client.put(
                 ByteString.copyFromUtf8("moved/" + i), Driver.value(MOVED_VALUE_BYTES, i)));
-    // The first moves run code that is not compiled yet.
-    cluster.resize(Cluster.GROUPS + 1);
-    List<MoveMessage> earlier = cluster.client.admin().moves(true).join().getMovesList();
-    long lastId = earlier.stream().mapToLong(MoveMessage::getId).max().orElse(0);
-
-    for (int round = 0; round < lab.rounds; round++) {
-      int groups = Cluster.GROUPS + round % 2;
-      writer.quiet();
-      writer.beside(() -> cluster.resize(groups));
-    }
-    if (lab.rounds % 2 == 0) {
-      cluster.resize(Cluster.GROUPS);
-    }
+    List<Double> durations = new ArrayList<>();
+    Driver.Event change =
+        () -> durations.add(Driver.secondsOf(() -> joinOrLeave(cluster, durations.size())));
+    Side moving = lab.driver.beside("moves", cluster.store(), Load.PUT_FEW, seconds -> change);
+    // The number of turns is even, so the group has left at the end.
+    List<Turns> all =
+        lab.driver.compare(
+            List.of(lab.driver.alone(cluster.store(), Load.PUT_FEW), moving),
+            Plan.ofRates(0, 1, 40));
+    Table table = writerTable();
+    addWriter(table, "while shards move", all);
+    section.add(table);
     List<MoveMessage> moves =
         cluster.client.admin().moves(true).join().getMovesList().stream()
-            .filter(move -> move.getId() > lastId && move.getPhase().equals("DONE"))
+            .filter(move -> move.getPhase().equals("DONE") && move.getBytes() > 0)
             .toList();
-    section.add(table(writer));
+    List<Double> pauses = moves.stream().map(MoveMessage::getPauseMs).toList();
     section.add(
         """
         A group joined or left in {} s, in the median. Of {} moves, the median one copied {} MiB and paused its
         shard for {} ms. The longest pause was {} ms.
         """,
-        writer.seconds().median(),
+        Quantiles.median().compute(durations),
         moves.size(),
-        Turns.median(moves, MoveMessage::getBytes) / (1 << 20),
-        Turns.median(moves, MoveMessage::getPauseMs),
-        moves.stream().mapToDouble(MoveMessage::getPauseMs).max().orElseThrow());
+        Quantiles.median().compute(moves.stream().map(MoveMessage::getBytes).toList()) / (1 << 20),
+        Quantiles.median().compute(pauses),
+        Collections.max(pauses));
   }
 
-  static void failover(Lab lab, Section section) throws Exception {
-    Cluster cluster = lab.cluster();
-    Bystander writer = warmWriter(lab);
-    cluster.spreadLeaders();
-    writer.beside(
+  /** Restarts a node of the shared cluster, doubles that cluster, and kills one of its nodes. */
+  static void nodes(Lab lab, Section section) throws Exception {
+    Servers cluster = lab.cluster();
+    int count = cluster.ids().size();
+    Map<String, Driver.Event> events = new LinkedHashMap<>();
+    events.put("Nothing happens.", lab.pause(10));
+    events.put(
+        "A node is stopped and started again.",
         () -> {
-          Thread.sleep(500);
-          cluster.servers.get(0).destroyForcibly();
-          Thread.sleep(3_000);
+          cluster.stop(count);
+          cluster.launch(count);
+          cluster.site.await("the node is ready", () -> cluster.isReady(count));
+          cluster.awaitBalance();
         });
-    lab.discardCluster();
-    section.add("No put failed, and the slowest one took {} ms.", writer.during.longestMillis());
+    events.put(
+        "Three nodes are added.",
+        () -> {
+          for (int node = count + 1; node <= 2 * count; node++) {
+            cluster.launch(node);
+          }
+          cluster.awaitBalance();
+        });
+    events.put(
+        "A node is killed with `kill -9`.",
+        () -> {
+          cluster.kill(1);
+          lab.pause(4).run();
+        });
+    // A paced load takes the code down other paths than a full one.
+    lab.driver.warm(lab.driver.side(cluster.store(), Load.PUT_PACED), 6);
+    Table table =
+        new Table(
+            "event",
+            "watched for, s",
+            "p99, ms",
+            "worst p99, ms",
+            "slowest put, ms",
+            "failed puts");
+    for (Map.Entry<String, Driver.Event> event : events.entrySet()) {
+      Text.say("%s", event.getKey());
+      long start = System.nanoTime();
+      Turns turns = lab.driver.during(event.getValue(), cluster.store(), Load.PUT_PACED);
+      table.row(
+          event.getKey(),
+          Driver.secondsSince(start),
+          turns.p99Millis(),
+          turns.highest(Turn::p99Millis),
+          turns.highest(Turn::longestMillis),
+          turns.failed());
+    }
+    lab.discard(Setup.PLAIN);
+    section.add("A client starts {} puts a second, answered or not:", Load.PUT_PACED.rate());
+    section.add(table);
   }
 
-  private static Bystander warmWriter(Lab lab) throws Exception {
-    lab.driver.warm(lab.cluster().store, List.of(Bystander.LOAD));
-    return new Bystander(lab, lab.cluster().store);
+  static Table writerTable() {
+    return new Table("the writer", "puts, times those alone", "p99, ms", "slowest put, ms");
   }
 
-  private static Table table(Bystander writer) {
-    Table table = new Table("the writer", "puts a second", "p50, ms", "p99, ms", "slowest put, ms");
-    ImmutableMap.of("before", writer.before, "while shards move", writer.during)
-        .forEach(
-            (name, turns) ->
-                table.row(
-                    name,
-                    turns.rate(),
-                    turns.p50Millis(),
-                    turns.p99Millis(),
-                    turns.longestMillis()));
-    return table;
+  /**
+   * @param turns those of the writer alone, and those beside an event
+   */
+  static void addWriter(Table table, String name, List<Turns> turns) {
+    Turns beside = turns.get(1);
+    table.row(
+        name, beside.over(turns.get(0)), beside.p99Millis(), beside.highest(Turn::longestMillis));
+  }
+
+  /** Each join brings a new group. */
+  private static void joinOrLeave(Servers cluster, int changes) throws Exception {
+    int gid = GID + changes / 2;
+    if (changes % 2 == 0) {
+      JoinGroup.Builder group = JoinGroup.newBuilder().setGid(gid).addAllNodes(cluster.ids());
+      cluster.client.admin().join(JoinRequest.newBuilder().addGroups(group).build()).join();
+    } else {
+      cluster.client.admin().leave(LeaveRequest.newBuilder().addGids(gid).build()).join();
+    }
+    cluster.site.await("the shards have moved", cluster::hasSettledShards);
   }
 }

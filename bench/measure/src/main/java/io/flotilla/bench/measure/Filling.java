@@ -1,63 +1,57 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Target;
 import io.flotilla.client.Transaction;
-import java.io.File;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/**
- * What it took to write all keys of the large store, in their order. The bytes are those of one
- * server, with its log.
- */
-record Filling(double rate, double diskMegabytes, double writtenMegabytes) {
-  static final Filling FAILED = new Filling(Double.NaN, Double.NaN, Double.NaN);
+/** The keys of a large store, which are written in random order. */
+final class Filling {
+  static final int ROW_BYTES = LoadConfig.KEY_BYTES_DEFAULT + LoadConfig.VALUE_BYTES_DEFAULT;
 
   private static final KeyNames NAMES = new KeyNames(LoadConfig.KEY_BYTES_DEFAULT);
-  private static final int OUTSTANDING = 2_000;
+  private static final int OUTSTANDING = 4_096;
+  private static final int CHECKED_KEYS = 1_000;
+  private static final int RETRIES = 3;
 
-  /** By default, etcd takes at most 128 operations in a transaction. */
-  private static final int TRANSACTION_PUTS = 100;
+  /** By default, etcd takes no more operations in a transaction. */
+  private static final int TRANSACTION_PUTS = 128;
 
-  private static final int REST_SECONDS_MAX = 15;
+  private final int[] order;
 
-  /**
-   * @param site holds only this store
-   */
-  static Filling of(Lab lab, Site site, Store store) throws Exception {
-    Text.say("loading %s with %,d keys", store.name(), lab.keys);
-    Target client = store.clients().get(0);
+  Filling(int keys) {
+    order = IntStream.range(0, keys).toArray();
+    Collections.shuffle(Ints.asList(order), new Random(1));
+  }
+
+  /** Writes all keys, and reads some of them back. Any thread. */
+  void into(Store store) throws IOException {
+    long start = System.nanoTime();
+    Target client = store.client();
     // Single puts would take etcd a quarter of an hour.
     int step = store.name().equals(Peers.ETCD) ? TRANSACTION_PUTS : 1;
-    IntFunction<CompletableFuture<Void>> call =
-        i ->
-            step == 1
-                ? client.put(key(i), value(i))
-                : putAll(client, i * step, Math.min(lab.keys, (i + 1) * step));
-    site.run("sync", "sync");
-    long written = Linux.diskWrittenBytes();
-    long start = System.nanoTime();
-    // One election among so many puts must not cost all figures of the store.
     Driver.fill(
-        (lab.keys + step - 1) / step,
+        (order.length + step - 1) / step,
         OUTSTANDING / step,
-        i -> call.apply(i).exceptionallyCompose(failure -> call.apply(i)));
-    double rate = lab.keys / Driver.secondsSince(start);
-    lab.driver.rest(store, REST_SECONDS_MAX);
-    site.run("sync", "sync");
-    File directory = site.directory("").toFile();
-    double each = 1e6 * store.servers().size();
-    Filling filling =
-        new Filling(
-            rate, Linux.bytesIn(directory) / each, (Linux.diskWrittenBytes() - written) / each);
-    Text.say(
-        "%s took %,.0f keys a second; a server holds %,.0f MB and wrote %,.0f MB",
-        store.name(), rate, filling.diskMegabytes, filling.writtenMegabytes);
-    return filling;
+        call -> retried(() -> put(client, call * step, step), RETRIES));
+    for (int at = 0; at < order.length; at += order.length / CHECKED_KEYS) {
+      ByteString key = key(order[at]);
+      if (!retried(() -> client.get(key), RETRIES).join().equals(Optional.of(value(order[at])))) {
+        throw new IOException(store.name() + " lacks the key " + key.toStringUtf8());
+      }
+    }
+    Text.say("%s took %,d keys in %.0f s", store.name(), order.length, Driver.secondsSince(start));
   }
 
   static ByteString key(int number) {
@@ -68,8 +62,26 @@ record Filling(double rate, double diskMegabytes, double writtenMegabytes) {
     return Driver.value(LoadConfig.VALUE_BYTES_DEFAULT, number);
   }
 
-  private static CompletableFuture<Void> putAll(Target client, int from, int to) {
-    var puts = IntStream.range(from, to).mapToObj(i -> Transaction.put(key(i), value(i))).toList();
+  private CompletableFuture<Void> put(Target client, int from, int count) {
+    if (count == 1) {
+      return client.put(key(order[from]), value(order[from]));
+    }
+    var puts =
+        Arrays.stream(order, from, Math.min(order.length, from + count))
+            .mapToObj(number -> Transaction.put(key(number), value(number)))
+            .toList();
     return client.transact(Transaction.always().then(puts)).thenAccept(done -> {});
+  }
+
+  /** One election among so many calls must not cost all figures of a store. */
+  private static <T> CompletableFuture<T> retried(
+      Supplier<CompletableFuture<T>> call, int retries) {
+    if (retries == 0) {
+      return call.get();
+    }
+    return call.get()
+        .exceptionallyComposeAsync(
+            failure -> retried(call, retries - 1),
+            CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS));
   }
 }

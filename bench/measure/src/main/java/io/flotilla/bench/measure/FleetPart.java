@@ -13,15 +13,13 @@ final class FleetPart {
   private FleetPart() {}
 
   static void measure(Lab lab, Section section) throws IOException {
-    lab.discardCluster();
-    section.dependsOn("--nodes " + lab.fleetNodes);
+    lab.discardClusters();
+    int nodes = lab.options.isSmoke ? SMOKE_NODES : lab.options.nodes;
     Table leader = new Table("event", "lasts, s", "calls", "MB", "CPU, s", "longest task, ms");
     Table others =
         new Table(
             "event", "node's calls", "node's kB", "node's frames", "client's calls", "client's kB");
-    FleetReport report =
-        new FleetReport(
-            lab.isSmoke ? SMOKE_NODES : lab.fleetNodes, lab.isSmoke ? 256 : KeySlot.SLOTS);
+    FleetReport report = new FleetReport(nodes, lab.options.isSmoke ? 256 : KeySlot.SLOTS);
     FleetReport.Cuts cuts = report.takeCuts(CUTS);
     for (FleetEvent event : FleetEvent.values()) {
       String name = nameOf(event);
@@ -45,7 +43,9 @@ final class FleetPart {
           cost.client().calls(),
           cost.client().bytes() / 1e3);
     }
-    section.add("Each event costs the controller's leader this much in total:");
+    section.add(
+        "In a fleet of {} nodes, each event costs the controller's leader this much in total:",
+        nodes);
     section.add(leader);
     section.add("It costs another node and a busy client this much:");
     section.add(others);

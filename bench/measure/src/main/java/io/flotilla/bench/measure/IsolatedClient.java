@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * A client with libraries that would collide with ours, in a class loader of its own. Its class has
- * the public methods of {@link LibraryCalls}, which use only types of the JDK.
+ * a constructor for the addresses, and public methods like ours that use only types of the JDK.
  */
 final class IsolatedClient implements Target, AutoCloseable {
   private final Closeable calls;
@@ -27,10 +27,7 @@ final class IsolatedClient implements Target, AutoCloseable {
 
   IsolatedClient(List<Path> classPath, String className, String addresses)
       throws IOException, ReflectiveOperationException {
-    this(load(classPath, className), addresses);
-  }
-
-  IsolatedClient(Class<?> type, String addresses) throws ReflectiveOperationException {
+    Class<?> type = load(classPath, className);
     get = type.getMethod("get", byte[].class);
     put = type.getMethod("put", byte[].class, byte[].class);
     ClassLoader ours = Thread.currentThread().getContextClassLoader();
@@ -42,7 +39,7 @@ final class IsolatedClient implements Target, AutoCloseable {
     }
   }
 
-  static Class<?> load(List<Path> classPath, String className)
+  private static Class<?> load(List<Path> classPath, String className)
       throws IOException, ClassNotFoundException {
     List<URL> urls = new ArrayList<>();
     for (Path entry : classPath) {
@@ -72,6 +69,17 @@ final class IsolatedClient implements Target, AutoCloseable {
   @Override
   public CompletableFuture<Void> put(ByteString key, ByteString value) {
     return call(put, key.toByteArray(), value.toByteArray()).thenAccept(done -> {});
+  }
+
+  @Override
+  public CompletableFuture<Integer> scan(ByteString prefix, int limit) {
+    try {
+      Method scan = calls.getClass().getMethod("scan", byte[].class);
+      return call(scan, (Object) prefix.toByteArray())
+          .thenApply(rows -> Math.min(limit, (Integer) rows));
+    } catch (NoSuchMethodException none) {
+      return Target.super.scan(prefix, limit);
+    }
   }
 
   @Override

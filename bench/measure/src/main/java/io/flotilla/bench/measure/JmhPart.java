@@ -41,6 +41,7 @@ final class JmhPart {
   static final String FOOTPRINT = "FootprintBenchmark.quiescentReplica";
 
   private static final int WARMUP_ITERATIONS = 5;
+  private static final int ITERATIONS = 3;
 
   /** A whole cluster has far more code to compile. */
   private static final int CLUSTER_WARMUP_ITERATIONS = 40;
@@ -48,17 +49,18 @@ final class JmhPart {
   private JmhPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    lab.discardCluster();
+    lab.discardClusters();
     Table table = new Table("benchmark", "one operation", "ns", "operations a second");
     for (Row row : ROWS) {
       boolean isCluster = row.benchmark().startsWith("Cluster");
-      int warmup = lab.isSmoke ? 0 : isCluster ? CLUSTER_WARMUP_ITERATIONS : WARMUP_ITERATIONS;
+      int warmup =
+          lab.options.isSmoke ? 0 : isCluster ? CLUSTER_WARMUP_ITERATIONS : WARMUP_ITERATIONS;
       String options =
           Text.line(
               "-bm avgt -tu ns -wi %d -w 500ms -i %d -r %dms %s",
               warmup,
-              isCluster ? 2 * lab.rounds : lab.rounds,
-              lab.isSmoke ? 20 : 500,
+              lab.options.isSmoke ? 1 : (isCluster ? 2 : 1) * ITERATIONS * lab.options.longer,
+              lab.options.isSmoke ? 20 : 500,
               row.options());
       JsonNode score =
           run(lab, row.benchmark(), options).requiredAt("/primaryMetric/scorePercentiles/50.0");

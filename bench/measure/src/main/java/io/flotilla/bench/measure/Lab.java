@@ -1,19 +1,18 @@
 package io.flotilla.bench.measure;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** What a part works with. One thread runs the parts, and any thread may close the lab. */
 final class Lab implements AutoCloseable {
-  static final int ROUNDS_DEFAULT = 3;
-
   private static final int SMOKE_DIVISOR = 20;
+  private static final int PUT_WARM_SECONDS_MAX = 36;
+  private static final int GET_WARM_SECONDS_MAX = 9;
 
   final Path root;
 
@@ -21,48 +20,26 @@ final class Lab implements AutoCloseable {
   final Path work;
 
   final Path logs;
-  final int rounds;
-  final boolean isSmoke;
-  final Optional<Path> previous;
-  final int fleetNodes;
-  final double gigabytes;
-
-  /** The size of the large store. */
-  final int keys;
-
+  final Options options;
   final Driver driver;
   final Release release;
 
   private final Site shared;
   private final Site own;
-  private final Site kept;
-  private final Map<Release, Servers> large = new HashMap<>();
+  private final Map<Setup, Servers> clusters = new HashMap<>();
+  private final Set<Servers> warm = new HashSet<>();
   private final Set<String> versions = new LinkedHashSet<>();
-  private Optional<Cluster> cluster = Optional.empty();
   private volatile boolean isClosed;
 
-  Lab(
-      Path root,
-      int rounds,
-      boolean isSmoke,
-      Optional<Path> previous,
-      int fleetNodes,
-      double gigabytes,
-      int keys) {
+  Lab(Path root, Options options) {
     this.root = root;
     this.work = root.resolve("bench/measure/target");
     this.logs = work.resolve("logs");
-    this.rounds = isSmoke ? 1 : rounds;
-    this.isSmoke = isSmoke;
-    this.previous = previous;
-    this.fleetNodes = fleetNodes;
-    this.gigabytes = gigabytes;
-    this.keys = isSmoke ? MillionsPart.KEYS_MIN : keys;
-    this.driver = new Driver(this.rounds, isSmoke ? 1.0 / SMOKE_DIVISOR : 1);
+    this.options = options;
+    this.driver = new Driver(seconds(1), options.longer);
     this.release = Release.in(root);
     String data = "data-" + ProcessHandle.current().pid();
     this.shared = new Site(work.resolve(data + "-shared"), logs);
-    this.kept = new Site(work.resolve(data + "-large"), logs);
     this.own = new Site(work.resolve(data), logs);
   }
 
@@ -70,10 +47,6 @@ final class Lab implements AutoCloseable {
   Section run(Part part) throws Exception {
     Section section = new Section(part.toString());
     try {
-      if (part != Part.BULK) {
-        large.clear();
-        kept.clear();
-      }
       versions.clear();
       String commit = own.output("git", "-C", root.toString(), "log", "-1", "--format=%h");
       uses(
@@ -81,12 +54,11 @@ final class Lab implements AutoCloseable {
               + release.version(own)
               + (commit.matches("\\p{XDigit}+") ? " (commit " + commit + ")" : ""));
       part.measure(this, section);
-      String options = isSmoke ? " --smoke" : rounds == ROUNDS_DEFAULT ? "" : " --rounds " + rounds;
-      section.sign(options, versions, driver.takeRemarks());
+      section.sign(options.changed(), versions, driver.takeRemarks());
       return section;
     } catch (Exception failure) {
       driver.takeRemarks();
-      discardCluster();
+      discardClusters();
       throw failure;
     } finally {
       own.clear();
@@ -98,42 +70,48 @@ final class Lab implements AutoCloseable {
     return own;
   }
 
-  /** The cluster that the parts share, so that it is warmed up only once. */
-  Cluster cluster() throws Exception {
-    if (cluster.isEmpty()) {
-      cluster = Optional.of(new Cluster(shared, "shared", release, false));
-    }
-    return cluster.get();
+  /** Starts a cluster that ends with the part. */
+  Servers start(Setup setup) throws Exception {
+    return new Servers(own, release, setup);
   }
 
-  /** The servers for the large store, which {@link Part#BULK} takes over from the part before. */
-  Servers large(Release of) throws Exception {
-    Servers servers = large.get(of);
-    if (servers == null || !servers.store().servers().stream().allMatch(ProcessHandle::isAlive)) {
-      Optional.ofNullable(servers).ifPresent(broken -> broken.site.clear());
-      servers = new Servers(kept, nameOf(of), of);
-      large.put(of, servers);
+  /** The warm cluster with the default settings, which most parts share. */
+  Servers cluster() throws Exception {
+    return cluster(Setup.PLAIN);
+  }
+
+  /** A cluster that parts share, so that it is warmed up only once. */
+  Servers cluster(Setup setup) throws Exception {
+    Servers servers = coldCluster(setup);
+    if (warm.add(servers)) {
+      warm(servers.store());
     }
     return servers;
   }
 
-  /** The release that {@code --previous} names, if any. */
-  List<Release> earlier() {
-    return previous.map(Release::in).stream().toList();
-  }
-
-  String nameOf(Release of) throws IOException, InterruptedException {
-    return of.equals(release) ? "Flotilla" : "Flotilla " + of.version(own);
-  }
-
-  void signKeys(Section section) {
-    if (keys != MillionsPart.KEYS_DEFAULT) {
-      section.signWith("--keys " + keys);
+  /** The same, which is not warmed up if it is new. */
+  Servers coldCluster(Setup setup) throws Exception {
+    Servers servers = clusters.get(setup);
+    if (servers == null) {
+      servers = new Servers(shared, release, setup);
+      clusters.put(setup, servers);
     }
+    return servers;
   }
 
-  void discardCluster() {
-    cluster = Optional.empty();
+  /** Writes the keys of the usual load to a new store, and has its puts and gets compiled. */
+  void warm(Store store) throws Exception {
+    driver.preload(store, Load.PUT_MANY);
+    driver.warm(driver.side(store, Load.GET_MANY), GET_WARM_SECONDS_MAX);
+    driver.warm(driver.side(store, Load.PUT_MANY), PUT_WARM_SECONDS_MAX);
+  }
+
+  void discard(Setup setup) {
+    Optional.ofNullable(clusters.remove(setup)).ifPresent(servers -> servers.site.clear());
+  }
+
+  void discardClusters() {
+    clusters.clear();
     shared.clear();
   }
 
@@ -144,7 +122,17 @@ final class Lab implements AutoCloseable {
 
   /** An amount of data, or less in a smoke run. */
   int sized(int amount) {
-    return isSmoke ? amount / SMOKE_DIVISOR : amount;
+    return options.isSmoke ? amount / SMOKE_DIVISOR : amount;
+  }
+
+  /** A duration, or less in a smoke run. */
+  double seconds(double seconds) {
+    return options.isSmoke ? seconds / SMOKE_DIVISOR : seconds;
+  }
+
+  /** An event in which nothing happens. */
+  Driver.Event pause(double seconds) {
+    return () -> Linux.MACHINE.sleep(seconds(seconds));
   }
 
   boolean isClosed() {
@@ -156,6 +144,5 @@ final class Lab implements AutoCloseable {
     isClosed = true;
     own.close();
     shared.close();
-    kept.close();
   }
 }

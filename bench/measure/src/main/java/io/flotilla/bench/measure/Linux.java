@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,14 +21,40 @@ final class Linux {
   private static final Pattern COMPILER =
       Pattern.compile("\\d+ \\(C[12] Compiler[^)]*\\)(?: \\S+){11} (\\d+) (\\d+) ");
 
-  private static final Pattern PEAK = Pattern.compile("VmHWM:\\s*(\\d+) kB");
+  private static final Pattern OWN = Pattern.compile("RssAnon:\\s*(\\d+) kB");
+
+  static final Comparison.Machine MACHINE =
+      new Comparison.Machine() {
+        @Override
+        public double seconds() {
+          return System.nanoTime() / 1e9;
+        }
+
+        @Override
+        public void sleep(double seconds) throws InterruptedException {
+          Thread.sleep(Math.round(seconds * 1e3));
+        }
+
+        @Override
+        public double cpuSeconds(List<Long> pids) {
+          return processes(pids).stream()
+              .mapToDouble(
+                  each -> each.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3)
+              .sum();
+        }
+      };
 
   private Linux() {}
 
+  /** Those of these processes that still run. */
+  static List<ProcessHandle> processes(List<Long> pids) {
+    return pids.stream().map(ProcessHandle::of).flatMap(Optional::stream).toList();
+  }
+
   /** The processor time that the just-in-time compilers of these processes have used. */
-  static double compilerSeconds(List<ProcessHandle> processes) throws IOException {
+  static double compilerSeconds(List<Long> pids) throws IOException {
     long ticks = 0;
-    for (ProcessHandle process : processes) {
+    for (ProcessHandle process : processes(pids)) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
         ticks += threads.mapToLong(thread -> compilerTicks(read(thread.resolve("stat")))).sum();
       }
@@ -35,27 +62,20 @@ final class Linux {
     return ticks / TICKS_A_SECOND;
   }
 
-  /** The processor time of those of these processes that still run. */
-  static double cpuSeconds(List<ProcessHandle> processes) {
-    return processes.stream()
-        .mapToDouble(each -> each.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3)
-        .sum();
-  }
-
   static long compilerTicks(String stat) {
     Matcher found = COMPILER.matcher(stat);
     return found.lookingAt() ? Long.parseLong(found.group(1)) + Long.parseLong(found.group(2)) : 0;
   }
 
-  /** The most memory that a process has held so far, or 0 once it has ended. */
-  static double peakMib(long pid) {
-    Matcher peak = PEAK.matcher(read(Path.of("/proc/" + pid + "/status")));
-    return peak.find() ? Long.parseLong(peak.group(1)) / 1024.0 : 0;
+  /** The memory of a process without its mapped files, or 0 once it has ended. */
+  static long ownBytes(long pid) {
+    Matcher own = OWN.matcher(read(Path.of("/proc/" + pid + "/status")));
+    return own.find() ? Long.parseLong(own.group(1)) << 10 : 0;
   }
 
-  /** What a process has caused to be read from disks, or 0 once it has ended. */
-  static long readBytes(long pid) {
-    return io(pid, "read_bytes");
+  /** What those of these processes that still run have caused to be read from disks. */
+  static long readBytes(List<Long> pids) {
+    return pids.stream().mapToLong(pid -> io(pid, "read_bytes")).sum();
   }
 
   /**

@@ -1,11 +1,12 @@
 package io.flotilla.bench.measure;
 
 import com.google.common.math.Quantiles;
-import io.flotilla.bench.load.Workload;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.coordination.HeldLock;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,50 +14,52 @@ import java.util.concurrent.CompletableFuture;
 final class LocksPart {
   private static final String LOCK = "{locks}";
   private static final int WAITERS = 100;
-  private static final int WARM_UP_PASSES = 3_000;
-  private static final int PASSES = 500;
+
+  private final List<FlotillaClient> clients = new ArrayList<>();
+  private final Deque<CompletableFuture<HeldLock>> queue = new ArrayDeque<>();
+  private int arrivals;
 
   private LocksPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    Cluster cluster = lab.cluster();
-    lab.driver.warm(cluster.store, List.of(Load.of(Workload.PUT, 8)));
-    List<FlotillaClient> clients =
-        List.of(cluster.client, lab.site().own(FlotillaClient.connect(cluster.config)));
-    List<CompletableFuture<HeldLock>> queue = new ArrayList<>();
-    List<Long> passes = new ArrayList<>();
-    List<Long> puts = new ArrayList<>();
-    int total = lab.isSmoke ? WAITERS : WARM_UP_PASSES + PASSES;
-    while (passes.size() < total) {
-      // Neighbours have different clients. A waiter is in the queue before the next one comes.
-      while (queue.size() <= WAITERS) {
-        queue.add(clients.get((passes.size() + queue.size()) % 2).coordination().lock(LOCK));
-        awaitKeys(cluster.client, queue.size());
-      }
-      long start = System.nanoTime();
-      cluster.client.put("put" + LOCK, "").join();
-      long put = System.nanoTime();
-      CompletableFuture<Void> released = queue.remove(0).join().release();
-      queue.get(0).join();
-      passes.add(System.nanoTime() - put);
-      puts.add(put - start);
-      released.join();
+    Servers cluster = lab.cluster();
+    LocksPart part = new LocksPart();
+    while (part.clients.size() < 2) {
+      part.clients.add(lab.site().own(FlotillaClient.connect(cluster.config)));
     }
-    queue.forEach(lock -> lock.join().close());
-    Table table = new Table("waiters", "pass, p50, ms", "put, p50, ms", "times a put's p50");
-    table.row(WAITERS, millis(passes), millis(puts), millis(passes) / millis(puts));
+    Side passes = new Side("passes of a lock", cluster.store().pids(), part::passes);
+    List<Turns> all =
+        lab.driver.compare(
+            List.of(passes, lab.driver.side(cluster.store(), Load.PUT_ONE)),
+            Plan.ofLatencies(6, 15));
+    part.queue.forEach(lock -> lock.join().close());
+    Table table = new Table("waiters", "pass, p50, ms", "times a put's p50");
+    table.row(WAITERS, all.get(0).p50Millis(), all.get(0).over(all.get(1), Turn::p50Millis));
     section.add(table);
   }
 
-  private static void awaitKeys(FlotillaClient client, int keys) throws InterruptedException {
+  private Turn passes(double seconds) throws InterruptedException {
+    long turnStart = System.nanoTime();
+    List<Double> millis = new ArrayList<>();
     do {
-      // The newcomer also needs this time to start its watch.
-      Thread.sleep(2);
-    } while (client.count(Range.prefix(LOCK + "/{lock")).join() < keys);
+      fillQueue();
+      long start = System.nanoTime();
+      CompletableFuture<Void> released = queue.remove().join().release();
+      queue.element().join();
+      millis.add(1e3 * Driver.secondsSince(start));
+      released.join();
+    } while (Driver.secondsSince(turnStart) < seconds);
+    return Turn.of(Double.NaN, Quantiles.median().compute(millis));
   }
 
-  private static double millis(List<Long> nanos) {
-    List<Long> warm = nanos.subList(Math.max(0, nanos.size() - PASSES), nanos.size());
-    return Quantiles.median().compute(warm) / 1e6;
+  /** Neighbours have different clients. A waiter is in the queue before the next one comes. */
+  private void fillQueue() throws InterruptedException {
+    while (queue.size() <= WAITERS) {
+      queue.add(clients.get(arrivals++ % 2).coordination().lock(LOCK));
+      do {
+        // The newcomer also needs this time to start its watch.
+        Thread.sleep(2);
+      } while (clients.get(0).count(Range.prefix(LOCK + "/{lock")).join() < queue.size());
+    }
   }
 }

@@ -23,9 +23,6 @@ record Manual(Path root, Path out) {
         Text.say("No page has the marker %s", marker(block.getKey()).strip());
       }
     }
-    for (Map.Entry<String, String> image : section.images().entrySet()) {
-      save("docs/images/" + image.getKey(), image.getValue());
-    }
   }
 
   private boolean replace(String marker, String block) throws IOException {

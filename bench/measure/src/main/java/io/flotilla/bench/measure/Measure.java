@@ -1,6 +1,5 @@
 package io.flotilla.bench.measure;
 
-import io.flotilla.bench.fleet.FleetReport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,42 +23,19 @@ import picocli.CommandLine.Parameters;
 public final class Measure implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final int USAGE = 2;
-  private static final int ROUNDS_MAX = 99;
-  private static final int GIGABYTES_MAX = 1_000;
 
-  @Parameters(paramLabel = "PART", description = "Default: all of ${COMPLETION-CANDIDATES}.")
+  @Parameters(
+      paramLabel = "PART",
+      description = "${COMPLETION-CANDIDATES}. Default: all but release, large and jmh.")
   private List<Part> chosen = List.of();
 
-  @Option(names = "--rounds", paramLabel = "N", description = "Turns of each load (default 3).")
-  private int rounds = Lab.ROUNDS_DEFAULT;
+  @Option(names = "--except", paramLabel = "PART", split = ",", description = "Leave these out.")
+  private List<Part> omitted = List.of();
 
-  @Option(
-      names = "--previous",
-      paramLabel = "DIR",
-      description =
-          "The previous release, unpacked or checked out. Parts that need one build it from git.")
-  private Optional<Path> previous = Optional.empty();
-
-  @Option(names = "--nodes", paramLabel = "N", description = "Size of the fleet (default 30).")
-  private int nodes = 30;
-
-  @Option(
-      names = "--gigabytes",
-      paramLabel = "N",
-      description = "Data of the part large (default 5).")
-  private double gigabytes = LargePart.GIGABYTES_DEFAULT;
-
-  @Option(
-      names = "--keys",
-      paramLabel = "N",
-      description = "Keys of the parts millions and bulk (default 3000000).")
-  private int keys = MillionsPart.KEYS_DEFAULT;
+  @Mixin private Options options = new Options();
 
   @Option(names = "--out", paramLabel = "DIR", description = "Write copies of the pages there.")
   private Optional<Path> out = Optional.empty();
-
-  @Option(names = "--smoke", description = "Only try the parts, and leave the manual alone.")
-  private boolean isSmoke;
 
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   boolean isHelp;
@@ -83,15 +60,17 @@ public final class Measure implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Set<Part> parts = chosen.isEmpty() ? EnumSet.allOf(Part.class) : EnumSet.copyOf(chosen);
+    Set<Part> parts = chosen.isEmpty() ? Part.usual() : EnumSet.copyOf(chosen);
+    omitted.forEach(parts::remove);
     try {
       check(parts);
     } catch (IllegalArgumentException wrong) {
       return fail(USAGE, wrong);
     }
     List<Part> failed = new ArrayList<>();
-    try (Lab lab = new Lab(root, rounds, isSmoke, previous, nodes, gigabytes, keys)) {
-      Manual manual = new Manual(root, out.orElse(isSmoke ? lab.work.resolve("smoke") : root));
+    try (Lab lab = new Lab(root, options)) {
+      Manual manual =
+          new Manual(root, out.orElse(options.isSmoke ? lab.work.resolve("smoke") : root));
       Runtime.getRuntime().addShutdownHook(new Thread(lab::close));
       for (Part part : parts) {
         if (!lab.isClosed() && !measure(part, lab, manual)) {
@@ -108,18 +87,10 @@ public final class Measure implements Callable<Integer> {
   }
 
   private void check(Set<Part> parts) {
-    if (rounds < 1 || rounds > ROUNDS_MAX) {
-      throw new IllegalArgumentException("--rounds must be 1 to " + ROUNDS_MAX);
+    options.check();
+    if (parts.contains(Part.RELEASE) && options.previous.isEmpty()) {
+      throw new IllegalArgumentException("the part release needs --previous DIR");
     }
-    if (!(gigabytes > 0 && gigabytes <= GIGABYTES_MAX)) {
-      throw new IllegalArgumentException("--gigabytes must be above 0, at most " + GIGABYTES_MAX);
-    }
-    if (keys < MillionsPart.KEYS_MIN || keys > MillionsPart.KEYS_MAX) {
-      throw new IllegalArgumentException(
-          "--keys must be " + MillionsPart.KEYS_MIN + " to " + MillionsPart.KEYS_MAX);
-    }
-    FleetReport.checkSize(nodes);
-    previous.ifPresent(Release::in);
     if (out.isPresent() && !out.get().toFile().mkdirs() && !Files.isDirectory(out.get())) {
       throw new IllegalArgumentException("--out: cannot create the directory " + out.get());
     }
@@ -134,7 +105,10 @@ public final class Measure implements Callable<Integer> {
       if (lab.isClosed()) {
         return false;
       }
-      manual.write(section);
+      // A comparison with another release is for its reader, and not for the manual.
+      if (part != Part.RELEASE) {
+        manual.write(section);
+      }
       Text.say("== %s took %d s", part, (System.nanoTime() - start) / 1_000_000_000);
       return true;
     } catch (Exception | LinkageError failure) {

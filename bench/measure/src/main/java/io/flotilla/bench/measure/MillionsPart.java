@@ -1,9 +1,13 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.base.Verify;
+import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
-import io.flotilla.bench.load.LoadConfig;
+import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,48 +15,48 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.concurrent.Future;
 
-/** Flotilla as it is shipped and other stores, first with few keys and then with millions. */
+/** The headline: Flotilla, RheaKV and etcd with a store that is far larger than a heap keeps. */
 final class MillionsPart {
-  static final int KEYS_DEFAULT = 3_000_000;
-  static final int KEYS_MIN = 30_000;
-  static final int KEYS_MAX = 50_000_000;
+  private static final int HEAP_MIB = 512;
 
-  private static final int FIRST_WARM_SECONDS_MAX = 75;
-  private static final int WARM_SECONDS_MAX = 15;
-  private static final double TURN_SECONDS = 2.5;
+  /** Flotilla keeps rows in this part of its heap. */
+  private static final double ROWS_SHARE = 0.25;
 
-  /** A shorter turn would leave the checkpoints and merges of its puts to the pause after it. */
-  private static final double PUT_TURN_SECONDS = 20;
+  /** For each server of each store, with its page cache. */
+  private static final long MEMORY_GIB = 4;
 
-  /** Scans change the layout of the files, which takes longer than compiling them. */
-  private static final double SCAN_WARM_SECONDS = 25;
+  /** The comparisons share the time that the loading leaves of this. */
+  private static final double SECONDS = 620;
 
   private static final int SCANS_OUTSTANDING = 16;
+  private static final double SCAN_LAYOUT_SECONDS = 10;
 
   private final Lab lab;
-  private final Load put;
-  private final Load get;
-  private final Load scan;
-  private final Load prefix;
-  private final Store ours;
+  private final long start = System.nanoTime();
+
+  /** Whole hundreds, so that every scanned prefix is full. */
+  private final int keys;
 
   private final Map<Store, Site> sites = new LinkedHashMap<>();
-
-  private final Map<Store, Filling> fillings = new HashMap<>();
   private final Map<Store, Long> readBytes = new HashMap<>();
-  private final Results results = new Results(new HashMap<>());
+  private final Table ratios =
+      new Table("call", "Flotilla, a second", "times RheaKV", "times etcd");
+  private final Table rates = new Table("call", "store", "a second", "p99, ms", "server CPU, µs");
 
-  /** A client whose get reads the ten keys that differ from its key only in the last digit. */
-  private record Prefixes(Target client) implements Target {
-    private static final int ROWS_MAX = 100;
-
+  /** A client whose get reads all rows whose keys differ from its key only in the last digits. */
+  private record Scans(Target client, int digits) implements Target {
     @Override
     public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+      int expected = IntMath.pow(10, digits);
       return client
-          .scan(key.substring(0, key.size() - 1), ROWS_MAX)
-          .thenApply(rows -> Optional.empty());
+          .scan(key.substring(0, key.size() - digits), 100)
+          .thenApply(
+              rows -> {
+                Verify.verify(rows == expected, "a scan gave %s of %s rows", rows, expected);
+                return Optional.empty();
+              });
     }
 
     @Override
@@ -61,269 +65,174 @@ final class MillionsPart {
     }
   }
 
-  private MillionsPart(Lab lab) throws Exception {
+  private MillionsPart(Lab lab) {
     this.lab = lab;
-    put = large(Load.PUT_MANY);
-    get = large(Load.GET_MANY);
-    scan = large(Load.of(Workload.E, SCANS_OUTSTANDING));
-    prefix = large(Load.of(Workload.GET, SCANS_OUTSTANDING));
-    Servers servers = lab.large(lab.release);
-    ours = servers.store();
-    sites.put(ours, servers.site);
+    this.keys = Math.max(1_000, lab.sized(lab.options.keys) / 100 * 100);
   }
 
   static void measure(Lab lab, Section section) throws Exception {
-    lab.signKeys(section);
     new MillionsPart(lab).measure(section);
   }
 
   private void measure(Section section) throws Exception {
-    Driver driver = lab.driver;
+    Servers servers = lab.start(Setup.PLAIN.withHeap(HEAP_MIB));
+    Store ours = servers.store();
+    sites.put(ours, servers.site);
+    startPeers();
+    String memory = limitMemory();
+    fill();
+    if (!sites.containsKey(ours)) {
+      throw new IOException("Flotilla has not taken its keys");
+    }
+    Store unary = servers.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
+    compareWithUnary("put", unary, Load.PUT_MANY, Plan.ofRates(21, 1, share(0.45)));
+    prepareReads();
+    sites.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
+    compareWithUnary("get", unary, Load.GET_MANY, Plan.ofRates(12, 0.5, share(0.5)));
+    sites
+        .keySet()
+        .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
+    // The first scans make Flotilla merge its files, which takes longer than compiling them.
+    lab.driver.attempt(
+        "The first scans",
+        () -> lab.driver.run(scanning(ours, 2), scans(), lab.seconds(SCAN_LAYOUT_SECONDS)));
+    compareScans("short scan of 100 rows", 2, share(0.55));
+    compareScans("prefix of 10 rows", 1, share(1));
+    write(section, memory);
+  }
+
+  private void startPeers() {
     Site rheaKv = lab.site().child();
     Site etcd = lab.site().child();
-    driver.attempt(
-        "The start of RheaKV",
-        () ->
-            sites.put(
-                Peers.rheaKv(lab, rheaKv, Peers.build(lab, "peers"), Servers.HEAP_MIB), rheaKv));
-    driver.attempt("The start of etcd", () -> sites.put(Peers.etcd(lab, etcd, 1), etcd));
-    List<Store> stores = List.copyOf(sites.keySet());
-    for (Store store : stores) {
-      driver.attempt(
-          "The small load of " + store.name(), () -> driver.preload(store, Load.PUT_MANY));
-    }
-    for (Load load : List.of(Load.PUT_MANY, Load.GET_MANY)) {
-      List<Driver.Trial> small = Driver.trials(stores, List.of(load));
-      results.all().putAll(driver.survey(small, FIRST_WARM_SECONDS_MAX, TURN_SECONDS).all());
-      dropEtcdsBuffer(stores);
-    }
-    // The memory holds the files of only two stores, so the closer of the others takes turns with
-    // us.
-    Map<Boolean, List<Store>> byEtcd =
-        stores.stream().collect(Collectors.partitioningBy(MillionsPart::isEtcd));
-    compare(fill(byEtcd.getOrDefault(true, List.of())), results);
-    etcd.clear();
-    compare(fill(byEtcd.getOrDefault(false, List.of())), results);
-    rheaKv.clear();
+    lab.driver.attempt(
+        "The start of RheaKV", () -> sites.put(Peers.rheaKv(lab, rheaKv, HEAP_MIB), rheaKv));
+    lab.driver.attempt("The start of etcd", () -> sites.put(Peers.etcd(lab, etcd, 1), etcd));
+  }
 
-    section.into(Section.HEADLINE);
-    section.add(rates());
-    section.into(Section.MAIN);
-    section.add(rates());
-    section.add("With {} keys, a call and the data cost this much:", lab.keys);
-    section.add(costs());
+  /** Returns the sentence that says how the memory is limited. */
+  private String limitMemory() {
+    try {
+      for (Map.Entry<Store, Site> each : sites.entrySet()) {
+        for (long pid : each.getKey().pids()) {
+          ControlGroup group =
+              each.getValue().ownAfterProcesses(new ControlGroup("memory", "" + pid));
+          group.limitMemory(MEMORY_GIB << 30);
+          group.add(pid);
+        }
+      }
+      return "A control group limits each server to " + MEMORY_GIB + " GiB, with its page cache.";
+    } catch (IOException refused) {
+      return "The servers share the machine's memory without limits: " + Text.reason(refused) + ".";
+    }
+  }
+
+  /** The stores load at the same time, so that one works while another waits for the disk. */
+  private void fill() throws InterruptedException {
+    Filling filling = new Filling(keys);
+    Map<Store, Future<?>> loads = new LinkedHashMap<>();
+    sites
+        .keySet()
+        .forEach(store -> loads.put(store, Driver.start("fill", () -> filling.into(store))));
+    loads.forEach(
+        (store, load) -> {
+          if (!lab.driver.attempt("The load of " + store.name(), load::get)) {
+            Objects.requireNonNull(sites.remove(store)).clear();
+          }
+        });
+  }
+
+  private void prepareReads() {
+    sites.forEach(
+        (store, site) ->
+            lab.driver.attempt(
+                "Preparing the reads of " + store.name(),
+                () -> {
+                  Footprint.cache(site);
+                  Peers.prepareReads(store);
+                }));
+  }
+
+  /** This share of the time that is left, before the option {@code --longer} multiplies it. */
+  private double share(double share) {
+    return share * (SECONDS - Driver.secondsSince(start) / lab.options.longer);
+  }
+
+  private void compareWithUnary(String call, Store unary, Load load, Plan plan) throws Exception {
+    List<Store> stores = new ArrayList<>(sites.keySet());
+    stores.add(unary);
+    Map<String, Turns> turns = compare(call, stores, load.over(keys), plan);
+    Turns ours = of(turns, unary.name());
+    ratios.row(call + ", one gRPC request each", ours.rate(), "", ours.over(of(turns, Peers.ETCD)));
+  }
+
+  private void compareScans(String call, int digits, double seconds) throws Exception {
+    List<Store> stores = sites.keySet().stream().map(store -> scanning(store, digits)).toList();
+    compare(call, stores, scans(), Plan.ofRates(6, 0.4, seconds));
+  }
+
+  private Map<String, Turns> compare(String call, List<Store> stores, Load load, Plan plan)
+      throws InterruptedException {
+    Text.say("%s, %.0f s after the start", call, Driver.secondsSince(start));
+    List<Turns> all = lab.driver.compare(stores, load, plan);
+    Map<String, Turns> byName = new HashMap<>();
+    for (int i = 0; i < stores.size(); i++) {
+      Turns turns = all.get(i);
+      byName.put(stores.get(i).name(), turns);
+      rates.row(call, stores.get(i).name(), turns.rate(), turns.p99Millis(), turns.serverMicros());
+    }
+    Turns ours = all.get(0);
+    ratios.row(
+        call, ours.rate(), ours.over(of(byName, Peers.RHEA_KV)), ours.over(of(byName, Peers.ETCD)));
+    return byName;
+  }
+
+  private void write(Section section, String memory) {
+    double megabytes = (double) keys * Filling.ROW_BYTES / 1e6;
+    for (String block : List.of(Section.HEADLINE, Section.MAIN)) {
+      section.into(block);
+      section.add(
+          "Each store has {} keys, whose {} MB are {} times what Flotilla's heap keeps of rows.",
+          keys,
+          megabytes,
+          megabytes * 1e6 / (ROWS_SHARE * (HEAP_MIB << 20)));
+      section.add(ratios);
+    }
+    section.add(rates);
     section.add(
-        "These are Flotilla's costs, compared with those in its store of {} keys:", Load.KEYS);
-    section.add(againstSmall());
-    section.into(Section.DETAILS);
-    section.add(calls(results, stores));
-    section.add(files(stores));
-    for (Release release : lab.earlier()) {
-      driver.attempt("The previous release", () -> besidePrevious(section, lab.large(release)));
-    }
-  }
-
-  private void besidePrevious(Section section, Servers previous) {
-    sites.put(previous.store(), previous.site);
-    fill(List.of(previous.store()));
-    List<Store> both = List.of(ours, previous.store());
-    Results turns = new Results(new HashMap<>());
-    compare(both, turns);
-    section.add(calls(turns, both));
-    section.add(files(both));
-  }
-
-  /** Returns those of the stores that have taken all keys. */
-  private List<Store> fill(List<Store> stores) {
-    for (Store store : stores) {
-      lab.driver.attempt(
-          "The load of " + store.name(),
-          () -> fillings.put(store, Filling.of(lab, siteOf(store), store)));
-    }
-    return stores.stream().filter(fillings::containsKey).toList();
-  }
-
-  /** Lets loaded stores take turns with each kind of call. */
-  private void compare(List<Store> stores, Results into) {
-    Driver driver = lab.driver;
-    cache(stores);
-    into.all().putAll(survey(stores, put, PUT_TURN_SECONDS));
-    dropEtcdsBuffer(stores);
-    cache(stores);
-    stores.forEach(store -> readBytes.put(store, -readBytesOf(store)));
-    into.all().putAll(survey(stores, get, TURN_SECONDS));
-    stores.forEach(store -> readBytes.merge(store, readBytesOf(store), Long::sum));
-    List<Store> ordered = stores.stream().filter(MillionsPart::hasScans).toList();
-    for (Store store : ordered) {
-      driver.attempt(
-          "The scans of " + store.name(),
-          () -> {
-            driver.once(store, scan, SCAN_WARM_SECONDS);
-            driver.rest(store, SCAN_WARM_SECONDS);
-          });
-    }
-    into.all().putAll(survey(ordered, scan, TURN_SECONDS));
-    into.all()
-        .putAll(
-            survey(ordered.stream().map(MillionsPart::byPrefix).toList(), prefix, TURN_SECONDS));
-  }
-
-  private void dropEtcdsBuffer(List<Store> stores) {
-    stores.stream()
-        .filter(MillionsPart::isEtcd)
-        .forEach(etcd -> lab.driver.attempt("A lease of etcd", () -> Peers.dropWriteBuffer(etcd)));
-  }
-
-  private static boolean isEtcd(Store store) {
-    return store.name().equals(Peers.ETCD);
-  }
-
-  /** Some machines take the pages of idle files back, although they have free memory. */
-  private void cache(List<Store> stores) {
-    for (Store store : stores) {
-      lab.driver.attempt(
-          "Reading " + store.name(), () -> Linux.cache(siteOf(store).directory("").toFile()));
-    }
-  }
-
-  private Map<Driver.Trial, Turns> survey(List<Store> stores, Load load, double seconds) {
-    return lab.driver.survey(Driver.trials(stores, List.of(load)), WARM_SECONDS_MAX, seconds).all();
-  }
-
-  private Site siteOf(Store store) {
-    return Objects.requireNonNull(sites.get(store));
-  }
-
-  private static long readBytesOf(Store store) {
-    return store.servers().stream().mapToLong(server -> Linux.readBytes(server.pid())).sum();
-  }
-
-  /** An isolated client, such as that of RheaKV, has no scans. */
-  private static boolean hasScans(Store store) {
-    return !(store.clients().get(0) instanceof IsolatedClient);
-  }
-
-  private Table rates() {
-    String many = ", " + Text.of(lab.keys) + " keys";
-    String few = ", " + Text.of(Load.KEYS) + " keys";
-    Table table = new Table("calls a second", "put" + many, "get" + many, "put" + few, "get" + few);
-    for (Store store : sites.keySet()) {
-      table.row(
-          store.name(),
-          results.of(store, put).rate(),
-          results.of(store, get).rate(),
-          results.of(store, Load.PUT_MANY).rate(),
-          results.of(store, Load.GET_MANY).rate());
-    }
-    return table;
-  }
-
-  private Table costs() {
+        "The JVMs have heaps of {} MiB. {} At the end, a server held this much, in MB:",
+        HEAP_MIB,
+        memory);
     Table table =
         new Table(
             "store",
-            "put p99, ms",
-            "get p99, ms",
-            "server CPU of a put, µs",
-            "of a get, µs",
-            "on disk, MB",
-            "written, MB");
-    for (Store store : sites.keySet()) {
-      Turns puts = results.of(store, put);
-      Turns gets = results.of(store, get);
-      Filling filling = fillings.getOrDefault(store, Filling.FAILED);
-      table.row(
-          store.name(),
-          puts.p99Millis(),
-          gets.p99Millis(),
-          puts.serverMicros(),
-          gets.serverMicros(),
-          filling.diskMegabytes(),
-          filling.writtenMegabytes());
-    }
-    return table;
+            "live heap",
+            "whole process",
+            "data files",
+            "of these in the page cache",
+            "read from the disk during the gets");
+    sites.forEach(
+        (store, site) ->
+            lab.driver.attempt(
+                "Measuring the memory of " + store.name(),
+                () -> {
+                  Footprint held = Footprint.of(site, store);
+                  double read = readBytes.getOrDefault(store, 0L) / 1e6 / store.pids().size();
+                  table.row(
+                      store.name(), held.heap(), held.process(), held.files(), held.cached(), read);
+                }));
+    section.add(table);
   }
 
-  private Table againstSmall() {
-    Table table =
-        new Table("call", "calls a second", "server CPU, µs", "times the CPU of", "ratio");
-    Turns smallPut = results.of(ours, Load.PUT_MANY);
-    Turns smallGet = results.of(ours, Load.GET_MANY);
-    addCost(table, "put", results.of(ours, put), "a put", smallPut);
-    addCost(table, "get", results.of(ours, get), "a get", smallGet);
-    addCost(table, "short scan", results.of(ours, scan), "a get", smallGet);
-    addCost(table, "prefix of 10 rows", results.of(byPrefix(ours), prefix), "a get", smallGet);
-    return table;
+  private Load scans() {
+    return Load.of(Workload.GET, SCANS_OUTSTANDING).over(keys);
   }
 
-  private static void addCost(Table table, String call, Turns large, String unit, Turns small) {
-    table.row(
-        call,
-        large.rate(),
-        large.serverMicros(),
-        unit + ", " + Text.of(small.serverMicros()) + " µs",
-        large.serverCpu().over(small.serverCpu()));
+  private static Store scanning(Store store, int digits) {
+    return store.through(store.name(), new Scans(store.client(), digits));
   }
 
-  private Table calls(Results from, List<Store> stores) {
-    Table table =
-        new Table(
-            "call",
-            "store",
-            "calls a second",
-            "lowest",
-            "highest",
-            "server CPU, µs",
-            "Flotilla, times that rate");
-    List<Store> ordered = stores.stream().filter(MillionsPart::hasScans).toList();
-    stores.forEach(store -> addCall(table, "put", from, put, store, ours));
-    stores.forEach(store -> addCall(table, "get", from, get, store, ours));
-    ordered.forEach(store -> addCall(table, "short scan", from, scan, store, ours));
-    for (Store store : ordered) {
-      addCall(table, "prefix of 10 rows", from, prefix, byPrefix(store), byPrefix(ours));
-    }
-    return table;
-  }
-
-  private static void addCall(
-      Table table, String call, Results from, Load load, Store store, Store flotilla) {
-    Turns turns = from.of(store, load);
-    Sample rates = turns.rates();
-    table.row(
-        call,
-        store.name(),
-        rates.median(),
-        rates.lowest(),
-        rates.highest(),
-        turns.serverMicros(),
-        store.equals(flotilla) ? "" : from.of(flotilla, load).rates().over(rates));
-  }
-
-  private Table files(List<Store> stores) {
-    Table table =
-        new Table(
-            "store",
-            "keys loaded a second",
-            "on disk, MB",
-            "written, MB",
-            "read from the disk during the gets, MB");
-    for (Store store : stores) {
-      Filling filling = fillings.getOrDefault(store, Filling.FAILED);
-      table.row(
-          store.name(),
-          filling.rate(),
-          filling.diskMegabytes(),
-          filling.writtenMegabytes(),
-          Optional.ofNullable(readBytes.get(store)).map(bytes -> bytes / 1e6).orElse(Double.NaN));
-    }
-    return table;
-  }
-
-  private Load large(Load load) {
-    return load.over(lab.keys, LoadConfig.VALUE_BYTES_DEFAULT);
-  }
-
-  private static Store byPrefix(Store store) {
-    return store.through(store.name(), new Prefixes(store.clients().get(0)));
+  /** A store that did not start or load has no turns. */
+  private static Turns of(Map<String, Turns> turns, String store) {
+    return turns.getOrDefault(store, new Turns(List.of()));
   }
 }

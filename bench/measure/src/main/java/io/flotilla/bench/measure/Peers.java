@@ -31,10 +31,11 @@ import java.util.stream.Stream;
 final class Peers {
   static final String ETCD = "etcd";
   static final String REDIS = "redis-server";
+  static final String RHEA_KV = "RheaKV";
 
   /** Debian's packages, where they are not named like their programs. */
   private static final Map<String, String> PACKAGES =
-      Map.of(ETCD, "etcd-server", RedisPart.BENCHMARK, "redis-tools");
+      Map.of(ETCD, "etcd-server", Footprint.FINCORE, "util-linux-extra");
 
   private static final String ETCD_URLS = "--listen-client-urls=";
   private static final int SERVERS = 3;
@@ -61,7 +62,7 @@ final class Peers {
         IntStream.range(0, SERVERS)
             .mapToObj(i -> "etcd" + i + "=http://" + peers.get(i))
             .collect(Collectors.joining(","));
-    List<ProcessHandle> servers = new ArrayList<>();
+    List<Long> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
       ProcessBuilder command =
           new ProcessBuilder(
@@ -72,8 +73,12 @@ final class Peers {
               "--advertise-client-urls=http://" + addresses.get(i),
               "--listen-peer-urls=http://" + peers.get(i),
               "--initial-advertise-peer-urls=http://" + peers.get(i),
-              "--initial-cluster=" + members);
-      servers.add(site.start("etcd" + i, command).toHandle());
+              "--initial-cluster=" + members,
+              // With the defaults of version 3.4, a large store would fill its memory and its
+              // quota.
+              "--snapshot-count=10000",
+              "--quota-backend-bytes=" + (8L << 30));
+      servers.add(site.start("etcd" + i, command).pid());
     }
     Crowd crowd = site.own(new Crowd(clients, Protocol.ETCD, ClientConfig.of(addresses)));
     return ready(site, new Store(ETCD, servers, crowd.targets()));
@@ -82,11 +87,14 @@ final class Peers {
   /**
    * Lets etcd read at its best after many writes. Version 3.4 copies its buffer of recent writes
    * for each read, and keeps the largest size of that buffer until it commits something other than
-   * keys, such as a lease.
+   * keys, such as a lease. Other stores need nothing.
    */
-  static void dropWriteBuffer(Store etcd) throws IOException, InterruptedException {
+  static void prepareReads(Store store) throws IOException, InterruptedException {
+    if (!store.name().equals(ETCD)) {
+      return;
+    }
     String address =
-        Stream.of(etcd.servers().get(0).info().arguments().orElseThrow())
+        Stream.of(Linux.processes(store.pids()).get(0).info().arguments().orElseThrow())
             .filter(option -> option.startsWith(ETCD_URLS))
             .findFirst()
             .orElseThrow()
@@ -103,9 +111,10 @@ final class Peers {
     }
   }
 
-  static Store redis(Lab lab, List<Path> classPath) throws Exception {
+  static Store redis(Lab lab) throws Exception {
+    List<Path> classPath = build(lab);
     Site site = lab.site();
-    List<ProcessHandle> servers = new ArrayList<>();
+    List<Long> servers = new ArrayList<>();
     String primary = redisServers(lab, servers);
     Target client =
         site.own(new IsolatedClient(classPath, "io.flotilla.peers.RedisCalls", primary));
@@ -113,7 +122,7 @@ final class Peers {
   }
 
   /** Starts Redis with two replicas, adds them to {@code servers}, and returns its address. */
-  static String redisServers(Lab lab, List<ProcessHandle> servers) throws Exception {
+  static String redisServers(Lab lab, List<Long> servers) throws Exception {
     Site site = lab.site();
     lab.uses("Redis " + version(site.output(REDIS, "--version")));
     int base = Site.freeBase(0, 1, 2);
@@ -131,19 +140,20 @@ final class Peers {
               "repl-diskless-sync-delay 0",
               i == 0 ? "" : "replicaof " + Site.HOST + " " + base));
       ProcessBuilder command = new ProcessBuilder(REDIS, config.toString());
-      servers.add(site.start("redis" + i, command.directory(home.toFile())).toHandle());
+      servers.add(site.start("redis" + i, command.directory(home.toFile())).pid());
       int port = base + i;
       site.await("Redis listens", () -> Site.isListening(port));
     }
     return addresses(base).get(0);
   }
 
-  static Store rheaKv(Lab lab, Site site, List<Path> classPath, int heapMib) throws Exception {
+  static Store rheaKv(Lab lab, Site site, int heapMib) throws Exception {
+    List<Path> classPath = build(lab);
     String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(":"));
     lab.uses("RheaKV " + version(jars.substring(jars.indexOf("jraft-rheakv-core"))));
     int base = Site.freeBase(0, 1, 2);
     String all = String.join(",", addresses(base));
-    List<ProcessHandle> servers = new ArrayList<>();
+    List<Long> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
       Path home = site.directory("rheakv" + i);
       ProcessBuilder command =
@@ -157,17 +167,17 @@ final class Peers {
       words.addAll(List.of("-Duser.home=" + home, "-Djava.io.tmpdir=" + temporary, "-cp", jars));
       words.addAll(
           List.of("io.flotilla.peers.RheaServer", addresses(base).get(i), all, home.toString()));
-      servers.add(site.start("rheakv" + i, command.directory(home.toFile())).toHandle());
+      servers.add(site.start("rheakv" + i, command.directory(home.toFile())).pid());
     }
     site.await(
         "RheaKV listens", () -> IntStream.range(base, base + SERVERS).allMatch(Site::isListening));
     Target client = site.own(new IsolatedClient(classPath, "io.flotilla.peers.RheaCalls", all));
-    return ready(site, new Store("RheaKV", servers, List.of(client)));
+    return ready(site, new Store(RHEA_KV, servers, List.of(client)));
   }
 
-  /** Builds a project with code that calls other stores, and returns its class path. */
-  static List<Path> build(Lab lab, String name) throws IOException, InterruptedException {
-    Path project = lab.root.resolve("bench/measure").resolve(name);
+  /** Builds the project with the code that calls other stores, and returns its class path. */
+  private static List<Path> build(Lab lab) throws IOException, InterruptedException {
+    Path project = lab.root.resolve("bench/measure/peers");
     Site site = lab.site();
     site.run("mvn", "mvn", "-B", "-f", "" + project, "compile", "dependency:copy-dependencies");
     return IsolatedClient.classPath(
@@ -176,7 +186,7 @@ final class Peers {
 
   /** Waits until as many puts in a row succeed as there are servers to take them in turn. */
   private static Store ready(Site site, Store store) throws Exception {
-    Target client = store.clients().get(0);
+    Target client = store.client();
     site.await(
         store.name() + " serves",
         () ->
@@ -190,7 +200,7 @@ final class Peers {
     return IntStream.range(base, base + SERVERS).mapToObj(port -> Site.HOST + ":" + port).toList();
   }
 
-  static String version(String text) {
+  private static String version(String text) {
     Matcher version = Pattern.compile("\\d+\\.\\d+\\.\\d+").matcher(text);
     return version.find() ? version.group() : "of an unknown version";
   }

@@ -1,40 +1,61 @@
 package io.flotilla.bench.measure;
 
 import io.flotilla.bench.load.Protocol;
-import java.nio.file.Path;
+import io.flotilla.bench.load.Workload;
 import java.util.List;
 
-/** One client of each store, with many calls outstanding and with one. */
+/** One client of each store with few keys, with many calls outstanding and with one. */
 final class PeersPart {
-  private static final int PLAYGROUND_HEAP_MIB = 1_024;
-
   private PeersPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    List<Path> peers = Peers.build(lab, "peers");
-    Store library = lab.cluster().store;
-    Store unary = lab.cluster().connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
-    Store rheaKv = Peers.rheaKv(lab, lab.site(), peers, PLAYGROUND_HEAP_MIB);
+    Servers cluster = lab.cluster();
+    Store unary = cluster.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
     Store etcd = Peers.etcd(lab, lab.site(), 1);
-    Store redis = Peers.redis(lab, peers);
-    Store bare = BareExchange.start(lab.site());
-    List<Store> stores = List.of(library, unary, etcd, rheaKv, redis);
-    List<Driver.Trial> trials = Driver.trials(stores, Load.BASIC);
-    trials.add(new Driver.Trial(bare, Load.PUT_ONE_KEY));
-    Results results = lab.driver.compare(trials);
-
+    List<Store> stores = List.of(cluster.store(), unary, etcd, Peers.redis(lab));
+    stores.forEach(store -> lab.driver.preload(store, Load.PUT_MANY));
     section.add("With 256 calls outstanding:");
-    section.add(results.throughput(stores, Load.PUT_MANY, Load.GET_MANY));
+    section.add(rates(lab, stores, Load.PUT_MANY.outstanding(), 32));
 
-    section.add("With one call at a time:");
-    Table latency = new Table("store", "put p50, ms", "put p99, ms", "get p50, ms", "get p99, ms");
-    for (Store store : stores) {
-      Turns put = results.of(store, Load.PUT_ONE);
-      Turns get = results.of(store, Load.GET_ONE);
-      latency.row(store.name(), put.p50Millis(), put.p99Millis(), get.p50Millis(), get.p99Millis());
+    Table table = new Table("call", "store", "p50, ms", "p99, ms", "p50, times Flotilla's");
+    for (Load load : List.of(Load.GET_ONE, Load.PUT_ONE)) {
+      List<Turns> all = lab.driver.compare(stores, load, Plan.ofLatencies(3, 18));
+      for (int i = 0; i < stores.size(); i++) {
+        Turns turns = all.get(i);
+        table.row(
+            load.workload().word(),
+            stores.get(i).name(),
+            turns.p50Millis(),
+            turns.p99Millis(),
+            i == 0 ? "" : turns.over(all.get(0), Turn::p50Millis));
+      }
     }
-    Turns floor = results.of(bare, Load.PUT_ONE_KEY);
-    latency.row(bare.name(), floor.p50Millis(), floor.p99Millis(), "", "");
-    section.add(latency);
+    section.add("With one call at a time:");
+    section.add(table);
+  }
+
+  /** Compares puts and then gets, each for so many seconds. The first store is Flotilla. */
+  static Table rates(Lab lab, List<Store> stores, int outstanding, double seconds)
+      throws Exception {
+    Table table =
+        new Table("call", "store", "a second", "server CPU, µs", "Flotilla, times that rate");
+    for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
+      for (Store store : stores) {
+        Peers.prepareReads(store);
+      }
+      List<Turns> all =
+          lab.driver.compare(
+              stores, Load.of(workload, outstanding), Plan.ofRates(18, 0.4, seconds));
+      for (int i = 0; i < stores.size(); i++) {
+        Turns turns = all.get(i);
+        table.row(
+            workload.word(),
+            stores.get(i).name(),
+            turns.rate(),
+            turns.serverMicros(),
+            i == 0 ? "" : all.get(0).over(turns));
+      }
+    }
+    return table;
   }
 }

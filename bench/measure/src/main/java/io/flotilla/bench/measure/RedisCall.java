@@ -3,7 +3,6 @@ package io.flotilla.bench.measure;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -11,16 +10,13 @@ import java.util.stream.IntStream;
 enum RedisCall {
   SET("SET", "value", RedisCall.KEYS),
   GET("GET", "value", RedisCall.KEYS),
-  INCR("INCR", "counter", RedisCall.KEYS),
+
   HOT("INCR, one key", "counter", 1),
   LIMITER("limiter", "limiter", RedisCall.KEYS),
-  HOT_LIMITER("limiter, one key", "limiter", 1),
+  HOT_LIMITER("limiter, one key", "limiter", 1);
 
-  /** Each of its keys is the prefix of the keys of one command. */
-  MSET("MSET", "batch", RedisCall.KEYS / RedisCall.MSET_KEYS);
-
-  static final int KEYS = 10_000;
-  static final int VALUE_BYTES = 100;
+  private static final int KEYS = 10_000;
+  private static final int VALUE_BYTES = 100;
 
   static final String SCRIPT =
       """
@@ -31,7 +27,7 @@ enum RedisCall {
 
   private static final String SCRIPT_SHA1 = "707c6cf1e4c3829f0a94dbd1a5706bea96c4a5a3";
   private static final String WINDOW_MILLIS = "3600000";
-  private static final int MSET_KEYS = 1_000;
+
   private static final String VALUE = "v".repeat(VALUE_BYTES);
 
   final String title;
@@ -54,17 +50,8 @@ enum RedisCall {
         switch (this) {
           case SET -> Request.of("SET", key, VALUE);
           case GET -> Request.of("GET", key);
-          case INCR, HOT -> Request.of("INCR", key);
+          case HOT -> Request.of("INCR", key);
           case LIMITER, HOT_LIMITER -> Request.of("EVALSHA", SCRIPT_SHA1, "1", key, WINDOW_MILLIS);
-          case MSET -> mset(key);
         });
-  }
-
-  private static Request mset(String prefix) {
-    List<String> words = new ArrayList<>(List.of("MSET"));
-    for (int i = 0; i < MSET_KEYS; i++) {
-      words.addAll(List.of(prefix + "/" + i, VALUE));
-    }
-    return Request.of(words.toArray(String[]::new));
   }
 }

@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -30,18 +29,6 @@ final class RedisLoad implements AutoCloseable {
    */
   record Server(HostPort address, List<byte[]> requests, int replies) {}
 
-  /** The calls a second, and the duration of the longest call. */
-  record Result(double rate, double longestMillis) {}
-
-  /** A leader has changed, so the load no longer went straight to the leaders. */
-  static final class Moved extends IOException {
-    private static final long serialVersionUID = 1;
-
-    Moved(String message) {
-      super(message);
-    }
-  }
-
   private final Selector selector = Selector.open();
   private final List<Connection> connections = new ArrayList<>();
   private final ByteBuffer input = ByteBuffer.allocateDirect(64 << 10);
@@ -50,18 +37,14 @@ final class RedisLoad implements AutoCloseable {
   private RedisLoad() throws IOException {}
 
   /** The calls a second of {@code count} connections, which are dealt to the servers in turn. */
-  static double rate(List<Server> servers, int count, Duration time) throws IOException {
-    return measure(servers, count, time).rate;
-  }
-
-  static Result measure(List<Server> servers, int count, Duration time) throws IOException {
+  static double rate(List<Server> servers, int count, double seconds) throws IOException {
     try (RedisLoad load = new RedisLoad()) {
       for (int i = 0; i < count; i++) {
         load.connections.add(load.new Connection(servers.get(i % servers.size())));
       }
       // One call each shows that the servers have accepted all connections.
-      load.run(Duration.ZERO);
-      return load.run(time);
+      load.run(0);
+      return load.run(seconds);
     }
   }
 
@@ -73,10 +56,10 @@ final class RedisLoad implements AutoCloseable {
     selector.close();
   }
 
-  private Result run(Duration time) throws IOException {
+  private double run(double seconds) throws IOException {
     long start = System.nanoTime();
     long calls = 0;
-    long longestNanos = 0;
+
     for (Connection connection : connections) {
       connection.send();
     }
@@ -84,13 +67,12 @@ final class RedisLoad implements AutoCloseable {
       if (selector.select(SILENCE_MILLIS_MAX) == 0) {
         throw new IOException("a Redis port does not answer");
       }
-      long now = System.nanoTime();
-      boolean goesOn = now - start < time.toNanos();
+      boolean goesOn = Driver.secondsSince(start) < seconds;
       for (SelectionKey ready : selector.selectedKeys()) {
         Connection connection = (Connection) ready.attachment();
         if (connection.receive()) {
           calls++;
-          longestNanos = Math.max(longestNanos, now - connection.sentNanos);
+
           if (goesOn) {
             connection.send();
           } else {
@@ -100,7 +82,7 @@ final class RedisLoad implements AutoCloseable {
       }
       selector.selectedKeys().clear();
     }
-    return new Result(calls * 1e9 / (System.nanoTime() - start), longestNanos / 1e6);
+    return calls / Driver.secondsSince(start);
   }
 
   private final class Connection {
@@ -108,7 +90,6 @@ final class RedisLoad implements AutoCloseable {
     private final SocketChannel channel;
     private final ReplyReader reader = new ReplyReader();
     private int awaited;
-    private long sentNanos;
 
     Connection(Server server) throws IOException {
       this.server = server;
@@ -118,10 +99,10 @@ final class RedisLoad implements AutoCloseable {
       channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, this);
     }
 
-    /** The empty buffer of a socket takes all but the largest requests in one write. */
+    /** The empty buffer of a socket takes a request in one write. */
     void send() throws IOException {
       awaited = server.replies;
-      sentNanos = System.nanoTime();
+
       ByteBuffer request =
           ByteBuffer.wrap(server.requests.get(random.nextInt(server.requests.size())));
       while (request.hasRemaining()) {
@@ -136,8 +117,7 @@ final class RedisLoad implements AutoCloseable {
       }
       for (Reply reply : reader.read(input.flip())) {
         if (reply instanceof Reply.Failure failure) {
-          String message = server.address + " answered " + failure.line();
-          throw failure.line().startsWith("MOVED") ? new Moved(message) : new IOException(message);
+          throw new IOException(server.address + " answered " + failure.line());
         }
         awaited--;
       }

@@ -1,14 +1,22 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.io.Resources;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.Target;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,99 +25,143 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A cluster as a user installs it: {@code flotilla server} with the launcher's own options for the
- * JVM, and a plain {@code init}. This version's library calls it, whatever its release.
+ * The one launcher. It starts a cluster as a user installs it: {@code flotilla server} with the
+ * launcher's own options for the JVM, and a plain {@code init}. This version's library calls it,
+ * whatever its release.
  */
 final class Servers {
-  static final int FIRST_NODES = 3;
-  static final int NODES_MAX = 9;
-  static final int HEAP_MIB = 2_048;
-
+  private static final int CONTROLLERS = 3;
   private static final int ADMIN_PORTS = 10;
   private static final int PEER_PORTS = 20;
+  private static final int REDIS_PORTS = 30;
+  private static final int REDIS_CLUSTER_PORTS = 40;
+  private static final int PORTS = 50;
   private static final long POLL_MILLIS = 400;
 
   /** It holds nothing but these servers, so they can fail and end without others. */
   final Site site;
 
-  final String name;
-  final Release release;
+  final ClientConfig config;
 
   /** A client beside that of {@link #store}, with time for calls on many keys. */
   final FlotillaClient client;
 
-  private final int base =
-      Site.freeBase(IntStream.rangeClosed(1, PEER_PORTS + NODES_MAX).toArray());
-  private final int heapMib;
-  private final String settings;
-  private final List<Target> targets;
+  private final Release release;
+  private final Setup setup;
+  private final int base = Site.freeBase(IntStream.range(1, PORTS).toArray());
+  private final Target target;
   private final Map<Integer, Process> nodes = new ConcurrentSkipListMap<>();
 
-  /** Three servers with the default settings. */
-  Servers(Site owner, String name, Release release) throws Exception {
-    this(owner, name, release, HEAP_MIB, "");
-  }
-
-  /**
-   * @param settings more lines for each node's file
-   */
-  Servers(Site owner, String name, Release release, int heapMib, String settings) throws Exception {
+  /** Returns when the cluster is balanced. It has at most nine nodes. */
+  Servers(Site owner, Release release, Setup setup) throws Exception {
     this.site = owner.child();
-    this.name = name;
     this.release = release;
-    this.heapMib = heapMib;
-    this.settings = settings;
-    for (int node = 1; node <= FIRST_NODES; node++) {
+    this.setup = setup;
+    List<String> init = new ArrayList<>(List.of("init", "--controllers=" + controllers()));
+    init.add("--timeout=60s");
+    ClientConfig plain = ClientConfig.of(founders().mapToObj(this::address).toList());
+    if (setup.isSecure()) {
+      makeCertificates();
+      config = plain.withTls(cert("ca.crt"), cert("admin.crt"), cert("admin.key"));
+      init.addAll(List.of("--ca=" + cert("ca.crt"), "--cert=" + cert("admin.crt")));
+      init.add("--key=" + cert("admin.key"));
+    } else {
+      config = plain;
+    }
+    if (setup.nodes() < CONTROLLERS) {
+      init.add("--replicas=" + setup.nodes());
+    }
+    for (int node = 1; node <= setup.nodes(); node++) {
       launch(node);
     }
     site.await(
-        "the servers listen",
-        () -> nodes.keySet().stream().allMatch(n -> Site.isListening(base + n)));
-    site.run(
-        "init", "" + release.command(), "init", "--controllers=" + controllers(), "--timeout=60s");
-    ClientConfig config = ClientConfig.of(endpoints()).withDeadline(Duration.ofMinutes(3));
-    client = site.own(FlotillaClient.connect(config));
-    targets = site.own(new Crowd(1, Protocol.LIBRARY, config)).targets();
+        "the servers listen", () -> ids().stream().allMatch(id -> Site.isListening(base + id)));
+    run(init.toArray(String[]::new));
+    client = site.own(FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(3))));
+    target = site.own(new Crowd(1, Protocol.LIBRARY, config)).targets().get(0);
     awaitBalance();
   }
 
-  /** The nodes that run now, called by one client. */
+  /** The nodes that run now, called by one client of the library. */
   Store store() {
-    return new Store(name, nodes.values().stream().map(Process::toHandle).toList(), targets);
+    return new Store(
+        setup.name(), nodes.values().stream().map(Process::pid).toList(), List.of(target));
   }
 
-  List<String> endpoints() {
-    return IntStream.rangeClosed(1, FIRST_NODES).mapToObj(this::address).toList();
+  /** The same, called by new clients that end with {@code owner}. */
+  Store connect(Site owner, String name, Protocol protocol, int clients) {
+    return new Store(
+        name, store().pids(), owner.own(new Crowd(clients, protocol, config)).targets());
+  }
+
+  List<Integer> ids() {
+    return List.copyOf(nodes.keySet());
+  }
+
+  /** As the command line takes them. */
+  String endpoints() {
+    return String.join(",", config.endpoints());
+  }
+
+  /** The address of a node's Redis port, in cluster mode or standalone. */
+  HostPort redis(int node, boolean isCluster) {
+    return new HostPort(Site.HOST, base + (isCluster ? REDIS_CLUSTER_PORTS : REDIS_PORTS) + node);
+  }
+
+  Path data(int node) throws IOException {
+    return site.directory("node" + node).toAbsolutePath().resolve("data");
+  }
+
+  /** Runs {@code flotilla ctl} on this cluster, and returns the seconds that it took. */
+  double ctl(String... arguments) throws Exception {
+    List<String> words = new ArrayList<>(List.of("ctl"));
+    words.addAll(List.of(arguments));
+    words.add("--endpoints=" + endpoints());
+    return Driver.secondsOf(() -> run(words.toArray(String[]::new)));
   }
 
   /** Starts a node, and does not wait for it. */
-  void launch(int node) throws IOException {
-    Path home = site.directory("node" + node).toAbsolutePath();
-    Path file =
-        Files.write(
-            home.resolve("node.yaml"),
+  Process launch(int node) throws IOException {
+    return launch(node, setup.heapMib());
+  }
+
+  Process launch(int node, int heapMib) throws IOException {
+    List<String> lines =
+        new ArrayList<>(
             List.of(
                 "node:",
                 "  id: " + node,
                 "  host: h" + node,
-                "  dir: " + home.resolve("data"),
+                "  dir: " + data(node),
                 "listen:",
                 "  client: " + address(node),
                 "  admin: " + address(ADMIN_PORTS + node),
                 "  peer: " + address(PEER_PORTS + node),
+                "  redis: " + address(REDIS_PORTS + node),
+                "  redis-cluster: " + address(REDIS_CLUSTER_PORTS + node),
                 "controllers: [" + controllers().replace(",", ", ") + "]",
-                settings));
-    ProcessBuilder command =
-        new ProcessBuilder("" + release.command(), "server", "--config=" + file);
+                setup.settings()));
+    if (setup.isSecure()) {
+      lines.addAll(List.of("tls:", "  ca: " + cert("ca.crt")));
+      lines.addAll(List.of("  cert: " + cert("node{id}.crt"), "  key: " + cert("node{id}.key")));
+    }
+    Path file = Files.write(data(node).resolveSibling("node.yaml"), lines);
+    ProcessBuilder command = new ProcessBuilder(release.words("server", "--config=" + file));
     command.environment().merge("JDK_JAVA_OPTIONS", " -Xmx" + heapMib + "m", String::concat);
-    String log = name.replace(' ', '-') + "-" + node + (nodes.containsKey(node) ? "-again" : "");
-    nodes.put(node, site.start(log, command));
+    String log = setup.name().replace(' ', '-') + "-" + node;
+    Process process = site.start(nodes.containsKey(node) ? log + "-again" : log, command);
+    nodes.put(node, process);
+    return process;
   }
 
-  /** Stops a node as a service manager does, and starts it again. */
-  void restart(int node) throws IOException, InterruptedException {
+  /** Stops a node as a service manager does. */
+  void stop(int node) throws InterruptedException {
     site.stop(Objects.requireNonNull(nodes.get(node)));
-    launch(node);
+  }
+
+  /** Ends a node as a crash does. */
+  void kill(int node) throws InterruptedException {
+    site.kill(Objects.requireNonNull(nodes.get(node)));
   }
 
   /** Waits until every node leads groups, and neither replicas nor shards are left to move. */
@@ -122,15 +174,64 @@ final class Servers {
           return placement.getBalanced()
               && placement.getNodesList().stream().filter(node -> node.getLeaders() > 0).count()
                   == nodes.size()
-              && client.admin().query(-1).join().shards().stream()
-                  .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
+              && hasSettledShards();
         });
   }
 
+  boolean hasSettledShards() {
+    return map().shards().stream()
+        .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
+  }
+
+  ShardMap map() {
+    return client.admin().query(-1).join();
+  }
+
+  /** The answer of a node's probe for readiness. */
+  boolean isReady(int node) {
+    try {
+      return ((HttpURLConnection) adminPage(node, "readyz").openConnection()).getResponseCode()
+          == HttpURLConnection.HTTP_OK;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  /** The sum of a node's series whose names begin with {@code prefix}. */
+  double metric(int node, String prefix) throws IOException {
+    return Resources.readLines(adminPage(node, "metrics"), StandardCharsets.UTF_8).stream()
+        .filter(line -> line.startsWith(prefix))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
+  }
+
+  private URL adminPage(int node, String path) throws IOException {
+    return URI.create("http://" + address(ADMIN_PORTS + node) + "/" + path).toURL();
+  }
+
+  private void makeCertificates() throws IOException, InterruptedException {
+    String directory = "--dir=" + site.directory("certs").toAbsolutePath();
+    run("certs", "ca", directory);
+    run("certs", "user", "admin", directory);
+    for (int node = 1; node <= setup.nodes(); node++) {
+      run("certs", "node", "" + node, Site.HOST, directory);
+    }
+  }
+
+  private Path cert(String name) throws IOException {
+    return site.directory("certs").toAbsolutePath().resolve(name);
+  }
+
+  private void run(String... arguments) throws IOException, InterruptedException {
+    site.run(arguments[0], release.words(arguments));
+  }
+
+  private IntStream founders() {
+    return IntStream.rangeClosed(1, Math.min(CONTROLLERS, setup.nodes()));
+  }
+
   private String controllers() {
-    return IntStream.rangeClosed(1, FIRST_NODES)
-        .mapToObj(node -> node + "=" + address(node))
-        .collect(Collectors.joining(","));
+    return founders().mapToObj(node -> node + "=" + address(node)).collect(Collectors.joining(","));
   }
 
   private String address(int offset) {

@@ -1,70 +1,163 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.math.Quantiles;
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
-/** How far a standby is behind under a third of its primary's highest rate of puts. */
+/** A standby's lag, the pause of a switch-over, and what the way back transfers. */
 final class StandbyPart {
-  private static final double SECONDS = 45;
-  private static final long SAMPLE_MILLIS = 100;
+  private static final Load LOAD = Load.PUT_PACED;
+  private static final int KEYS = 2_000;
+  private static final int VALUE_BYTES = 50_000;
+  private static final int FILL_OUTSTANDING = 32;
 
-  private StandbyPart() {}
+  /** Each site writes so many keys of its own in the disaster. */
+  private static final int DIFFERING_KEYS = 10_000;
+
+  private static final int DIFFERING_VALUE_BYTES = 1_000;
+  private static final double WARM_SECONDS = 15;
+  private static final double LAG_SECONDS = 15;
+  private static final long PROBE_PAUSE_MILLIS = 10;
+  private static final long SAMPLE_MILLIS = 100;
+  private static final double MEGA = 1e6;
+
+  private final Lab lab;
+  private final Site site;
+  private final Servers first;
+  private final Servers second;
+
+  /** It follows each switch, and shares no queue with the load. */
+  private final FlotillaClient application;
+
+  private StandbyPart(Lab lab) throws Exception {
+    this.lab = lab;
+    this.site = lab.site();
+    this.first = lab.cluster(Setup.HISTORY);
+    this.second = lab.start(Setup.HISTORY.named("standby"));
+    this.application = site.own(FlotillaClient.connect(first.config));
+  }
 
   static void measure(Lab lab, Section section) throws Exception {
-    lab.discardCluster();
-    Cluster primary =
-        new Cluster(lab.site(), "primary", lab.release, false, /* keepsHistory= */ true);
-    lab.driver.warm(primary.store, List.of(Load.PUT_MANY));
-    double highest = lab.driver.once(primary.store, Load.PUT_MANY, 3).rate();
-    Cluster standby = new Cluster(lab.site(), "standby", lab.release, false);
-    String command = lab.release.command().toString();
-    String target = "--endpoints=" + String.join(",", standby.config.endpoints());
-    String source = "--from=" + String.join(",", primary.config.endpoints());
-    lab.site().start("mirror", new ProcessBuilder(command, "mirror", source, target));
-    lab.site().await("the first copy is done", () -> moment(standby) > 0);
+    new StandbyPart(lab).measure(section);
+    lab.discard(Setup.HISTORY);
+  }
 
-    // This warms the standby and the mirror up.
-    lab.driver.paced(primary.store, Load.PUT_MANY, highest / 3, SECONDS);
-    long warm = System.currentTimeMillis();
-    lab.site().await("the standby has caught up", () -> moment(standby) >= warm);
+  private void measure(Section section) throws Exception {
+    lab.driver.run(second.store(), Load.PUT_MANY, lab.seconds(WARM_SECONDS));
+    second.client.deleteEverything().join();
+    fill(application, "data/", KEYS, VALUE_BYTES);
+    Process mirror = site.start("mirror", mirror(first, second));
+    catchUp(second);
+    lab.driver.during(lab.pause(WARM_SECONDS), first.store(), LOAD);
+    catchUp(second);
     List<Double> lags = new ArrayList<>();
-    FutureTask<Turns> load =
-        new FutureTask<>(
-            () -> lab.driver.paced(primary.store, Load.PUT_MANY, highest / 3, SECONDS));
-    new Thread(load, "load").start();
+    lab.driver.during(() -> sampleLag(lags), first.store(), LOAD);
+    section.add(
+        "Under {} puts a second, the standby was {} s behind in the median, and at most {} s.",
+        LOAD.rate(),
+        Quantiles.median().compute(lags),
+        Collections.max(lags));
+
+    Table pauses =
+        new Table("switch-over", "pause, s", "slowest put, s", "failed puts", "command, s");
+    measureSwitch("there", first, second, pauses);
+    measureSwitch("back", second, first, pauses);
+    section.add(pauses);
+    catchUp(second);
+    site.kill(mirror);
+    wayBack(section);
+  }
+
+  private void sampleLag(List<Double> lags) throws IOException, InterruptedException {
+    long start = System.nanoTime();
     do {
-      long moment = moment(standby);
+      long moment = moment(second);
       if (moment == 0) {
         throw new IOException("the mirror has met a gap; see " + lab.logs.resolve("mirror.log"));
       }
       lags.add((System.currentTimeMillis() - moment) / 1e3);
       Thread.sleep(SAMPLE_MILLIS);
-    } while (!load.isDone());
-    double rate = load.get().rate();
+    } while (Driver.secondsSince(start) < lab.seconds(LAG_SECONDS));
+  }
 
-    long start = System.nanoTime();
-    lab.site().run("promote", command, "ctl", "promote", target);
+  private void measureSwitch(String way, Servers from, Servers to, Table table) throws Exception {
+    catchUp(to);
+    List<Double> waits = new ArrayList<>();
+    Driver.Event switchOver =
+        () -> {
+          Future<?> command =
+              Driver.start(
+                  "switch-over", () -> to.ctl("switch-over", "--from=" + from.endpoints()));
+          do {
+            waits.add(Driver.secondsOf(() -> application.put("probe/" + waits.size(), "").join()));
+            Thread.sleep(PROBE_PAUSE_MILLIS);
+          } while (!command.isDone());
+          command.get();
+        };
+    List<Double> took = new ArrayList<>();
+    Turns turns =
+        lab.driver.during(() -> took.add(Driver.secondsOf(switchOver)), first.store(), LOAD);
+    table.row(
+        way,
+        Collections.max(waits),
+        turns.highest(Turn::longestMillis) / 1e3,
+        turns.failed(),
+        took.get(0));
+  }
+
+  /** No mirror runs, so the promotion loses all that the first cluster takes here. */
+  private void wayBack(Section section) throws Exception {
+    long differing = fill(application, "lost/", DIFFERING_KEYS, DIFFERING_VALUE_BYTES);
+    double promotion = second.ctl("promote");
+    differing += fill(second.client, "new/", DIFFERING_KEYS, DIFFERING_VALUE_BYTES);
+    CountingRelay relay = site.own(new CountingRelay());
+    ProcessBuilder mirror = relay.carry(mirror(second, first));
+    mirror.command().add("--lost-writes=" + site.directory("lost").resolve("writes.jsonl"));
+    site.start("way-back", mirror);
+    // A cut is recorded before it is applied, so only the next one shows that all is done.
+    catchUp(first);
+    catchUp(first);
     Table table =
         new Table(
-            "puts a second",
-            "share of the highest rate",
-            "median lag, s",
-            "longest lag, s",
-            "promotion, s");
+            "promotion, s",
+            "keys and values that differ, MB",
+            "traffic with the successor, MB",
+            "traffic with the old primary, MB");
     table.row(
-        rate,
-        rate / highest,
-        Turns.median(lags, lag -> lag),
-        Collections.max(lags),
-        Driver.secondsSince(start));
+        promotion, differing / MEGA, relay.bytesOf(second) / MEGA, relay.bytesOf(first) / MEGA);
     section.add(table);
   }
 
+  /** Returns the bytes of the keys and values. */
+  private long fill(FlotillaClient client, String prefix, int keys, int valueBytes) {
+    IntFunction<ByteString> key = number -> ByteString.copyFromUtf8(prefix + number);
+    int count = lab.sized(keys);
+    Driver.fill(
+        count, FILL_OUTSTANDING, at -> client.put(key.apply(at), Driver.value(valueBytes, at)));
+    return IntStream.range(0, count)
+        .mapToLong(at -> (long) key.apply(at).size() + valueBytes)
+        .sum();
+  }
+
+  private void catchUp(Servers standby) throws Exception {
+    long now = System.currentTimeMillis();
+    site.await("the standby has caught up", () -> moment(standby) >= now);
+  }
+
   /** The moment of its primary that a standby has recorded; 0 during a full copy. */
-  static long moment(Cluster standby) {
+  private static long moment(Servers standby) {
     return standby.client.reservations().first().join().getMomentMs();
+  }
+
+  private ProcessBuilder mirror(Servers from, Servers to) {
+    return new ProcessBuilder(
+        lab.release.words("mirror", "--from=" + from.endpoints(), "--endpoints=" + to.endpoints()));
   }
 }

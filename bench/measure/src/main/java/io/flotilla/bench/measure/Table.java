@@ -19,7 +19,7 @@ final class Table {
   void row(Object... cells) {
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
-      isNumeric[row.size()] |= cell instanceof Number;
+      isNumeric[row.size()] |= cell instanceof Number || cell instanceof Ratio;
       row.add(Text.of(cell));
     }
     rows.add(row);

@@ -10,19 +10,24 @@ import java.util.Locale;
 /** Formats figures and messages. */
 final class Text {
   private static final MathContext DIGITS = new MathContext(3);
-  private static final int DECIMALS_MAX = 2;
 
   private Text() {}
 
-  /** A {@code Double} is a measured figure, and gets three digits, because more would be noise. */
+  /**
+   * A {@code Double} is a measured figure. It gets three digits, however small it is, because more
+   * would be noise.
+   */
   static String of(Object value) {
     if (value instanceof Double figure) {
       if (!Double.isFinite(figure)) {
         return "n/a";
       }
+      if (figure == 0) {
+        return "0";
+      }
       BigDecimal rounded = BigDecimal.valueOf(figure).round(DIGITS);
       int decimals = DIGITS.getPrecision() - (rounded.precision() - rounded.scale());
-      String pattern = "%,." + Math.max(0, Math.min(DECIMALS_MAX, decimals)) + "f";
+      String pattern = "%,." + Math.max(0, decimals) + "f";
       return String.format(Locale.ROOT, pattern, rounded);
     }
     return value instanceof Number count ? line("%,d", count.longValue()) : value.toString();

@@ -7,39 +7,36 @@ import java.util.stream.Stream;
 /** Transactions beside puts, and transfers beside etcd's. */
 final class TransactionsPart {
   private static final int OUTSTANDING = 64;
-  private static final int ACCOUNTS = 1_000;
+  static final Load TRANSFERS = Load.of(Workload.TRANSFER, OUTSTANDING).over(1_000, 0);
 
   private TransactionsPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    Store ours = lab.cluster().store;
-    Store etcd = Peers.etcd(lab, lab.site(), 1);
-    Load transfer = Load.of(Workload.TRANSFER, OUTSTANDING).over(ACCOUNTS, 0);
-    List<Load> loads =
-        Stream.of(Workload.PUT, Workload.TXN_LOCAL, Workload.TXN_CROSS)
-            .flatMap(workload -> Stream.of(Load.of(workload, OUTSTANDING), Load.of(workload, 1)))
-            .toList();
-    List<Driver.Trial> trials = Driver.trials(List.of(ours), loads);
-    trials.addAll(Driver.trials(List.of(ours, etcd), List.of(transfer)));
-    Results results = lab.driver.compare(trials);
-
-    Sample putMillis = results.of(ours, Load.PUT_ONE).p50s();
-    Sample putRate = results.of(ours, Load.of(Workload.PUT, OUTSTANDING)).rates();
+    Store ours = lab.cluster().store();
+    List<Turns> many = lab.driver.compare(sides(lab, ours, OUTSTANDING), Plan.ofRates(9, 0.4, 30));
+    List<Turns> one = lab.driver.compare(sides(lab, ours, 1), Plan.ofLatencies(0, 10));
     Table costs =
         new Table("two keys in", "latency, in puts", "transactions a second", "cost, in puts");
-    for (Workload workload : List.of(Workload.TXN_LOCAL, Workload.TXN_CROSS)) {
-      Sample rate = results.of(ours, Load.of(workload, OUTSTANDING)).rates();
-      Sample millis = results.of(ours, Load.of(workload, 1)).p50s();
-      String where = workload == Workload.TXN_LOCAL ? "one group" : "two groups";
-      costs.row(where, millis.over(putMillis), rate.median(), putRate.over(rate));
+    for (int groups = 1; groups <= 2; groups++) {
+      costs.row(
+          groups == 1 ? "one group" : "two groups",
+          one.get(groups).over(one.get(0), Turn::p50Millis),
+          many.get(groups).rate(),
+          many.get(0).over(many.get(groups)));
     }
     section.add(costs);
 
-    Table transfers = new Table("store", "transfers a second", "p99, ms", "server CPU of one, µs");
-    for (Store store : List.of(ours, etcd)) {
-      Turns turns = results.of(store, transfer);
-      transfers.row(store.name(), turns.rate(), turns.p99Millis(), turns.serverMicros());
-    }
+    List<Store> stores = List.of(ours, Peers.etcd(lab, lab.site(), 1));
+    stores.forEach(store -> lab.driver.preload(store, TRANSFERS));
+    List<Turns> turns = lab.driver.compare(stores, TRANSFERS, Plan.ofRates(6, 0.4, 18));
+    Table transfers = new Table("transfers a second", "with etcd", "times etcd");
+    transfers.row(turns.get(0).rate(), turns.get(1).rate(), turns.get(0).over(turns.get(1)));
     section.add(transfers);
+  }
+
+  private static List<Side> sides(Lab lab, Store store, int outstanding) {
+    return Stream.of(Workload.PUT, Workload.TXN_LOCAL, Workload.TXN_CROSS)
+        .map(workload -> lab.driver.side(store, Load.of(workload, outstanding)))
+        .toList();
   }
 }

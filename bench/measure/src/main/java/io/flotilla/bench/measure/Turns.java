@@ -1,68 +1,63 @@
 package io.flotilla.bench.measure;
 
-import io.flotilla.bench.load.LoadReport;
-import java.util.ArrayList;
+import com.google.common.math.Quantiles;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The turns of one load on one store. A single figure is their median, unless it is an extreme. */
-record Turns(List<LoadReport> reports) {
-  private static final double MICROS_A_MILLI = 1e3;
-
-  /** None yet. */
-  Turns() {
-    this(new ArrayList<>());
-  }
-
-  static <T> double median(List<T> items, ToDoubleFunction<T> figure) {
-    return Sample.of(items, figure).median();
-  }
-
-  Sample rates() {
-    return Sample.of(reports, LoadReport::opsPerSecond);
-  }
-
-  Sample p50s() {
-    return Sample.of(reports, report -> report.p50Micros() / MICROS_A_MILLI);
-  }
-
-  Sample p99s() {
-    return Sample.of(reports, report -> report.p99Micros() / MICROS_A_MILLI);
-  }
-
-  Sample serverCpu() {
-    return Sample.of(reports, report -> report.cpu().serverMicros());
-  }
-
-  Sample clientCpu() {
-    return Sample.of(reports, report -> report.cpu().clientMicros());
-  }
-
+/** The turns of one load on one store, in their order. Without any, all figures are undefined. */
+record Turns(List<Turn> all) {
+  /** The mean, because a median would leave out the turns with a checkpoint or a merge. */
   double rate() {
-    return rates().median();
+    return mean(Turn::rate);
   }
 
   double p50Millis() {
-    return p50s().median();
+    return mean(Turn::p50Millis);
   }
 
+  /** That of the median turn. */
   double p99Millis() {
-    return p99s().median();
+    return all.isEmpty() ? Double.NaN : Quantiles.median().compute(values(Turn::p99Millis));
   }
 
-  double longestMillis() {
-    return Sample.of(reports, LoadReport::maxMicros).highest() / MICROS_A_MILLI;
+  double highest(ToDoubleFunction<Turn> figure) {
+    return all.stream().mapToDouble(figure).max().orElse(Double.NaN);
   }
 
   double serverMicros() {
-    return serverCpu().median();
-  }
-
-  double clientMicros() {
-    return clientCpu().median();
+    return mean(turn -> turn.serverMicros() * turn.rate()) / rate();
   }
 
   long failed() {
-    return reports.stream().mapToLong(report -> report.failures().count()).sum();
+    return all.stream().mapToLong(Turn::failed).sum();
+  }
+
+  /** This rate, divided by that of another side of the same {@link Comparison}. */
+  Ratio over(Turns other) {
+    return over(other, Turn::rate);
+  }
+
+  Ratio over(Turns other, ToDoubleFunction<Turn> figure) {
+    return Ratio.of(values(figure), other.values(figure));
+  }
+
+  /** The turns beside an event as one. The last one outlasts the event, so its rate is left out. */
+  Turn asOne() {
+    Turns whole = new Turns(all.subList(0, Math.max(1, all.size() - 1)));
+    return new Turn(
+        whole.rate(),
+        whole.p50Millis(),
+        whole.p99Millis(),
+        highest(Turn::longestMillis),
+        whole.serverMicros(),
+        failed());
+  }
+
+  private double mean(ToDoubleFunction<Turn> figure) {
+    return all.stream().mapToDouble(figure).average().orElse(Double.NaN);
+  }
+
+  private double[] values(ToDoubleFunction<Turn> figure) {
+    return all.stream().mapToDouble(figure).toArray();
   }
 }

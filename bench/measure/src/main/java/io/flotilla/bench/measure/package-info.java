@@ -3,27 +3,20 @@
  * manual's tables.
  *
  * <pre>
- * Measure, Part                     the command; its parts and their order
+ * Measure, Options, Part            the command; its options; its parts and their order
  * ├ StartPart, PeersPart, ...       one measurement each; a name in the plural has several alike
  * └ Lab                             what a part works with
- *   ├ Site, Linux                   owns processes and files; reads /proc
+ *   ├ Site, Linux, Footprint        owns processes and files; reads /proc; a store's memory
  *   ├ ControlGroup                  limits the memory or the CPU of a server
  *   ├ CountingRelay                 counts the traffic of a command
- *   └ Driver                        warms stores up, and lets loads take turns
- *     ├ Load, Turns, Results        what is called; the figures of one load; those of several
- *     ├ Sample                      one figure's rounds, and whether two figures differ
- *     └ Bystander, Filling          a writer beside an event; the load of millions of keys
+ *   └ Driver, Load                  runs loads and warms stores up; what is called
+ *     └ Filling, Documents          the rows of a large store; those of the part large
+ * Comparison, Side, Plan            lets sides take turns; one of them; their times
+ * └ Turn, Turns, Ratio              the figures of a turn; of a side; two sides with an interval
  * Store                             running servers and their clients
- * ├ Cluster, Release                a playground; the release that it runs
- * ├ Servers                         servers as they are shipped, which can grow and restart
- * ├ Peers                           etcd, Redis and RheaKV, with the project bench/measure/peers
- * ├ BareExchange, BareServer        only the messages and syncs of a put
- * ├ BareLoop, BareClient            only the read and the write of a socket
- * ├ CrowdCalls                      one of many clients of a Flotilla release
- * ├ RedisLoad                       connections that speak the Redis protocol
- * └ IsolatedClient, LibraryCalls    a client with its own libraries; that of a Flotilla release
- * Growth, Documents, Timing         loads one large store in stages; its rows; times its calls
- * └ DiskStore, SoloNode, Rocks      one server, or RocksDB with the project bench/measure/rocksdb
+ * ├ Servers, Setup, Release         Flotilla as it is shipped; what differs; its command
+ * ├ Peers, IsolatedClient           etcd, Redis and RheaKV; a client from bench/measure/peers
+ * └ RedisLoad, RedisCall            connections that speak the Redis protocol; their commands
  * Section, Table, Text              the results of a part as Markdown
  * Manual                            writes them between the markers of the pages
  * </pre>

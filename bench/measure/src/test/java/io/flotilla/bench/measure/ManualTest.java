@@ -55,9 +55,7 @@ final class ManualTest {
   @Test
   void everyPartAndHeadlineHasItsPlaceInTheManual() throws IOException {
     List<String> names = new ArrayList<>(List.of("millions headline", "scale-out headline"));
-    Stream.of("millions", "bulk", "scale-out", "start")
-        .forEach(p -> names.add(p + Section.DETAILS));
-    Stream.of(Part.values()).forEach(p -> names.add(p == Part.FLEET ? "fleet --nodes 30" : "" + p));
+    Stream.of(Part.values()).filter(p -> p != Part.RELEASE).forEach(p -> names.add("" + p));
     for (String name : names) {
       new Manual(CHECKOUT, temp).write(section(name, "the result of " + name + "."));
     }
@@ -69,17 +67,15 @@ final class ManualTest {
     assertThat(names).allMatch(name -> pages.indexOf("the result of " + name + ".") >= 0);
   }
 
-  /** A remark may name an earlier release, which is nothing for a buyer's page. */
   @Test
-  void remarksGoToTheDetailsAndTheReadmeIsNotSigned() {
-    Section section = section("a", "for a buyer");
-    section.into(Section.DETAILS);
-    section.add("for look-up");
+  void theReadmeIsNotSigned() {
+    Section section = section("a", "long");
     section.into(Section.HEADLINE);
     section.add("short");
-    section.sign("", List.of("etcd"), List.of("Release 1 failed."));
-    assertThat(section.blocks().get("a")).contains("`bench/run a`").doesNotContain("Release 1");
-    assertThat(section.blocks().get("a details")).contains("`bench/run a`", "Release 1 failed.");
+
+    section.sign("", List.of("etcd"), List.of("A turn failed."));
+
+    assertThat(section.blocks().get("a")).contains("`bench/run a`", "A turn failed.");
     assertThat(section.blocks()).containsEntry("a headline", "short\n");
   }
 
@@ -132,7 +128,7 @@ final class ManualTest {
             | rate       | 61,200 |
             | count      | 61,234 |
             | ratio      |   1.00 |
-            | latency    |   0.03 |
+            | latency    | 0.0324 |
             | rounded up |    100 |
             | undefined  |    n/a |
             """);

@@ -20,9 +20,10 @@ final class MeasureTest {
     for (String words :
         List.of(
             "nonsense",
-            "tls --rounds 0",
+            "tls --longer 0",
+            "release",
             "fleet --nodes 31",
-            "bulk --keys 9",
+            "millions --keys 9",
             "release --previous " + root)) {
       assertThat(new Measure(root).run(words.split(" "))).as(words).isEqualTo(2);
     }
@@ -43,10 +44,10 @@ final class MeasureTest {
         command, "#!/bin/sh\necho flotilla 9.9.9; echo $1 >>" + root.resolve("calls") + "\n");
     assertThat(command.toFile().setExecutable(true)).isTrue();
 
-    assertThat(new Measure(root).run("tls", "space")).isEqualTo(1);
+    assertThat(new Measure(root).run("tls", "locks")).isEqualTo(1);
 
     assertThat(Files.readAllLines(root.resolve("calls")))
-        .filteredOn("playground"::equals)
+        .filteredOn("--version"::equals)
         .hasSize(2);
   }
 }

@@ -1,0 +1,83 @@
+package io.flotilla.bench.measure;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Where one server of a store keeps its data, in MB. Each figure is the mean of the servers.
+ *
+ * @param heap the live objects of a JVM, of which its rows are a part
+ * @param process its own memory, without mapped files
+ * @param files its data files, without the log
+ * @param cached the part of those files that is in the page cache
+ */
+record Footprint(double heap, double process, double files, double cached) {
+  static final String FINCORE = "fincore";
+  static final Footprint UNKNOWN = new Footprint(Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+
+  /** The directories of the three stores' logs, and of Flotilla's messages. */
+  private static final Pattern LOGS = Pattern.compile("wal|raft|logs");
+
+  private static final Pattern HEAP_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
+  private static final Pattern CACHED_FILE = Pattern.compile("(?m)^(\\d+) (\\d+)$");
+
+  /**
+   * Collects the garbage of the servers, so nothing should be timed after it.
+   *
+   * @param site holds only this store
+   */
+  static Footprint of(Site site, Store store) throws IOException, InterruptedException {
+    double each = 1e6 * store.pids().size();
+    List<String> words = new ArrayList<>(List.of(FINCORE, "-b", "-n", "-r", "-o", "SIZE,RES"));
+    dataFiles(site).forEach(file -> words.add(file.toString()));
+    double files = 0;
+    double cached = 0;
+    for (Matcher file = CACHED_FILE.matcher(site.output(words.toArray(String[]::new)));
+        file.find(); ) {
+      long size = Long.parseLong(file.group(1));
+      files += size;
+      cached += Math.min(size, Long.parseLong(file.group(2)));
+    }
+    double heap = 0;
+    double process = 0;
+    for (long pid : store.pids()) {
+      process += Linux.ownBytes(pid);
+      heap += store.name().equals(Peers.ETCD) ? Double.NaN : liveHeapBytes(site, pid);
+    }
+    return new Footprint(heap / each, process / each, files / each, cached / each);
+  }
+
+  /** Reads the data files, because some machines take the pages of idle files back. */
+  static void cache(Site site) throws IOException {
+    for (File file : dataFiles(site)) {
+      Linux.cache(file);
+    }
+  }
+
+  private static double liveHeapBytes(Site site, long pid)
+      throws IOException, InterruptedException {
+    String jcmd = Path.of(Site.JAVA).resolveSibling("jcmd").toString();
+    Matcher total = HEAP_TOTAL.matcher(site.output(jcmd, "" + pid, "GC.class_histogram"));
+    return total.find() ? Double.parseDouble(total.group(1)) : Double.NaN;
+  }
+
+  private static List<File> dataFiles(Site site) throws IOException {
+    return dataFiles(site.directory("").toFile()).toList();
+  }
+
+  /** Unlike a walk of {@code Files}, this tolerates files that vanish meanwhile. */
+  private static Stream<File> dataFiles(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? Stream.of(file)
+        : Stream.of(children)
+            .filter(child -> !LOGS.matcher(child.getName()).matches())
+            .flatMap(Footprint::dataFiles);
+  }
+}

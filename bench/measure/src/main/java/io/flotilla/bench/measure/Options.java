@@ -1,0 +1,74 @@
+package io.flotilla.bench.measure;
+
+import io.flotilla.bench.fleet.FleetReport;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of the command that the parts depend on. */
+final class Options {
+  private static final int LONGER_MAX = 100;
+  private static final int GIGABYTES_MAX = 1_000;
+  private static final int KEYS_MIN = 10_000;
+  private static final int KEYS_MAX = 50_000_000;
+
+  @Option(
+      names = "--longer",
+      paramLabel = "N",
+      description = "Give warm-ups and comparisons N times their time (default ${DEFAULT-VALUE}).")
+  int longer = 1;
+
+  @Option(
+      names = "--previous",
+      paramLabel = "DIR",
+      description = "Another release, unpacked or checked out, for the part release.")
+  Optional<Path> previous = Optional.empty();
+
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description = "Keys of the part millions (default ${DEFAULT-VALUE}).")
+  int keys = 4_000_000;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Nodes of the part fleet (default ${DEFAULT-VALUE}).")
+  int nodes = 100;
+
+  @Option(
+      names = "--gigabytes",
+      paramLabel = "N",
+      description = "Data of the part large (default ${DEFAULT-VALUE}).")
+  double gigabytes = 5;
+
+  @Option(names = "--smoke", description = "Only try the parts, and leave the manual alone.")
+  boolean isSmoke;
+
+  /** Throws an {@link IllegalArgumentException} that names a wrong option. */
+  void check() {
+    require(1 <= longer && longer <= LONGER_MAX, "--longer must be 1 to " + LONGER_MAX);
+    require(
+        0 < gigabytes && gigabytes <= GIGABYTES_MAX,
+        "--gigabytes must be above 0, at most " + GIGABYTES_MAX);
+    require(KEYS_MIN <= keys && keys <= KEYS_MAX, "--keys must be " + KEYS_MIN + " to " + KEYS_MAX);
+    FleetReport.checkSize(nodes);
+    previous.ifPresent(Release::in);
+  }
+
+  /** Those that differ from their defaults, as the line below a table names them. */
+  String changed() {
+    Options usual = new Options();
+    return (longer == usual.longer ? "" : " --longer " + longer)
+        + (keys == usual.keys ? "" : " --keys " + keys)
+        + (nodes == usual.nodes ? "" : " --nodes " + nodes)
+        + (gigabytes == usual.gigabytes ? "" : " --gigabytes " + gigabytes)
+        + (isSmoke ? " --smoke" : "");
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+}

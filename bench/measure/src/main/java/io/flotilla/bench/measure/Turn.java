@@ -1,0 +1,41 @@
+package io.flotilla.bench.measure;
+
+import io.flotilla.bench.load.LoadReport;
+
+/**
+ * The figures of a short time of load.
+ *
+ * @param rate calls a second
+ * @param serverMicros the processor time of all servers for one call
+ * @param failed calls without a good answer, which only a paced load may have
+ */
+record Turn(
+    double rate,
+    double p50Millis,
+    double p99Millis,
+    double longestMillis,
+    double serverMicros,
+    long failed) {
+  private static final double MICROS_A_MILLI = 1e3;
+
+  static Turn of(LoadReport report) {
+    return new Turn(
+        report.opsPerSecond(),
+        report.p50Micros() / MICROS_A_MILLI,
+        report.p99Micros() / MICROS_A_MILLI,
+        report.maxMicros() / MICROS_A_MILLI,
+        report.cpu().serverMicros(),
+        report.failures().count());
+  }
+
+  /** A turn of a load that does not go through the loop of {@code flotilla bench}. */
+  static Turn of(double rate, double p50Millis) {
+    return new Turn(rate, p50Millis, Double.NaN, Double.NaN, Double.NaN, 0);
+  }
+
+  /** The same calls, if they had needed this multiple of their time and of the servers' work. */
+  Turn stretched(double factor) {
+    return new Turn(
+        rate / factor, p50Millis, p99Millis, longestMillis, serverMicros * factor, failed);
+  }
+}

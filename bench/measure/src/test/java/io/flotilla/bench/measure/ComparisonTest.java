@@ -1,0 +1,163 @@
+package io.flotilla.bench.measure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Compares stores whose true ratio is known, in virtual time on a machine with seeded noise. */
+final class ComparisonTest {
+  private static final int SEEDS = 500;
+  private static final Plan MINUTE = Plan.ofRates(0, 1, 60);
+
+  /** Its speed drifts, wanders, and differs from turn to turn. Each store has one server. */
+  private static final class NoisyMachine implements Comparison.Machine {
+    final Random random;
+    final double noise;
+    final double[] cpuSeconds = new double[2];
+    final double[] deferredSeconds = new double[2];
+    final StringBuilder order = new StringBuilder();
+    double drift = 0.005;
+    double wander;
+    double now;
+
+    NoisyMachine(long seed, double noise) {
+      this.random = new Random(new SplittableRandom(seed).nextLong());
+      this.noise = noise;
+    }
+
+    /**
+     * @param deferred the seconds of work that each second of its load leaves for later
+     */
+    Side store(int id, double rate, double deferred) {
+      return new Side(
+          "" + id,
+          List.of((long) id),
+          seconds -> {
+            order.append(id);
+            // Deferred work takes up to half of the only core from the load.
+            double share = 1 - workOff(seconds / 2) / seconds;
+            wander = 0.8 * wander + noise / 2 * random.nextGaussian();
+            double speed = Math.exp(wander + noise * random.nextGaussian()) * (1 + drift * now);
+            now += seconds;
+            cpuSeconds[id] += share * seconds;
+            deferredSeconds[id] += deferred * share * seconds;
+            return Turn.of(rate * speed * share, 1);
+          });
+    }
+
+    List<Turns> compare(Plan plan, Side... sides) throws InterruptedException {
+      return new Comparison(this, List.of(sides), plan, new Driver(1, 1)::attempt).run();
+    }
+
+    @Override
+    public double seconds() {
+      return now;
+    }
+
+    @Override
+    public void sleep(double seconds) {
+      now += seconds;
+      workOff(seconds);
+    }
+
+    /** Returns the seconds that it has used. */
+    private double workOff(double secondsMax) {
+      double left = secondsMax;
+      for (int id = 0; id < cpuSeconds.length; id++) {
+        double done = Math.min(left, deferredSeconds[id]);
+        deferredSeconds[id] -= done;
+        cpuSeconds[id] += done;
+        left -= done;
+      }
+      return secondsMax - left;
+    }
+
+    @Override
+    public double cpuSeconds(List<Long> pids) {
+      return cpuSeconds[pids.get(0).intValue()];
+    }
+  }
+
+  @Test
+  void theIntervalHoldsTheTrueRatioIn95Of100RunsWhereverTheyStop() throws Exception {
+    for (double noise : new double[] {0.02, 0.05, 0.3}) {
+      for (double truth : new double[] {1, 0.8}) {
+        assertThat(ratios(truth, noise))
+            .as("noise %s, ratio %s", noise, truth)
+            .filteredOn(ratio -> ratio.holds(truth))
+            .hasSizeGreaterThanOrEqualTo(SEEDS * 95 / 100);
+      }
+    }
+  }
+
+  @Test
+  void equalStoresAreTheSameAndOneThatIsAFifthSlowerIsSlower() throws Exception {
+    assertThat(ratios(1, 0.05))
+        .filteredOn(ratio -> ratio.toString().startsWith("the same"))
+        .hasSizeGreaterThan(SEEDS * 90 / 100);
+    assertThat(ratios(0.8, 0.1)).allMatch(ratio -> ratio.high() < 1);
+  }
+
+  @Test
+  void muchNoiseIsCalledSoAndNeverTheSame() throws Exception {
+    List<String> said = ratios(0.8, 0.6).stream().map(Ratio::toString).toList();
+
+    assertThat(said).noneMatch(text -> text.startsWith("the same"));
+    assertThat(said).filteredOn(text -> text.startsWith("too noisy")).hasSizeGreaterThan(SEEDS / 2);
+  }
+
+  @Test
+  void aSteadyDriftCancelsOut() throws Exception {
+    NoisyMachine machine = new NoisyMachine(1, 0);
+    machine.drift = 0.2;
+
+    List<Turns> turns = machine.compare(MINUTE, machine.store(0, 100, 0), machine.store(1, 100, 0));
+
+    assertThat(machine.order).startsWith("011001100110");
+    assertThat(turns.get(1).over(turns.get(0)).value()).isCloseTo(1, within(1e-9));
+  }
+
+  @Test
+  void aQuietMachineEndsItEarlyAndANoisyOneAtItsLimit() throws Exception {
+    NoisyMachine quiet = new NoisyMachine(1, 0.001);
+    NoisyMachine noisy = new NoisyMachine(1, 0.5);
+
+    quiet.compare(MINUTE, quiet.store(0, 100, 0), quiet.store(1, 100, 0));
+    noisy.compare(MINUTE, noisy.store(0, 100, 0), noisy.store(1, 100, 0));
+
+    assertThat(quiet.order).hasSize(2 * Comparison.PASSES_MIN);
+    assertThat(noisy.now).isCloseTo(MINUTE.limit(), withinPercentage(5));
+  }
+
+  /** The last of these merges outlasts the wait after its turn, and runs into the rival's. */
+  @Test
+  void deferredWorkIsChargedToItsOwnStore() throws Exception {
+    for (double deferred : new double[] {0.3, 1.5, 4.5}) {
+      NoisyMachine machine = new NoisyMachine(1, 0);
+      machine.drift = 0;
+
+      List<Turns> turns =
+          machine.compare(MINUTE, machine.store(0, 100, deferred), machine.store(1, 100, 0));
+
+      assertThat(turns.get(0).rate()).isCloseTo(100 / (1 + deferred), withinPercentage(5));
+      assertThat(turns.get(1).rate()).isCloseTo(100, withinPercentage(5));
+    }
+  }
+
+  private static List<Ratio> ratios(double truth, double noise) throws InterruptedException {
+    List<Ratio> ratios = new ArrayList<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
+      NoisyMachine machine = new NoisyMachine(seed, noise);
+      List<Turns> turns =
+          machine.compare(MINUTE, machine.store(0, 100, 0), machine.store(1, 100 * truth, 0));
+      ratios.add(turns.get(1).over(turns.get(0)));
+    }
+    return ratios;
+  }
+}
