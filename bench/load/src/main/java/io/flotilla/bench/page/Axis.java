@@ -40,11 +40,6 @@ public record Axis(double from, double to, boolean isLogarithmic, List<Double> t
     return new Axis(ticks.get(0), ticks.get(ticks.size() - 1), true, ticks, "");
   }
 
-  /** Logarithmic, with a tick at each of these ascending values and nothing outside them. */
-  public static Axis through(List<Double> values) {
-    return new Axis(values.get(0), values.get(values.size() - 1), true, values, "");
-  }
-
   /** The position of {@code value}, clamped to the range 0 to 1. */
   double place(double value) {
     double length = scaled(to) - scaled(from);

@@ -1,7 +1,6 @@
 package io.flotilla.bench.page;
 
 import com.google.errorprone.annotations.FormatMethod;
-import java.io.IOException;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ public final class Figure {
   private static final int NAME_CHAR = 7;
 
   private static final int BOTTOM = 26;
-  private static final int CAPTION = 30;
 
   private final Axis across;
   private final Axis up;
@@ -105,26 +103,6 @@ public final class Figure {
     }
     draw("</g>%n");
     return this;
-  }
-
-  /** The figure as an SVG file, with its caption above it. */
-  public String image() throws IOException {
-    StringBuilder image = new StringBuilder();
-    image.append(
-        text(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 %d %d"
-                + " %d\">%n<style>%n%s</style>%n",
-            -CAPTION, WIDTH, height + CAPTION, Page.style("figure.css")));
-    image.append(
-        text(
-            "<rect y=\"%d\" width=\"100%%\" height=\"100%%\" fill=\"#fff\"/>%n"
-                + "<text x=\"8\" y=\"-8\">%s: %s",
-            -CAPTION, Page.escaped(title), Page.escaped(unit)));
-    for (int i = 0; i < curves.size(); i++) {
-      image.append(
-          text("<tspan dx=\"18\" class=\"c%d\">%s</tspan>", i, Page.escaped(curves.get(i))));
-    }
-    return image.append("</text>\n").append(drawn).append("</svg>\n").toString();
   }
 
   String html() {

@@ -136,7 +136,7 @@ public final class Page {
         .replace("\"", "&quot;");
   }
 
-  static String style(String file) throws IOException {
+  private static String style(String file) throws IOException {
     try (InputStream sheet = Objects.requireNonNull(Page.class.getResourceAsStream(file))) {
       return new String(sheet.readAllBytes(), StandardCharsets.UTF_8);
     }
