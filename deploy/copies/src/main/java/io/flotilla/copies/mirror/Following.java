@@ -198,7 +198,7 @@ final class Following {
     return past.isWhole(found.key()) || found.isOfServer() || isLeaseOver
         ? Optional.empty()
         : Optional.of(
-            line(found, past.originOf(found.key(), found.original()) == SharedPast.Origin.SHARED));
+            line(found, past.originOf(found.key(), found.original()) == SharedPast.Descent.SHARED));
   }
 
   /** The standby's state is surely the newer one if the primary has not touched the key since. */

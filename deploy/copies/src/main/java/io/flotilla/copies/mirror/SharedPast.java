@@ -28,7 +28,7 @@ record SharedPast(boolean hasForked, List<Shard> shards) {
   private static final long JUMP = Epochs.CHANGES / 2;
 
   /** The history in which a change was made. */
-  enum Origin {
+  enum Descent {
     /** It led to the cut. */
     SHARED,
     /** The cut lacks it. */
@@ -121,7 +121,7 @@ record SharedPast(boolean hasForked, List<Shard> shards) {
   }
 
   /** The origin of the cluster's row. For an absent one, that of the last change of its shard. */
-  Origin originOf(ByteString key, Optional<KeyValue> row) {
+  Descent originOf(ByteString key, Optional<KeyValue> row) {
     Shard shard = shards.get(KeySlot.shard(key, shards.size()));
     long version = row.map(Rewrites::writtenVersion).orElse(shard.counter);
     for (Span skipped : shard.recoveries) {
@@ -131,9 +131,9 @@ record SharedPast(boolean hasForked, List<Shard> shards) {
       }
     }
     if (version <= shard.shared) {
-      return Origin.SHARED;
+      return Descent.SHARED;
     }
-    return version <= shard.doubtful ? Origin.UNKNOWN : Origin.OWN;
+    return version <= shard.doubtful ? Descent.UNKNOWN : Descent.OWN;
   }
 
   /** Whether a promoted standby has got all writes that another standby of its primary has. */

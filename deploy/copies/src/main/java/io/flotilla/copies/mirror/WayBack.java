@@ -12,7 +12,7 @@ import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.Differences.Difference;
-import io.flotilla.copies.mirror.SharedPast.Origin;
+import io.flotilla.copies.mirror.SharedPast.Descent;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.KeyValue;
 import java.time.Instant;
@@ -195,13 +195,13 @@ final class WayBack {
 
   /** Empty if the old primary has not caused the difference. */
   private Optional<LostLine.Write> judge(Difference found, SharedPast past, boolean isFenced) {
-    Origin origin = past.originOf(found.key(), found.copy());
+    Descent origin = past.originOf(found.key(), found.copy());
     // SAFETY older-states-are-not-lost: a replay would undo a later write
-    if (origin == Origin.SHARED) {
+    if (origin == Descent.SHARED) {
       return Optional.empty();
     }
     if (found.copy().isPresent()) {
-      return Optional.of(line(found, origin == Origin.UNKNOWN));
+      return Optional.of(line(found, origin == Descent.UNKNOWN));
     }
     // A delete leaves no row, so only the successor can show that there was a key to delete.
     boolean isDeleted =

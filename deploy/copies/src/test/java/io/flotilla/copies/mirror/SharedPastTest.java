@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.Epochs;
-import io.flotilla.copies.mirror.SharedPast.Origin;
+import io.flotilla.copies.mirror.SharedPast.Descent;
 import io.flotilla.copies.mirror.SharedPast.Span;
 import io.flotilla.v1.KeyValue;
 import java.util.List;
@@ -26,9 +26,9 @@ final class SharedPastTest {
             new Span(7, 1, 101));
 
     assertThat(past.isWhole(KEY)).isTrue();
-    assertThat(origin(past, BASE + 1)).isEqualTo(Origin.SHARED);
-    assertThat(origin(past, BASE + 2)).isEqualTo(Origin.OWN);
-    assertThat(origin(past, BASE + 3)).isEqualTo(Origin.OWN);
+    assertThat(origin(past, BASE + 1)).isEqualTo(Descent.SHARED);
+    assertThat(origin(past, BASE + 2)).isEqualTo(Descent.OWN);
+    assertThat(origin(past, BASE + 3)).isEqualTo(Descent.OWN);
   }
 
   @Test
@@ -40,8 +40,8 @@ final class SharedPastTest {
             new Span(6, 1, 50));
 
     assertThat(past.isWhole(KEY)).isFalse();
-    assertThat(origin(past, BASE + 1)).isEqualTo(Origin.SHARED);
-    assertThat(past.originOf(KEY, Optional.empty())).isEqualTo(Origin.SHARED);
+    assertThat(origin(past, BASE + 1)).isEqualTo(Descent.SHARED);
+    assertThat(past.originOf(KEY, Optional.empty())).isEqualTo(Descent.SHARED);
   }
 
   @Test
@@ -49,16 +49,16 @@ final class SharedPastTest {
     SharedPast past = past(new Span(9, BASE + 2, BASE + 2), new Span(0, 0, BASE + 1));
 
     assertThat(past.isWhole(KEY)).isFalse();
-    assertThat(List.of(origin(past, 50), origin(past, BASE + 1))).containsOnly(Origin.UNKNOWN);
-    assertThat(origin(past, BASE + 2)).isEqualTo(Origin.OWN);
+    assertThat(List.of(origin(past, 50), origin(past, BASE + 1))).containsOnly(Descent.UNKNOWN);
+    assertThat(origin(past, BASE + 2)).isEqualTo(Descent.OWN);
   }
 
   @Test
   void disksFromWithinTheEraOfTheCutLeaveNoDoubt() {
     SharedPast past = past(new Span(9, 81, 120), new Span(7, 1, 80));
 
-    assertThat(origin(past, 80)).isEqualTo(Origin.SHARED);
-    assertThat(origin(past, 81)).isEqualTo(Origin.OWN);
+    assertThat(origin(past, 80)).isEqualTo(Descent.SHARED);
+    assertThat(origin(past, 81)).isEqualTo(Descent.OWN);
   }
 
   private static SharedPast past(Span... newestFirst) {
@@ -68,7 +68,7 @@ final class SharedPastTest {
             SharedPast.shard(List.of(newestFirst), 100, 7, List.of(7, 6), newestFirst[0].to())));
   }
 
-  private static Origin origin(SharedPast past, long version) {
+  private static Descent origin(SharedPast past, long version) {
     return past.originOf(KEY, Optional.of(KeyValue.newBuilder().setVersion(version).build()));
   }
 }
