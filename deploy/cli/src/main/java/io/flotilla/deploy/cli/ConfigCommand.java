@@ -57,27 +57,23 @@ public final class ConfigCommand extends FlotillaCommand {
           path, Keys.nearest(path));
     }
     if (format == Table.Format.JSON) {
-      Table table =
-          new Table("key", "type", "default", "variable", "description", "least", "greatest");
-      for (Keys key : keys) {
-        String type = key.kind().name().toLowerCase(Locale.ROOT);
-        table.row(
-            key.path(),
-            type,
-            key.defaultValue(),
-            key.variable(),
-            key.description(),
-            least(key),
-            greatest(key));
-      }
-      table.print(shell().out(), format);
+      Table.of(keys)
+          .column("key", Keys::path)
+          .column("type", key -> key.kind().name().toLowerCase(Locale.ROOT))
+          .column("default", Keys::defaultValue)
+          .column("variable", Keys::variable)
+          .column("description", Keys::description)
+          .column("least", ConfigCommand::least)
+          .column("greatest", ConfigCommand::greatest)
+          .print(shell().out(), format);
     } else if (path.isEmpty()) {
-      Table table = new Table("key", "default", "least", "greatest", "description");
-      keys.forEach(
-          key ->
-              table.row(
-                  key.path(), key.defaultValue(), least(key), greatest(key), key.description()));
-      table.print(shell().out(), format);
+      Table.of(keys)
+          .column("key", Keys::path)
+          .column("default", Keys::defaultValue)
+          .column("least", ConfigCommand::least)
+          .column("greatest", ConfigCommand::greatest)
+          .column("description", Keys::description)
+          .print(shell().out(), format);
     } else {
       keys.forEach(this::explain);
     }

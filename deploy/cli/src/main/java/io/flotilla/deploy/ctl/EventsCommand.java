@@ -143,27 +143,21 @@ final class EventsCommand extends ListingCommand {
       JsonText.print(shell().out(), json -> write(json, entries));
       return;
     }
-    List<String> columns = new ArrayList<>(List.of("time", "action", "user", "keys", "range"));
+    Table.ByColumn<Listed> table =
+        Table.of(entries).column("time", listed -> Event.timestamp(listed.entry().began()));
     if (namesClusters) {
-      columns.add(1, "cluster");
+      table.column("cluster", Listed::cluster);
     }
-    Table table = new Table(columns.toArray(String[]::new));
-    for (Listed listed : entries) {
-      JournalEntry entry = listed.entry();
-      List<String> cells =
-          new ArrayList<>(
-              List.of(
-                  Event.timestamp(entry.began()),
-                  entry.action(),
-                  entry.user().isEmpty() ? "-" : entry.user(),
-                  entry.count().isEmpty() ? "-" : entry.count(),
-                  entry.range(ByteEscapes::escaped)));
-      if (namesClusters) {
-        cells.add(1, listed.cluster());
-      }
-      table.row(cells.toArray());
-    }
-    print(table);
+    print(
+        table
+            .column("action", listed -> listed.entry().action())
+            .column("user", listed -> orDash(listed.entry().user()))
+            .column("keys", listed -> orDash(listed.entry().count()))
+            .column("range", listed -> listed.entry().range(ByteEscapes::escaped)));
+  }
+
+  private static String orDash(String cell) {
+    return cell.isEmpty() ? "-" : cell;
   }
 
   private static void write(JsonGenerator json, List<Listed> entries) throws IOException {

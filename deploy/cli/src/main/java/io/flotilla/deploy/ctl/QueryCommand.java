@@ -1,14 +1,12 @@
 package io.flotilla.deploy.ctl;
 
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.MapJson;
-import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -46,12 +44,7 @@ final class QueryCommand extends ListingCommand {
               group.gid(),
               String.join(",", group.nodeIds().stream().map(String::valueOf).toList()));
     }
-    Table table = new Table("shard", "target", "owner", "epoch");
-    for (int shard = 0; shard < map.shardCount(); shard++) {
-      ShardEntry entry = map.shard(shard);
-      table.row(shard, entry.target(), entry.owner(), entry.epoch());
-    }
-    print(table);
+    print(MapJson.shards(map));
     return Exit.DONE;
   }
 }

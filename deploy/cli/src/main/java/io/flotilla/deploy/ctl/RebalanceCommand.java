@@ -63,17 +63,13 @@ final class RebalanceCommand extends WaitingCommand {
   }
 
   private static Table moves(RebalanceResponse plan) {
-    Table table = new Table("shard", "from", "to", "ops_min", "bytes", "expected_s");
-    for (PlannedMove move : plan.getMovesList()) {
-      table.row(
-          move.getShard(),
-          move.getFrom(),
-          move.getTo(),
-          move.getOperations(),
-          move.getBytes(),
-          Math.round(move.getExpectedSeconds() * TENTHS) / TENTHS);
-    }
-    return table;
+    return Table.of(plan.getMovesList())
+        .column("shard", PlannedMove::getShard)
+        .column("from", PlannedMove::getFrom)
+        .column("to", PlannedMove::getTo)
+        .column("ops_min", PlannedMove::getOperations)
+        .column("bytes", PlannedMove::getBytes)
+        .column("expected_s", move -> Math.round(move.getExpectedSeconds() * TENTHS) / TENTHS);
   }
 
   private static String total(RebalanceResponse plan) {

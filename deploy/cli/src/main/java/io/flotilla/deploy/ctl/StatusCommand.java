@@ -53,22 +53,17 @@ final class StatusCommand extends ListingCommand {
     reserved.ifPresent(found -> shell().out().println(found.line()));
     SiteStatus.of(status.getSitesList(), reserved, Instant.now())
         .forEach(site -> shell().out().println(site.line()));
-    Table table =
-        new Table(
-            "group", "leader", "term", "commit", "applied", "shards", "ops_min", "bytes", "nodes");
-    for (GroupStatusMessage group : status.getGroupsList()) {
-      table.row(
-          group.getGid(),
-          group.getLeader(),
-          group.getTerm(),
-          group.getCommitIndex(),
-          group.getAppliedIndex(),
-          group.getShards(),
-          group.getOperations(),
-          group.getBytes(),
-          group.getNodesList());
-    }
-    print(table);
+    print(
+        Table.of(status.getGroupsList())
+            .column("group", GroupStatusMessage::getGid)
+            .column("leader", GroupStatusMessage::getLeader)
+            .column("term", GroupStatusMessage::getTerm)
+            .column("commit", GroupStatusMessage::getCommitIndex)
+            .column("applied", GroupStatusMessage::getAppliedIndex)
+            .column("shards", GroupStatusMessage::getShards)
+            .column("ops_min", GroupStatusMessage::getOperations)
+            .column("bytes", GroupStatusMessage::getBytes)
+            .column("nodes", GroupStatusMessage::getNodesList));
     printWarnings(status);
     shell().out().flush();
     status.getWarningsList().forEach(line -> shell().say("warning: %s", line));

@@ -52,14 +52,12 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
     json.writeBooleanField("estimated", report.isEstimate());
     Table prefixes = new Table("prefix", "keys", "bytes");
     shown().forEach(line -> prefixes.row(KeyText.of(line.prefix()), line.keys(), line.bytes()));
-    json.writeFieldName("prefixes");
-    prefixes.write(json);
+    prefixes.writeField(json, "prefixes");
     write(json, "others", others());
     write(json, "total", report.total());
     Table values = new Table("key", "bytes");
     report.largest().forEach(each -> values.row(KeyText.of(each.getKey()), each.getBytes()));
-    json.writeFieldName("largest");
-    values.write(json);
+    values.writeField(json, "largest");
     JsonText.array(json, "problems", problems);
     json.writeEndObject();
   }

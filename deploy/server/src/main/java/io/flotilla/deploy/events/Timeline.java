@@ -2,6 +2,7 @@ package io.flotilla.deploy.events;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,16 +64,12 @@ public final class Timeline implements JsonText {
 
   @Override
   public void write(JsonGenerator json) throws IOException {
-    json.writeStartArray();
-    for (Row row : rows) {
-      json.writeStartObject();
-      json.writeStringField("time", Event.timestamp(row.event().time()));
-      json.writeStringField("level", row.event().level().name());
-      json.writeStringField("kind", row.event().kind().label());
-      json.writeStringField("text", row.event().text());
-      JsonText.array(json, "seen_by", row.nodes());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+    Table.of(rows)
+        .column("time", row -> Event.timestamp(row.event().time()))
+        .column("level", row -> row.event().level().name())
+        .column("kind", row -> row.event().kind().label())
+        .column("text", row -> row.event().text())
+        .column("seen_by", row -> List.copyOf(row.nodes()))
+        .write(json);
   }
 }

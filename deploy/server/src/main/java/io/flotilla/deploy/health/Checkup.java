@@ -6,6 +6,7 @@ import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
+import io.flotilla.deploy.view.Table;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.NodesResponse;
@@ -137,17 +138,12 @@ public final class Checkup implements JsonText {
     json.writeStartObject();
     json.writeStringField("status", status().label());
     json.writeStringField("summary", line());
-    json.writeArrayFieldStart("problems");
-    for (Problem problem : problems) {
-      json.writeStartObject();
-      json.writeStringField("urgency", problem.urgency().label());
-      json.writeStringField("text", problem.text());
-      json.writeStringField("remedy", problem.remedy());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeFieldName("sites");
-    SiteStatus.table(sites).write(json);
+    Table.of(problems)
+        .column("urgency", problem -> problem.urgency().label())
+        .column("text", Problem::text)
+        .column("remedy", Problem::remedy)
+        .writeField(json, "problems");
+    SiteStatus.table(sites).writeField(json, "sites");
     if (backup().isPresent()) {
       json.writeStringField("backup", backup().get().toString());
     }

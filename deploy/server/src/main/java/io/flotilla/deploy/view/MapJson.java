@@ -5,6 +5,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import java.io.IOException;
+import java.util.List;
 
 /** A shard map as JSON. */
 public final class MapJson {
@@ -14,25 +15,21 @@ public final class MapJson {
   public static void write(JsonGenerator json, ShardMap map) throws IOException {
     json.writeStartObject();
     json.writeNumberField("version", map.version());
-    json.writeArrayFieldStart("groups");
-    for (GroupMembers group : map.groups().values()) {
-      json.writeStartObject();
-      json.writeNumberField("gid", group.gid());
-      JsonText.array(json, "nodes", group.nodeIds());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("shards");
+    Table.of(List.copyOf(map.groups().values()))
+        .column("gid", GroupMembers::gid)
+        .column("nodes", GroupMembers::nodeIds)
+        .writeField(json, "groups");
+    shards(map).writeField(json, "shards");
+    json.writeEndObject();
+  }
+
+  /** Its shards, which the text form shows too. */
+  public static Table shards(ShardMap map) {
+    Table table = new Table("shard", "target", "owner", "epoch");
     for (int shard = 0; shard < map.shardCount(); shard++) {
       ShardEntry entry = map.shard(shard);
-      json.writeStartObject();
-      json.writeNumberField("shard", shard);
-      json.writeNumberField("target", entry.target());
-      json.writeNumberField("owner", entry.owner());
-      json.writeNumberField("epoch", entry.epoch());
-      json.writeEndObject();
+      table.row(shard, entry.target(), entry.owner(), entry.epoch());
     }
-    json.writeEndArray();
-    json.writeEndObject();
+    return table;
   }
 }

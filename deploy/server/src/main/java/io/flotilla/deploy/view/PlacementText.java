@@ -79,42 +79,35 @@ public final class PlacementText {
           json.writeBooleanField("enabled", placement.getEnabled());
           json.writeBooleanField("balanced", placement.getBalanced());
           json.writeNumberField("replicas", placement.getReplicas());
-          Table.writeList(json, "paused_by", placement.getPausedByList());
-          Table.writeList(json, "manual_groups", placement.getManualGroupsList());
-          json.writeFieldName("nodes");
-          nodes(placement).write(json);
-          json.writeFieldName("steps");
-          steps(placement).write(json);
-          Table.writeList(json, "waiting", placement.getWaitingList());
-          Table.writeList(json, "warnings", placement.getWarningsList());
+          JsonText.array(json, "paused_by", placement.getPausedByList());
+          JsonText.array(json, "manual_groups", placement.getManualGroupsList());
+          nodes(placement).writeField(json, "nodes");
+          steps(placement).writeField(json, "steps");
+          JsonText.array(json, "waiting", placement.getWaitingList());
+          JsonText.array(json, "warnings", placement.getWarningsList());
           json.writeEndObject();
         });
   }
 
   private static Table nodes(PlacementResponse placement) {
-    Table table =
-        new Table("node", "zone", "host", "state", "replicas", "leaders", "bytes", "ops_min");
-    for (PlacedNode node : placement.getNodesList()) {
-      table.row(
-          node.getNode(),
-          node.getZone(),
-          node.getHost(),
-          node.getState(),
-          node.getReplicas(),
-          node.getLeaders(),
-          node.getBytes(),
-          node.getOperations());
-    }
-    return table;
+    return Table.of(placement.getNodesList())
+        .column("node", PlacedNode::getNode)
+        .column("zone", PlacedNode::getZone)
+        .column("host", PlacedNode::getHost)
+        .column("state", PlacedNode::getState)
+        .column("replicas", PlacedNode::getReplicas)
+        .column("leaders", PlacedNode::getLeaders)
+        .column("bytes", PlacedNode::getBytes)
+        .column("ops_min", PlacedNode::getOperations);
   }
 
   private static Table steps(PlacementResponse placement) {
-    Table table = new Table("action", "group", "from", "to", "reason");
-    for (PlannedStep step : placement.getStepsList()) {
-      table.row(
-          step.getAction(), step.getGid(), step.getFrom(), step.getToList(), step.getReason());
-    }
-    return table;
+    return Table.of(placement.getStepsList())
+        .column("action", PlannedStep::getAction)
+        .column("group", PlannedStep::getGid)
+        .column("from", PlannedStep::getFrom)
+        .column("to", PlannedStep::getToList)
+        .column("reason", PlannedStep::getReason);
   }
 
   private static String join(List<Integer> ids) {

@@ -122,11 +122,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
     }
     if (!successor().isEmpty()) {
       json.writeStringField("successor", successor());
-      json.writeArrayFieldStart("successor_endpoints");
-      for (String endpoint : first.getLineage().getSuccessorEndpointsList()) {
-        json.writeString(endpoint);
-      }
-      json.writeEndArray();
+      JsonText.array(json, "successor_endpoints", first.getLineage().getSuccessorEndpointsList());
     }
     if (isStandby() && first.getMomentMs() != 0) {
       json.writeStringField("moment", moment().toString());

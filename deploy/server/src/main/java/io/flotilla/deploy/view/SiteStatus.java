@@ -46,18 +46,13 @@ public record SiteStatus(SiteRecord note, Instant now) {
 
   /** The sites with one row each. */
   public static Table table(List<SiteStatus> sites) {
-    Table table =
-        new Table("cluster", "relation", "endpoints", "moment", "lag_seconds", "feature_level");
-    for (SiteStatus site : sites) {
-      table.row(
-          site.note.getCluster(),
-          site.relation().toLowerCase(Locale.ROOT),
-          site.note.getEndpointsList(),
-          site.hasMoment() ? site.moment().toString() : "",
-          site.hasMoment() ? site.lagSeconds() : -1.0,
-          site.note.getFeatureLevel());
-    }
-    return table;
+    return Table.of(sites)
+        .column("cluster", site -> site.note.getCluster())
+        .column("relation", site -> site.relation().toLowerCase(Locale.ROOT))
+        .column("endpoints", site -> site.note.getEndpointsList())
+        .column("moment", site -> site.hasMoment() ? site.moment().toString() : "")
+        .column("lag_seconds", site -> site.hasMoment() ? site.lagSeconds() : -1.0)
+        .column("feature_level", site -> site.note.getFeatureLevel());
   }
 
   /** Whether it is a standby, or should be one; otherwise it is an unfenced predecessor. */

@@ -36,48 +36,36 @@ public final class StatusJson {
     if (reserved.isPresent()) {
       reserved.get().write(json);
     }
-    json.writeFieldName("sites");
-    SiteStatus.table(SiteStatus.of(status.getSitesList(), reserved, Instant.now())).write(json);
+    SiteStatus.table(SiteStatus.of(status.getSitesList(), reserved, Instant.now()))
+        .writeField(json, "sites");
     json.writeNumberField("controller_leader", status.getControllerLeader());
     json.writeNumberField("map_version", status.getMapVersion());
     json.writeNumberField("feature_level", FeatureLevel.of(status.getFeatureLevel()));
     json.writeNumberField("live_moves", status.getLiveMoves());
     JsonText.array(json, "controllers", status.getControllersList());
-    json.writeArrayFieldStart("groups");
-    for (GroupStatusMessage group : status.getGroupsList()) {
-      json.writeStartObject();
-      json.writeNumberField("gid", group.getGid());
-      json.writeNumberField("leader", group.getLeader());
-      json.writeNumberField("term", group.getTerm());
-      json.writeNumberField("commit_index", group.getCommitIndex());
-      json.writeNumberField("applied_index", group.getAppliedIndex());
-      json.writeNumberField("shards", group.getShards());
-      json.writeNumberField("ops_min", group.getOperations());
-      json.writeNumberField("bytes", group.getBytes());
-      JsonText.array(json, "nodes", group.getNodesList());
-      JsonText.array(json, "diverged", group.getDivergedList());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    Table.writeList(json, "warnings", status.getWarningsList());
-    json.writeArrayFieldStart("links_down");
-    for (DownLink link : status.getLinksDownList()) {
-      json.writeStartObject();
-      json.writeNumberField("from", link.getFrom());
-      json.writeNumberField("to", link.getTo());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("hot_shards");
-    for (HotShard hot : status.getHotShardsList()) {
-      json.writeStartObject();
-      json.writeNumberField("shard", hot.getShard());
-      json.writeNumberField("gid", hot.getGid());
-      json.writeNumberField("ops_min", hot.getOperations());
-      json.writeNumberField("bytes", hot.getBytes());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+    Table.of(status.getGroupsList())
+        .column("gid", GroupStatusMessage::getGid)
+        .column("leader", GroupStatusMessage::getLeader)
+        .column("term", GroupStatusMessage::getTerm)
+        .column("commit_index", GroupStatusMessage::getCommitIndex)
+        .column("applied_index", GroupStatusMessage::getAppliedIndex)
+        .column("shards", GroupStatusMessage::getShards)
+        .column("ops_min", GroupStatusMessage::getOperations)
+        .column("bytes", GroupStatusMessage::getBytes)
+        .column("nodes", GroupStatusMessage::getNodesList)
+        .column("diverged", GroupStatusMessage::getDivergedList)
+        .writeField(json, "groups");
+    JsonText.array(json, "warnings", status.getWarningsList());
+    Table.of(status.getLinksDownList())
+        .column("from", DownLink::getFrom)
+        .column("to", DownLink::getTo)
+        .writeField(json, "links_down");
+    Table.of(status.getHotShardsList())
+        .column("shard", HotShard::getShard)
+        .column("gid", HotShard::getGid)
+        .column("ops_min", HotShard::getOperations)
+        .column("bytes", HotShard::getBytes)
+        .writeField(json, "hot_shards");
     json.writeEndObject();
   }
 }

@@ -7,15 +7,21 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /** Rows with named columns, printed as text or as a JSON array of objects. One thread. */
-public final class Table {
+public sealed class Table {
   private final List<String> names;
   private final List<List<Object>> rows = new ArrayList<>();
 
   /** A table with these columns. */
   public Table(String... names) {
-    this.names = List.of(names);
+    this.names = new ArrayList<>(List.of(names));
+  }
+
+  /** A table with a row for each item, and no column yet. */
+  public static <T> ByColumn<T> of(List<T> items) {
+    return new ByColumn<>(items);
   }
 
   /** Adds a row: numbers, texts, booleans, or lists of numbers or texts. */
@@ -52,6 +58,12 @@ public final class Table {
     }
   }
 
+  /** Writes all rows as the field {@code name} of an object. */
+  public void writeField(JsonGenerator json, String name) throws IOException {
+    json.writeFieldName(name);
+    write(json);
+  }
+
   /** Writes all rows as an array of objects. */
   public void write(JsonGenerator json) throws IOException {
     json.writeStartArray();
@@ -84,12 +96,6 @@ public final class Table {
     }
   }
 
-  /** Writes a field that holds numbers or texts. */
-  static void writeList(JsonGenerator json, String name, List<?> values) throws IOException {
-    json.writeFieldName(name);
-    write(json, values);
-  }
-
   private static String text(Object value) {
     if (value instanceof Double number) {
       return String.format(Locale.ROOT, "%.1f", number);
@@ -98,6 +104,25 @@ public final class Table {
       return Printable.of(String.join(",", list.stream().map(Object::toString).toList()));
     }
     return Printable.of(value.toString());
+  }
+
+  /** A table whose columns each say how to get their cell from an item. */
+  public static final class ByColumn<T> extends Table {
+    private final List<T> items;
+
+    private ByColumn(List<T> items) {
+      this.items = items;
+      items.forEach(item -> super.rows.add(new ArrayList<>()));
+    }
+
+    /** Adds a column at the right. Its cells are of the kinds that {@link #row} takes. */
+    public ByColumn<T> column(String name, Function<T, Object> cell) {
+      super.names.add(name);
+      for (int i = 0; i < items.size(); i++) {
+        super.rows.get(i).add(cell.apply(items.get(i)));
+      }
+      return this;
+    }
   }
 
   /** How results are printed. */

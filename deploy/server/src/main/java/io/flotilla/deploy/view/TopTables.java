@@ -43,10 +43,8 @@ public record TopTables(TopReport report, Duration time, Measure order, int limi
     json.writeStartObject();
     json.writeNumberField("seconds", time.toMillis() / 1e3);
     json.writeBooleanField("estimated", report.isEstimate());
-    json.writeFieldName("keys");
-    table("key", report.keys()).write(json);
-    json.writeFieldName("tags");
-    table("tag", report.tags()).write(json);
+    table("key", report.keys()).writeField(json, "keys");
+    table("tag", report.tags()).writeField(json, "tags");
     json.writeObjectFieldStart("total");
     for (Measure measure : Measure.values()) {
       json.writeNumberField(measure.toString(), measure.of(report.total()));
