@@ -12,7 +12,6 @@ import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -76,6 +75,6 @@ public final class VerifyBackupCommand extends FlotillaCommand {
   }
 
   private void print(String name, Object value) {
-    shell().out().printf(Locale.ROOT, "%-8s %s%n", name, value);
+    shell().print("%-8s %s", name, value);
   }
 }

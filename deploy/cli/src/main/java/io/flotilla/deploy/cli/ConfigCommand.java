@@ -82,19 +82,11 @@ public final class ConfigCommand extends FlotillaCommand {
 
   private void explain(Keys key) {
     shell()
-        .out()
-        .printf(
-            Locale.ROOT,
-            "%s%n  %s%n  type:     %s%n  default:  %s%n  variable: %s%n",
-            key.path(),
-            key.description(),
-            key.kind().form(),
-            key.defaultValue(),
-            key.variable());
+        .print(
+            "%s%n  %s%n  type:     %s%n  default:  %s%n  variable: %s",
+            key.path(), key.description(), key.kind().form(), key.defaultValue(), key.variable());
     if (Bounds.of(key).isPresent()) {
-      shell()
-          .out()
-          .printf(Locale.ROOT, "  least:    %s%n  greatest: %s%n", least(key), greatest(key));
+      shell().print("  least:    %s%n  greatest: %s", least(key), greatest(key));
     }
   }
 

@@ -57,6 +57,12 @@ public record Shell(
         Destination.real());
   }
 
+  /** Prints one line to standard output. */
+  @FormatMethod
+  public void print(String format, Object... arguments) {
+    out.println(String.format(Locale.ROOT, format, arguments));
+  }
+
   /** Prints one line to standard error. Quoted arguments keep their original bytes. */
   @FormatMethod
   public void say(String format, Object... arguments) {

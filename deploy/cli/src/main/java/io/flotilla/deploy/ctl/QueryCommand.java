@@ -8,7 +8,6 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.MapJson;
 import java.io.IOException;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -37,10 +36,8 @@ final class QueryCommand extends ListingCommand {
     shell().out().println("map version " + map.version());
     for (GroupMembers group : map.groups().values()) {
       shell()
-          .out()
-          .printf(
-              Locale.ROOT,
-              "group %d on nodes %s%n",
+          .print(
+              "group %d on nodes %s",
               group.gid(),
               String.join(",", group.nodeIds().stream().map(String::valueOf).toList()));
     }

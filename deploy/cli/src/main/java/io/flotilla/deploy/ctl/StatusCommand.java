@@ -17,7 +17,6 @@ import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
@@ -40,11 +39,9 @@ final class StatusCommand extends ListingCommand {
       return Exit.DONE;
     }
     shell()
-        .out()
-        .printf(
-            Locale.ROOT,
+        .print(
             "cluster %s, controller on nodes %s, led by node %d, map version %d, %d moves under"
-                + " way%n",
+                + " way",
             Printable.of(status.getCluster()),
             status.getControllersList().stream().map(String::valueOf).collect(joining(",")),
             status.getControllerLeader(),
@@ -72,34 +69,20 @@ final class StatusCommand extends ListingCommand {
 
   private void printWarnings(StatusResponse status) {
     for (DownLink link : status.getLinksDownList()) {
-      shell()
-          .out()
-          .printf(
-              Locale.ROOT,
-              "the link from node %d to node %d is DOWN%n",
-              link.getFrom(),
-              link.getTo());
+      shell().print("the link from node %d to node %d is DOWN", link.getFrom(), link.getTo());
     }
     for (HotShard hot : status.getHotShardsList()) {
       shell()
-          .out()
-          .printf(
-              Locale.ROOT,
-              "shard %d of group %d is hot: %d operations in the last minute, %d bytes%n",
-              hot.getShard(),
-              hot.getGid(),
-              hot.getOperations(),
-              hot.getBytes());
+          .print(
+              "shard %d of group %d is hot: %d operations in the last minute, %d bytes",
+              hot.getShard(), hot.getGid(), hot.getOperations(), hot.getBytes());
     }
     for (GroupStatusMessage group : status.getGroupsList()) {
       if (group.getDivergedCount() > 0) {
         shell()
-            .out()
-            .printf(
-                Locale.ROOT,
-                "group %d: REPLICAS DIFFER, on nodes %s; see the log of these nodes%n",
-                group.getGid(),
-                group.getDivergedList());
+            .print(
+                "group %d: REPLICAS DIFFER, on nodes %s; see the log of these nodes",
+                group.getGid(), group.getDivergedList());
       }
     }
   }

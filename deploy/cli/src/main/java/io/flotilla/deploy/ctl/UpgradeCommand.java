@@ -44,10 +44,7 @@ final class UpgradeCommand extends ClientCommand {
       shell().out().println(finished(level));
       return Exit.DONE;
     }
-    shell()
-        .out()
-        .println(
-            "the cluster uses feature level " + level + ", so the upgrade can still be undone");
+    shell().print("the cluster uses feature level %d, so the upgrade can still be undone", level);
     shell()
         .out()
         .println(

@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -215,11 +214,7 @@ public final class DrillCommand extends TlsCommand {
       drills.forEach(drill -> notRun.remove(drill.word()));
       if (!notRun.isEmpty()) {
         shell()
-            .out()
-            .printf(
-                Locale.ROOT,
-                "not run, as they need a cluster of their own: %s%n",
-                String.join(", ", notRun));
+            .print("not run, as they need a cluster of their own: %s", String.join(", ", notRun));
       }
     }
     return reports;
@@ -374,11 +369,9 @@ public final class DrillCommand extends TlsCommand {
 
   private void print(DrillReport held, DrillRun.Plan plan) {
     shell()
-        .out()
-        .printf(
-            Locale.ROOT,
+        .print(
             "%s: %s, %d ops (%.0f/s), errors %d, unknown %d, lost %d, duplicated %d, moves %d,"
-                + " faults %d, unavailable %.0f ms, without a write %.0f ms; %s%n",
+                + " faults %d, unavailable %.0f ms, without a write %.0f ms; %s",
             held.drill(),
             held.verdict(),
             held.seen().all().acknowledged(),
@@ -394,10 +387,10 @@ public final class DrillCommand extends TlsCommand {
             plan.directory());
     held.notes().forEach(note -> shell().out().println("  " + note));
     for (String problem : held.problems()) {
-      shell().out().printf(Locale.ROOT, "  %s%n", problem);
+      shell().print("  %s", problem);
     }
     if (held.judgement().kind() != Judgement.Kind.LINEARIZABLE) {
-      shell().out().printf(Locale.ROOT, "  %s%n", held.judgement().text());
+      shell().print("  %s", held.judgement().text());
     }
     shell().out().flush();
   }

@@ -3,7 +3,6 @@ package io.flotilla.deploy.playground;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.bench.drill.StepCost;
 import io.flotilla.deploy.command.Shell;
-import java.util.Locale;
 
 /** Prints the demo's output, flushing each line. */
 final class DemoReport {
@@ -15,7 +14,7 @@ final class DemoReport {
 
   @FormatMethod
   void line(String format, Object... arguments) {
-    shell.out().println(String.format(Locale.ROOT, format, arguments));
+    shell.print(format, arguments);
     shell.out().flush();
   }
 

@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -91,36 +90,26 @@ final class Playground implements AutoCloseable {
 
   /** Prints the addresses and example commands. */
   void greet(Shell shell, String command) {
-    shell
-        .out()
-        .printf(
-            Locale.ROOT,
-            "playground serves: %d nodes, %d groups of %d, %d shards, in %s%n",
-            layout.nodes(),
-            layout.groups(),
-            layout.replicas(),
-            layout.shards(),
-            layout.dir());
+    shell.print(
+        "playground serves: %d nodes, %d groups of %d, %d shards, in %s",
+        layout.nodes(), layout.groups(), layout.replicas(), layout.shards(), layout.dir());
     for (int node : layout.nodeIds()) {
       int at = node - 1;
-      shell
-          .out()
-          .printf(
-              Locale.ROOT,
-              "  node %d: clients %s, admin %s%s%n",
-              node,
-              layout.endpoints().get(at),
-              layout.adminUrl(node),
-              layout.hasRedis() ? ", Redis " + layout.redis().get(at) : "");
+      shell.print(
+          "  node %d: clients %s, admin %s%s",
+          node,
+          layout.endpoints().get(at),
+          layout.adminUrl(node),
+          layout.hasRedis() ? ", Redis " + layout.redis().get(at) : "");
     }
     String first = layout.endpoints().get(0);
     shell.out().println("try:");
     if (layout.isSecure()) {
       shell.out().println("  " + new PlaygroundCertificates(layout.dir()).exportLine());
     }
-    shell.out().printf(Locale.ROOT, "  %s put greeting hello --endpoints %s%n", command, first);
-    shell.out().printf(Locale.ROOT, "  %s get greeting --endpoints %s%n", command, first);
-    shell.out().printf(Locale.ROOT, "  %s ctl status --endpoints %s%n", command, first);
+    shell.print("  %s put greeting hello --endpoints %s", command, first);
+    shell.print("  %s get greeting --endpoints %s", command, first);
+    shell.print("  %s ctl status --endpoints %s", command, first);
     if (layout.hasRedis()) {
       String login =
           " --tls --cacert \"$FLOTILLA_CA\" --cert \"$FLOTILLA_CERT\" --key \"$FLOTILLA_KEY\"";
@@ -137,7 +126,7 @@ final class Playground implements AutoCloseable {
                   + layout.adminUrl(1)
                   + "/api/status");
     } else {
-      shell.out().printf(Locale.ROOT, "or look at %s in a browser%n", layout.adminUrl(1));
+      shell.print("or look at %s in a browser", layout.adminUrl(1));
     }
     shell.out().flush();
   }
