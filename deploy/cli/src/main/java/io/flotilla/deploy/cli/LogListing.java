@@ -74,41 +74,23 @@ final class LogListing implements Consumer<WalDump.Batch> {
       for (Entry entry : appended.entries()) {
         entries++;
         String carried = item.isCarried() ? "carried: " : "";
-        row(
-            batch,
-            group,
-            Long.toString(entry.term()),
-            Long.toString(entry.index()),
-            carried + what(record.group().gid(), entry));
+        row(batch, group, entry.term(), entry.index(), carried + what(record.group().gid(), entry));
       }
     } else if (record instanceof WalRecord.Hard hard) {
       String vote = hard.state().vote() == 0 ? "no vote" : "vote for node " + hard.state().vote();
-      row(
-          batch,
-          group,
-          Long.toString(hard.state().term()),
-          "-",
-          vote + ", commit " + hard.state().commit());
+      row(batch, group, hard.state().term(), "-", vote + ", commit " + hard.state().commit());
     } else if (record instanceof WalRecord.Compacted compacted) {
-      row(
-          batch,
-          group,
-          Long.toString(compacted.position().term()),
-          Long.toString(compacted.position().index()),
-          "checkpoint: entries up to here may be compacted");
+      LogPosition at = compacted.position();
+      row(batch, group, at.term(), at.index(), "checkpoint: entries up to here may be compacted");
     } else if (record instanceof WalRecord.Reset reset) {
-      row(
-          batch,
-          group,
-          Long.toString(reset.position().term()),
-          Long.toString(reset.position().index()),
-          "reset: continues after a snapshot up to here");
+      LogPosition at = reset.position();
+      row(batch, group, at.term(), at.index(), "reset: continues after a snapshot up to here");
     } else if (record instanceof WalRecord.Lost lost) {
       boolean isBack = lost.upTo().equals(LogPosition.ZERO);
       row(
           batch,
           group,
-          Long.toString(lost.upTo().term()),
+          lost.upTo().term(),
           "-",
           isBack ? "lost entries are restored" : "lost: does not vote until its log is restored");
     } else {
@@ -193,34 +175,11 @@ final class LogListing implements Consumer<WalDump.Batch> {
     return text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "...";
   }
 
-  private void row(WalDump.Batch batch, String group, String term, String index, String what) {
-    line(
-        batch.file(),
-        Long.toString(batch.offset()),
-        Long.toString(batch.number()),
-        group,
-        term,
-        index,
-        what);
+  private void row(WalDump.Batch batch, String group, Object term, Object index, String what) {
+    line(batch.file(), batch.offset(), batch.number(), group, term, index, what);
   }
 
-  private void line(
-      String file,
-      String offset,
-      String batch,
-      String group,
-      String term,
-      String index,
-      String what) {
-    out.printf(
-        Locale.ROOT,
-        "%-28s %9s %8s %7s %6s %8s  %s%n",
-        file,
-        offset,
-        batch,
-        group,
-        term,
-        index,
-        what);
+  private void line(Object... cells) {
+    out.printf(Locale.ROOT, "%-28s %9s %8s %7s %6s %8s  %s%n", cells);
   }
 }
