@@ -93,7 +93,7 @@ final class ConfigCheck {
         process,
         zone(),
         roles,
-        settings.find(Keys.COMPRESSION).isEmpty() || settings.flag(Keys.COMPRESSION),
+        settings.flag(Keys.COMPRESSION),
         listen,
         tls,
         advertised,
@@ -115,11 +115,10 @@ final class ConfigCheck {
   private Optional<Long> feedHistoryBytes() throws ConfigException {
     long bytes = settings.bytes(Keys.FEED_HISTORY_SIZE, 0);
     if (bytes > 0 && bytes / process.nodes().size() < FEED_HISTORY_BYTES_MIN) {
-      throw settings
-          .need(Keys.FEED_HISTORY_SIZE)
-          .wrong(
-              "'feed.history-size' must be at least %dMiB, or 0B to turn it off",
-              least(FEED_HISTORY_BYTES_MIN));
+      throw settings.wrong(
+          Keys.FEED_HISTORY_SIZE,
+          "'feed.history-size' must be at least %dMiB, or 0B to turn it off",
+          least(FEED_HISTORY_BYTES_MIN));
     }
     return settings.find(Keys.FEED_HISTORY_SIZE).map(given -> bytes);
   }
@@ -127,11 +126,10 @@ final class ConfigCheck {
   private long diskBytes() throws ConfigException {
     long bytes = settings.bytes(Keys.DISK, 0);
     if (bytes != 0 && bytes / process.nodes().size() < DISK_BYTES_MIN) {
-      throw settings
-          .need(Keys.DISK)
-          .wrong(
-              "'limits.disk' must be at least %dMiB, or 0B for the whole volume",
-              least(DISK_BYTES_MIN));
+      throw settings.wrong(
+          Keys.DISK,
+          "'limits.disk' must be at least %dMiB, or 0B for the whole volume",
+          least(DISK_BYTES_MIN));
     }
     return bytes;
   }
@@ -151,21 +149,21 @@ final class ConfigCheck {
   private String zone() throws ConfigException {
     String zone = settings.name(Keys.NODE_ZONE);
     if (zone.length() > ZONE_CHARS_MAX) {
-      throw settings
-          .need(Keys.NODE_ZONE)
-          .wrong("'node.zone' has more than %d characters", ZONE_CHARS_MAX);
+      throw settings.wrong(
+          Keys.NODE_ZONE, "'node.zone' has more than %d characters", ZONE_CHARS_MAX);
     }
     return zone;
   }
 
   private long diskReserve(Path dir) throws ConfigException {
     long reserve = settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT);
-    Optional<Setting> found = settings.find(Keys.DISK_RESERVE);
+
     long volume = DataDirectory.existing(dir).toFile().getTotalSpace();
-    if (found.isPresent() && volume > 0 && reserve >= volume) {
-      throw found
-          .get()
-          .wrong("'limits.disk-reserve' leaves nothing of a volume of %dMiB", volume >> 20);
+    if (settings.find(Keys.DISK_RESERVE).isPresent() && volume > 0 && reserve >= volume) {
+      throw settings.wrong(
+          Keys.DISK_RESERVE,
+          "'limits.disk-reserve' leaves nothing of a volume of %dMiB",
+          volume >> 20);
     }
     return reserve;
   }
@@ -173,14 +171,12 @@ final class ConfigCheck {
   private PlacementConfig placement() throws ConfigException {
     String host = settings.text(Keys.NODE_HOST, "");
     if (!host.matches("[\\w.-]{0,255}")) {
-      throw settings
-          .need(Keys.NODE_HOST)
-          .wrong("'node.host' must be a machine's name without a port, not '%s'", host);
+      throw settings.wrong(
+          Keys.NODE_HOST, "'node.host' must be a machine's name without a port, not '%s'", host);
     }
     long replaceAfter =
         settings.nanos(Keys.REPLACE_AFTER, PlacementConfig.DEFAULT.replaceAfterNanos());
-    boolean isAuto =
-        settings.find(Keys.PLACEMENT_AUTO).isEmpty() || settings.flag(Keys.PLACEMENT_AUTO);
+    boolean isAuto = settings.flag(Keys.PLACEMENT_AUTO);
     long groupBytes = settings.bytes(Keys.GROUP_SIZE, PlacementConfig.DEFAULT.groupBytes());
     return new PlacementConfig(isAuto, replaceAfter, host, groupBytes);
   }
@@ -220,7 +216,7 @@ final class ConfigCheck {
             settings.address(Keys.LISTEN_PEER, PEER_DEFAULT, place),
             settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT, 0),
             loginLimits(),
-            settings.find(Keys.REFLECTION).isEmpty() || settings.flag(Keys.REFLECTION));
+            settings.flag(Keys.REFLECTION));
     claim(Keys.LISTEN_CLIENT, listen.client(), mayBePublic);
     claim(Keys.LISTEN_PEER, listen.peer(), mayBePublic);
     if (place == 0) {
@@ -275,9 +271,10 @@ final class ConfigCheck {
     List<String> hosts = settings.list(Keys.ADVERTISE_ADMIN_HOSTS);
     for (String host : hosts) {
       if (!host.matches("[\\w.-]+")) {
-        throw settings
-            .need(Keys.ADVERTISE_ADMIN_HOSTS)
-            .wrong("'%s' is not a host name; leave out scheme, port and wildcards", host);
+        throw settings.wrong(
+            Keys.ADVERTISE_ADMIN_HOSTS,
+            "'%s' is not a host name; leave out scheme, port and wildcards",
+            host);
       }
     }
     return hosts;
@@ -327,11 +324,12 @@ final class ConfigCheck {
     }
     int listed = controllers.getOrDefault(node, own).port();
     if (listed != own.port()) {
-      throw settings
-          .need(Keys.CONTROLLERS)
-          .wrong(
-              "node %d has port %d in this process, not %d; correct 'controllers' on every machine",
-              node, own.port(), listed);
+      throw settings.wrong(
+          Keys.CONTROLLERS,
+          "node %d has port %d in this process, not %d; correct 'controllers' on every machine",
+          node,
+          own.port(),
+          listed);
     }
   }
 
@@ -345,11 +343,10 @@ final class ConfigCheck {
     if (!controllers.isEmpty()
         && roles.contains(Role.CONTROLLER)
         && !controllers.containsKey(node)) {
-      throw settings
-          .need(Keys.CONTROLLERS)
-          .wrong(
-              "node %d has the controller role but is not among 'controllers'; leave 'node.roles' out",
-              node);
+      throw settings.wrong(
+          Keys.CONTROLLERS,
+          "node %d has the controller role but is not among 'controllers'; leave 'node.roles' out",
+          node);
     }
   }
 }

@@ -28,9 +28,8 @@ public record LogConfig(String level, String format) {
     String given = settings.text(key, key.defaultValue());
     String choice = given.toLowerCase(Locale.ROOT);
     if (!choices.contains(choice)) {
-      throw settings
-          .need(key)
-          .wrong("'%s' must be one of %s, not '%s'", key.path(), String.join(", ", choices), given);
+      throw settings.wrong(
+          key, "'%s' must be one of %s, not '%s'", key.path(), String.join(", ", choices), given);
     }
     return choice;
   }

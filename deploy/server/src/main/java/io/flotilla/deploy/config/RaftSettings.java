@@ -66,17 +66,12 @@ final class RaftSettings {
   }
 
   private RaftConfig profile() throws ConfigException {
-    Optional<Setting> found = settings.find(Keys.PROFILE);
-    if (found.isEmpty()) {
-      return RaftConfig.DEFAULT;
-    }
-    return switch (found.get().text()) {
+    String name = settings.text(Keys.PROFILE, Keys.PROFILE.defaultValue());
+    return switch (name) {
       case "default" -> RaftConfig.DEFAULT;
       case "fast" -> RaftConfig.FAST;
       default ->
-          throw found
-              .get()
-              .wrong("'%s' is not a profile: default and fast are", found.get().text());
+          throw settings.wrong(Keys.PROFILE, "'%s' is not a profile: default and fast are", name);
     };
   }
 }

@@ -33,9 +33,8 @@ public record RedisConfig(
         address(settings, Keys.LISTEN_REDIS_CLUSTER, place).filter(any -> holdsData);
     Optional<HostPort> advertised = address(settings, Keys.ADVERTISE_REDIS_CLUSTER, place);
     if (advertised.filter(HostPort::isEveryAddress).isPresent()) {
-      throw settings
-          .need(Keys.ADVERTISE_REDIS_CLUSTER)
-          .wrong("clients cannot reach this node at %s", advertised.get());
+      throw settings.wrong(
+          Keys.ADVERTISE_REDIS_CLUSTER, "clients cannot reach this node at %s", advertised.get());
     }
     return new RedisConfig(
         single,
@@ -44,9 +43,8 @@ public record RedisConfig(
             listen ->
                 advertised.orElse(
                     listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)),
-        settings.find(Keys.REDIS_ORDERED_PIPELINES).isEmpty()
-            || settings.flag(Keys.REDIS_ORDERED_PIPELINES),
-        settings.find(Keys.REDIS_FLUSH_ALL).isEmpty() || settings.flag(Keys.REDIS_FLUSH_ALL));
+        settings.flag(Keys.REDIS_ORDERED_PIPELINES),
+        settings.flag(Keys.REDIS_FLUSH_ALL));
   }
 
   /** The addresses on which the node listens. */

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.config;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.text.Printable;
 import java.time.Duration;
@@ -31,22 +32,23 @@ final class Settings {
     return found.get();
   }
 
+  /** The refusal of a key that is set, with the place where it is set. */
+  @FormatMethod
+  ConfigException wrong(Keys key, String format, Object... arguments) throws ConfigException {
+    return need(key).wrong(format, arguments);
+  }
+
   String text(Keys key, String fallback) {
     return find(key).map(Setting::text).orElse(fallback);
   }
 
+  /** The flag as it is set, or else the key's default. */
   boolean flag(Keys key) throws ConfigException {
-    Optional<Setting> found = find(key);
-    if (found.isEmpty()) {
-      return false;
-    }
-    return switch (found.get().text().toLowerCase(Locale.ROOT)) {
+    String text = text(key, key.defaultValue());
+    return switch (text.toLowerCase(Locale.ROOT)) {
       case "true", "yes", "on" -> true;
       case "false", "no", "off" -> false;
-      default ->
-          throw found
-              .get()
-              .wrong("'%s' must be true or false, not '%s'", key.path(), found.get().text());
+      default -> throw wrong(key, "'%s' must be true or false, not '%s'", key.path(), text);
     };
   }
 

@@ -36,9 +36,10 @@ public record TlsConfig(TlsFiles files, boolean isRequired) {
     }
     String mode = settings.text(Keys.TLS_MODE, REQUIRED).toLowerCase(Locale.ROOT);
     if (!mode.equals(REQUIRED) && !mode.equals(BOTH)) {
-      throw settings
-          .need(Keys.TLS_MODE)
-          .wrong("'tls.mode' is required or both, not '%s'; for no TLS, remove the section", mode);
+      throw settings.wrong(
+          Keys.TLS_MODE,
+          "'tls.mode' is required or both, not '%s'; for no TLS, remove the section",
+          mode);
     }
     for (Keys key : FILES) {
       if (settings.find(key).isEmpty()) {
@@ -47,10 +48,9 @@ public record TlsConfig(TlsFiles files, boolean isRequired) {
       }
     }
     if (nodes > 1 && !settings.text(Keys.TLS_CERT, "").contains(ID)) {
-      throw settings
-          .need(Keys.TLS_CERT)
-          .wrong(
-              "each node has its own certificate; write {id} in 'tls.cert' and 'tls.key', as in /etc/flotilla/node{id}.crt");
+      throw settings.wrong(
+          Keys.TLS_CERT,
+          "each node has its own certificate; write {id} in 'tls.cert' and 'tls.key', as in /etc/flotilla/node{id}.crt");
     }
     TlsFiles files =
         new TlsFiles(
