@@ -14,6 +14,7 @@ import io.flotilla.deploy.server.ServerProcess;
 import io.flotilla.deploy.server.ServiceNotifier;
 import io.flotilla.deploy.server.StartFaults;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,12 +111,10 @@ final class ServerCommand extends FlotillaCommand {
         new Thread(
             () -> {
               try {
-                while (shell().in().read() >= 0) {
-                  // Only the end of the input matters.
-                }
+                // Only the end of the input matters.
+                shell().in().transferTo(OutputStream.nullOutputStream());
               } catch (IOException broken) {
-                end.complete("");
-                return;
+                // A broken input has ended too.
               }
               end.complete("");
             },

@@ -1,8 +1,7 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.base.check.Check;
+import com.google.common.io.Resources;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.IVersionProvider;
 
@@ -17,9 +16,8 @@ final class Version implements IVersionProvider {
   }
 
   private static String ownVersion() throws IOException {
-    try (InputStream version = Version.class.getResourceAsStream("/version")) {
-      Check.that(version != null, "the build has left the version out");
-      return new String(version.readAllBytes(), StandardCharsets.UTF_8).strip();
-    }
+    return Resources.toString(
+            Resources.getResource(Version.class, "/version"), StandardCharsets.UTF_8)
+        .strip();
   }
 }

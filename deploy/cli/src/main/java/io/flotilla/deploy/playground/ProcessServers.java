@@ -81,9 +81,7 @@ final class ProcessServers implements Servers {
     builder.redirectError(errors(node).toFile());
     Process process = builder.start();
     processes.put(node, process);
-    Thread watcher = new Thread(() -> noticed(node, process), "flotilla-node-" + node);
-    watcher.setDaemon(true);
-    watcher.start();
+    var unused = process.onExit().thenRun(() -> noticed(node, process));
   }
 
   /**
@@ -180,14 +178,9 @@ final class ProcessServers implements Servers {
     return Optional.ofNullable(processes.get(node)).orElseThrow();
   }
 
-  private void noticed(int node, Process process) {
-    while (process.isAlive()) {
-      await(process, STOP_SECONDS_MAX);
-    }
-    synchronized (this) {
-      if (!isClosed) {
-        shell.say("node %d (pid %d) has ended", node, process.pid());
-      }
+  private synchronized void noticed(int node, Process process) {
+    if (!isClosed) {
+      shell.say("node %d (pid %d) has ended", node, process.pid());
     }
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 
 /** The file that says what a backup holds. Earlier releases wrote fewer fields. Immutable. */
 final class Manifest {
@@ -90,14 +90,8 @@ final class Manifest {
     if (!json.has("cut")) {
       return Optional.empty();
     }
-    long[] positions =
-        StreamSupport.stream(json.path("cut").spliterator(), false)
-            .mapToLong(JsonNode::asLong)
-            .toArray();
-    int[] eras =
-        StreamSupport.stream(json.path("eras").spliterator(), false)
-            .mapToInt(JsonNode::asInt)
-            .toArray();
+    long[] positions = Streams.stream(json.path("cut")).mapToLong(JsonNode::asLong).toArray();
+    int[] eras = Streams.stream(json.path("eras")).mapToInt(JsonNode::asInt).toArray();
     return Optional.of(
         Cut.of(cluster(), Instant.parse(json.path("time").asText()), positions).withEras(eras));
   }

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.page;
 
+import com.google.common.io.Resources;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.flotilla.base.grpc.GrpcRpc;
@@ -9,7 +10,6 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -71,12 +71,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   private record StaticFile(String name, String type) {
     byte[] read() throws IOException {
-      try (InputStream in = ClusterPage.class.getResourceAsStream(name)) {
-        if (in == null) {
-          throw new IOException(name + " is missing from the distribution");
-        }
-        return in.readAllBytes();
-      }
+      return Resources.toByteArray(Resources.getResource(ClusterPage.class, name));
     }
   }
 
