@@ -15,6 +15,7 @@ import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedArguments;
 import io.flotilla.deploy.command.TypedPath;
+import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.ctl.CtlCommand;
 import io.flotilla.deploy.data.AppendCommand;
 import io.flotilla.deploy.data.CasCommand;
@@ -338,6 +339,10 @@ public final class CommandTree implements Commands {
         shell.error(oneLine(Reasons.of(known)));
       }
       return known.exit();
+    }
+    if (failure instanceof ConfigException wrong) {
+      shell.error(oneLine(Reasons.of(wrong)));
+      return Exit.USAGE;
     }
     if (failure instanceof CopyFailure known) {
       shell.error(oneLine(Reasons.of(known)));

@@ -1,6 +1,5 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
@@ -114,14 +113,11 @@ public final class ConfigCommand extends FlotillaCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, ConfigException {
       Table table = new Table("key", "value");
-      try {
-        ServerConfig config = ConfigReader.read(file, shell().env(), overrides, shell()::warn);
-        ConfigReference.effective(config).forEach(table::row);
-      } catch (ConfigException wrong) {
-        throw CommandFailure.usage("%s", Reasons.of(wrong));
-      }
+      ServerConfig config = ConfigReader.read(file, shell().env(), overrides, shell()::warn);
+      ConfigReference.effective(config).forEach(table::row);
+
       table.print(shell().out(), format);
       return Exit.DONE;
     }

@@ -56,8 +56,9 @@ final class ServerCommand extends FlotillaCommand {
   }
 
   @Override
-  public Integer call() {
-    List<ServerConfig> nodes = configs();
+  public Integer call() throws ConfigException {
+    List<ServerConfig> nodes =
+        ConfigReader.readNodes(file, shell().env(), overrides, shell()::warn);
     ServerConfig config = nodes.get(0);
     Logs.to(config.dir().resolve("logs"), config.log(), logToStderr);
     CompletableFuture<String> end = new CompletableFuture<>();
@@ -96,14 +97,6 @@ final class ServerCommand extends FlotillaCommand {
             node.requiresTls() ? "https" : "http",
             node.listen().admin(),
             node.process().first().dir().resolve("logs"));
-  }
-
-  private List<ServerConfig> configs() {
-    try {
-      return ConfigReader.readNodes(file, shell().env(), overrides, shell()::warn);
-    } catch (ConfigException wrong) {
-      throw CommandFailure.usage("%s", Reasons.of(wrong));
-    }
   }
 
   private void watchInput(CompletableFuture<String> end) {

@@ -82,8 +82,11 @@ public final class DoctorCommand extends TlsCommand {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    List<ServerConfig> nodes = nodes();
+  public Integer call() throws IOException, InterruptedException, ConfigException {
+    List<ServerConfig> nodes =
+        config.isEmpty()
+            ? List.of()
+            : ConfigReader.readNodes(config.get(), shell().env(), List.of(), shell()::warn);
     Optional<ServerConfig> server = nodes.stream().findFirst();
     ports(nodes);
     clock();
@@ -94,17 +97,6 @@ public final class DoctorCommand extends TlsCommand {
     timeouts(server.map(ServerConfig::raft).orElse(RaftConfig.DEFAULT), fsync, trip);
     table.print(shell().out(), format);
     return isHealthy ? Exit.DONE : Exit.NO;
-  }
-
-  private List<ServerConfig> nodes() {
-    if (config.isEmpty()) {
-      return List.of();
-    }
-    try {
-      return ConfigReader.readNodes(config.get(), shell().env(), List.of(), shell()::warn);
-    } catch (ConfigException wrong) {
-      throw CommandFailure.usage("%s", Reasons.of(wrong));
-    }
   }
 
   private void ports(List<ServerConfig> nodes) {
