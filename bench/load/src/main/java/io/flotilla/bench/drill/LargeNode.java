@@ -68,10 +68,10 @@ final class LargeNode {
     int node = stage.site().nodes().get(stage.random().nextInt(stage.site().nodes().size()));
     RecordedLoad.Fault dead =
         stage.fault("kill -9 of node %d, %s", node, NodeFaults.duties(stage, node));
-    stage.site().kill(node);
+    stage.servers().kill(node);
     stage.holdFully(DEAD_MILLIS);
     long begin = System.nanoTime();
-    stage.site().start(node);
+    stage.servers().start(node);
     dead.over();
     note(stage, "the restart", secondsSince(begin));
     stage.holdFully(NodeFaults.REST_MILLIS);

@@ -45,12 +45,12 @@ final class MovesAmongKills {
     int node = nodes.get(stage.random().nextInt(nodes.size()));
     RecordedLoad.Fault dead =
         stage.fault("kill -9 of node %d, %s", node, NodeFaults.duties(stage, node));
-    stage.site().kill(node);
+    stage.servers().kill(node);
     while (System.nanoTime() - begun < DEAD_NANOS) {
       travel();
     }
-    stage.site().launch(node);
-    while (!stage.site().isServing(node)) {
+    stage.servers().launch(node);
+    while (!stage.servers().isServing(node)) {
       travel();
     }
     dead.over();

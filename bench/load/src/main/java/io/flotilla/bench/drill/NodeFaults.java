@@ -31,9 +31,9 @@ final class NodeFaults {
     while (stage.goesOn()) {
       int node = victim(stage);
       RecordedLoad.Fault dead = stage.fault("kill -9 of node %d, %s", node, duties(stage, node));
-      stage.site().kill(node);
+      stage.servers().kill(node);
       stage.holdFully(DEAD_MILLIS_MIN + stage.random().nextInt(DEAD_MILLIS_SPREAD));
-      stage.site().start(node);
+      stage.servers().start(node);
       dead.over();
       stage.hold(REST_MILLIS);
     }
@@ -52,7 +52,7 @@ final class NodeFaults {
       }
       launchAll(stage, nodes);
       for (int node : nodes) {
-        stage.site().await(node);
+        stage.servers().await(node);
       }
       dead.over();
       stage.hold(stage.random().nextInt(ALIVE_MILLIS_MAX));
@@ -70,13 +70,13 @@ final class NodeFaults {
 
   private static void killAll(Stage stage, List<Integer> nodes) throws IOException {
     for (int node : nodes) {
-      stage.site().kill(node);
+      stage.servers().kill(node);
     }
   }
 
   private static void launchAll(Stage stage, List<Integer> nodes) throws IOException {
     for (int node : nodes) {
-      stage.site().launch(node);
+      stage.servers().launch(node);
     }
   }
 
@@ -85,11 +85,11 @@ final class NodeFaults {
     while (stage.goesOn()) {
       int node = victim(stage);
       RecordedLoad.Fault frozen = stage.fault("pause of node %d, %s", node, duties(stage, node));
-      stage.site().freeze(node);
+      stage.servers().freeze(node);
       try {
         stage.holdFully(FROZEN_MILLIS_MIN + stage.random().nextInt(FROZEN_MILLIS_SPREAD));
       } finally {
-        stage.site().thaw(node);
+        stage.servers().thaw(node);
       }
       frozen.over();
       stage.hold(REST_MILLIS);
@@ -115,16 +115,16 @@ final class NodeFaults {
     RecordedLoad.Fault cut = stage.fault("node %d %s, %s", node, how, duties(stage, node));
     for (int other : stage.site().nodes()) {
       if (other != node && kind != 1) {
-        stage.site().cut(node, other);
+        stage.servers().cut(node, other);
       }
       if (other != node && kind != 0) {
-        stage.site().cut(other, node);
+        stage.servers().cut(other, node);
       }
     }
     try {
       hold.accept(CUT_MILLIS_MIN + stage.random().nextInt(CUT_MILLIS_SPREAD));
     } finally {
-      stage.site().heal();
+      stage.servers().heal();
     }
     cut.over();
   }
@@ -135,8 +135,8 @@ final class NodeFaults {
       for (int node : stage.site().nodes()) {
         if (stage.goesOn()) {
           RecordedLoad.Fault restart = stage.fault("restart of node %d", node);
-          stage.site().stop(node);
-          stage.site().start(node);
+          stage.servers().stop(node);
+          stage.servers().start(node);
           restart.over();
           stage.hold(REST_MILLIS);
         }

@@ -30,10 +30,10 @@ final class ReplicaChanges {
     RecordedLoad.Fault lost = stage.fault("node %d loses its disk", node);
     List<Long> stores = storesOf(stage.map(), node);
     int controllers = stage.status().getControllersCount();
-    stage.site().kill(node);
+    stage.servers().kill(node);
     stage.holdFully(DEAD_MILLIS);
-    stage.site().wipe(node);
-    stage.site().start(node);
+    stage.servers().wipe(node);
+    stage.servers().start(node);
     stage.until(
         "node " + node + " has its replicas back",
         () ->

@@ -57,9 +57,9 @@ public final class RollingUpgrade {
   private void restart(int node, Release release) throws IOException {
     RecordedLoad.Fault restart =
         stage.fault("%s of node %d", release == Release.NEW ? "upgrade" : "downgrade", node);
-    stage.site().stop(node);
+    stage.servers().stop(node);
     installer.install(node, release);
-    stage.site().start(node);
+    stage.servers().start(node);
     restart.over();
     stage.holdFully(REST_MILLIS);
     ConfigChanges.moveSome(stage);

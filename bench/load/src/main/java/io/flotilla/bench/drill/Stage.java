@@ -54,6 +54,10 @@ final class Stage {
     return site;
   }
 
+  ServerControl servers() {
+    return site.servers();
+  }
+
   AdminClient admin() {
     return admin;
   }

@@ -97,7 +97,7 @@ final class StandbyDrill {
   static void losePrimary(Stage stage, String standby) throws IOException {
     RecordedLoad.Fault fault = stage.fault("the loss of the primary, and the promotion");
     for (int node : stage.site().nodes()) {
-      stage.site().kill(node);
+      stage.servers().kill(node);
     }
     Instant lost = Instant.now();
     Toolbox.Outcome promotion =
@@ -113,10 +113,10 @@ final class StandbyDrill {
       stage.problem("the promotion has failed: " + promotion.err());
     }
     for (int node : stage.site().nodes()) {
-      stage.site().launch(node);
+      stage.servers().launch(node);
     }
     for (int node : stage.site().nodes()) {
-      stage.site().await(node);
+      stage.servers().await(node);
     }
     fault.over();
   }

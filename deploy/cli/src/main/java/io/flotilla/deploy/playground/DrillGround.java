@@ -3,6 +3,7 @@ package io.flotilla.deploy.playground;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.DrillSite;
 import io.flotilla.bench.drill.RollingUpgrade;
+import io.flotilla.bench.drill.ServerControl;
 import io.flotilla.bench.drill.Toolbox;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A playground with fault injection. One thread, except for close. */
-public final class DrillGround implements DrillSite, AutoCloseable {
+public final class DrillGround implements DrillSite, ServerControl, AutoCloseable {
   private static final int REPLICAS = 3;
   private static final int GROUPS = 3;
   private static final int SHARDS = 64;
@@ -183,6 +184,11 @@ public final class DrillGround implements DrillSite, AutoCloseable {
   @Override
   public JoinGroup group(int gid) {
     return layout.group(gid);
+  }
+
+  @Override
+  public ServerControl servers() {
+    return this;
   }
 
   @Override
