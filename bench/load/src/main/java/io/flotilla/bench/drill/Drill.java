@@ -63,26 +63,6 @@ public enum Drill {
     return this == PARTITION || this == TRANSFERS;
   }
 
-  /** Whether the nodes need disks that it can fill. */
-  public boolean needsSmallDisks() {
-    return this == FULL_DISK;
-  }
-
-  /** Whether the nodes must keep the history of the feed on disk. */
-  public boolean needsHistory() {
-    return this == BACKUP || this == SWITCH_OVER;
-  }
-
-  /** Whether the nodes need the Redis port. */
-  public boolean needsRedis() {
-    return this == REDIS;
-  }
-
-  /** Whether it needs a node more than a group has replicas. */
-  public boolean needsSpareNode() {
-    return this == WIPE_NODE || this == REPLACE_NODE;
-  }
-
   /**
    * Whether clients barely pause and sometimes all use one key, which gives a long and highly
    * concurrent history.

@@ -170,7 +170,8 @@ public final class DrillCommand extends TlsCommand {
                         "--from %s has no bin/flotilla; name an unpacked release or a checkout",
                         old));
     DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, openHome().resolve(name));
-    DrillGround ground = ground(name, plan, false, false);
+    DrillGround ground =
+        DrillGround.at(emptyDirectory(plan), freeBasePort(), false, progress(name));
     return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, plan);
   }
 
@@ -204,7 +205,9 @@ public final class DrillCommand extends TlsCommand {
       DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, home.resolve(drill.word()));
       DrillScript script = DrillScript.of(drill);
       if (endpoints.isEmpty()) {
-        reports.add(onOwnCluster(script, ground(drill, plan), plan));
+        DrillGround ground =
+            DrillGround.of(drill, emptyDirectory(plan), freeBasePort(), progress(drill.word()));
+        reports.add(onOwnCluster(script, ground, plan));
       } else {
         reports.add(onGiven(script, plan));
       }
@@ -257,25 +260,6 @@ public final class DrillCommand extends TlsCommand {
     } catch (IOException unusable) {
       throw CommandFailure.usage("cannot use --report %s: %s", named, Reasons.of(unusable));
     }
-  }
-
-  private DrillGround ground(Drill drill, DrillRun.Plan plan) throws IOException {
-    if (drill.needsSmallDisks()) {
-      return DrillGround.withSmallDisks(
-          emptyDirectory(plan), freeBasePort(), progress(drill.word()));
-    }
-    if (drill.needsRedis()) {
-      return DrillGround.withRedis(emptyDirectory(plan), freeBasePort(), progress(drill.word()));
-    }
-    return drill.needsHistory()
-        ? DrillGround.withHistory(emptyDirectory(plan), freeBasePort(), progress(drill.word()))
-        : ground(drill.word(), plan, drill.needsCuts(), drill.needsSpareNode());
-  }
-
-  private DrillGround ground(String word, DrillRun.Plan plan, boolean withCuts, boolean withSpare)
-      throws IOException {
-    return DrillGround.at(
-        emptyDirectory(plan), freeBasePort(), withCuts, withSpare, progress(word));
   }
 
   private Consumer<String> progress(String word) {
@@ -334,9 +318,7 @@ public final class DrillCommand extends TlsCommand {
   private DrillReport hold(DrillScript drill, DrillSite site, DrillRun.Plan plan)
       throws IOException {
     try {
-      DrillReport result =
-          new DrillRun(drill, site, plan)
-              .run(line -> shell().say("drill %s: %s", drill.word(), line));
+      DrillReport result = new DrillRun(drill, site, plan).run(progress(drill.word()));
       print(result, plan);
       return result;
     } catch (CompletionException failure) {

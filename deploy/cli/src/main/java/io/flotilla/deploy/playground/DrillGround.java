@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.drill.Drill;
 import io.flotilla.bench.drill.DrillSite;
 import io.flotilla.bench.drill.RollingUpgrade;
 import io.flotilla.bench.drill.ServerControl;
@@ -29,6 +30,9 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
   private static final int GROUPS = 3;
   private static final int SHARDS = 64;
 
+  /** A node more than a group has replicas. */
+  private static final int WITH_SPARE = REPLICAS + 1;
+
   /** A fourth node can relieve all three only if each of them has several replicas. */
   private static final int GROUPS_TO_SHARE = 12;
 
@@ -41,10 +45,11 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
   private Layout layout;
   private volatile Optional<DrillToolbox> toolbox = Optional.empty();
 
-  private DrillGround(Layout layout, Optional<Relay> relay, Consumer<String> progress) {
+  private DrillGround(Layout layout, boolean withCuts, Consumer<String> progress)
+      throws IOException {
     this.progress = progress;
     this.layout = layout;
-    this.relay = relay;
+    this.relay = withCuts ? Optional.of(new Relay(nodesOfPorts(layout))) : Optional.empty();
     PrintStream nowhere =
         new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
     this.servers =
@@ -62,56 +67,41 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
    * @param dir its directory, absolute
    * @param basePort as for a playground
    * @param withCuts whether servers can be partitioned
-   * @param withSpare whether to add a spare node
    * @param progress receives status lines if a server is slow to start
    */
-  public static DrillGround at(
-      Path dir, int basePort, boolean withCuts, boolean withSpare, Consumer<String> progress)
+  public static DrillGround at(Path dir, int basePort, boolean withCuts, Consumer<String> progress)
       throws IOException {
-    Layout layout = layout(dir, basePort, withSpare);
-    return new DrillGround(
-        layout,
-        withCuts ? Optional.of(new Relay(nodesOfPorts(layout))) : Optional.empty(),
-        progress);
+    return new DrillGround(layout(dir, basePort, REPLICAS, GROUPS, ""), withCuts, progress);
   }
 
-  /** The same for three nodes whose disks are easy to fill. */
-  public static DrillGround withSmallDisks(Path dir, int basePort, Consumer<String> progress) {
+  /** The same with the nodes and the settings that {@code drill} needs. */
+  public static DrillGround of(Drill drill, Path dir, int basePort, Consumer<String> progress)
+      throws IOException {
+    Layout layout =
+        switch (drill) {
+          case FULL_DISK -> layout(dir, basePort, REPLICAS, GROUPS_TO_SHARE, SMALL_DISK);
+          case BACKUP, SWITCH_OVER -> layout(dir, basePort, REPLICAS, GROUPS, Layout.FEED_HISTORY);
+          case WIPE_NODE, REPLACE_NODE -> layout(dir, basePort, WITH_SPARE, GROUPS, "");
+          default -> layout(dir, basePort, REPLICAS, GROUPS, "");
+        };
     return new DrillGround(
-        new Layout(REPLICAS, GROUPS_TO_SHARE, REPLICAS, SHARDS, dir, basePort, false, SMALL_DISK),
-        Optional.empty(),
-        progress);
+        drill == Drill.REDIS ? layout.withRedis() : layout, drill.needsCuts(), progress);
   }
 
   /** The same for three nodes with as many groups as a new cluster has. */
-  public static DrillGround withManyGroups(Path dir, int basePort, Consumer<String> progress) {
-    return new DrillGround(
-        new Layout(REPLICAS, GROUPS_TO_SHARE, REPLICAS, SHARDS, dir, basePort),
-        Optional.empty(),
-        progress);
-  }
-
-  /** The same for three nodes that keep the history of the feed on disk. */
-  public static DrillGround withHistory(Path dir, int basePort, Consumer<String> progress) {
-    return new DrillGround(
-        new Layout(REPLICAS, GROUPS, REPLICAS, SHARDS, dir, basePort, false, Layout.FEED_HISTORY),
-        Optional.empty(),
-        progress);
-  }
-
-  /** The same for three nodes with the Redis port. */
-  public static DrillGround withRedis(Path dir, int basePort, Consumer<String> progress) {
-    return new DrillGround(layout(dir, basePort, false).withRedis(), Optional.empty(), progress);
+  public static DrillGround withManyGroups(Path dir, int basePort, Consumer<String> progress)
+      throws IOException {
+    return new DrillGround(layout(dir, basePort, REPLICAS, GROUPS_TO_SHARE, ""), false, progress);
   }
 
   /** Whether all ports needed for {@code basePort} are free now. */
   public static boolean isFree(int basePort) {
-    return Playground.portInUse(layout(Path.of("/"), basePort, true).withRedis()).isEmpty();
+    Layout largest = layout(Path.of("/"), basePort, WITH_SPARE, GROUPS, "").withRedis();
+    return Playground.portInUse(largest).isEmpty();
   }
 
-  private static Layout layout(Path dir, int basePort, boolean withSpare) {
-    int nodes = withSpare ? REPLICAS + 1 : REPLICAS;
-    return new Layout(nodes, GROUPS, REPLICAS, SHARDS, dir, basePort);
+  private static Layout layout(Path dir, int basePort, int nodes, int groups, String settings) {
+    return new Layout(nodes, groups, REPLICAS, SHARDS, dir, basePort, false, settings);
   }
 
   /** Returns when every shard is served. */

@@ -55,7 +55,7 @@ final class LabServers implements AutoCloseable {
 
   LabServers(Path directory) throws IOException {
     this.directory = directory;
-    ground = DrillGround.at(directory.toAbsolutePath(), Ports.base(3), true, false, line -> {});
+    ground = DrillGround.at(directory.toAbsolutePath(), Ports.base(3), true, line -> {});
     client = connect(Duration.ofMinutes(5));
     operator = connect(Duration.ofSeconds(2));
   }
