@@ -106,7 +106,7 @@ public final class DrillRun {
             prefix,
             drill.isCrowded());
     Path history = Files.createDirectories(plan.directory()).resolve("history.jsonl");
-    drill.prepare(site, progress);
+    drill.preparation().accept(site, progress);
     load(config, keys);
     try (FlotillaClient operator = FlotillaClient.connect(config);
         FlotillaClient users = FlotillaClient.connect(config);
@@ -116,7 +116,7 @@ public final class DrillRun {
       long end = System.nanoTime() + (long) (plan.seconds() * 1e9);
       Stage stage = new Stage(site, operator.admin(), random, load, end);
       stage.hold(CALM_MILLIS);
-      drill.play(stage);
+      drill.steps().play(stage);
       stage.settle();
       requireOwned(stage);
       progress.accept("reading and exporting all keys");

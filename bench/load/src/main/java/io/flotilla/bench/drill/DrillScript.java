@@ -9,37 +9,31 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** What a drill does to the cluster while the clients run. */
-public final class DrillScript {
+/**
+ * What a drill does to the cluster while the clients run.
+ *
+ * @param word its name on the command line
+ * @param about a one-line description
+ * @param isCrowded whether clients barely pause and sometimes all use one key
+ * @param steps run beside the clients
+ * @param preparation runs before the clients start, and reports its progress
+ */
+public record DrillScript(
+    String word,
+    String about,
+    boolean isCrowded,
+    Steps steps,
+    BiConsumer<DrillSite, Consumer<String>> preparation) {
   public static final String UPGRADE = "upgrade";
   public static final String MANUAL = "manual";
   public static final String LARGE = "large";
 
-  private final String word;
-  private final String about;
-  private final boolean isCrowded;
-  private final Steps steps;
-  private final BiConsumer<DrillSite, Consumer<String>> preparation;
-
-  private interface Steps {
+  interface Steps {
     void play(Stage stage) throws IOException;
   }
 
   private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
     this(word, about, isCrowded, steps, (site, progress) -> {});
-  }
-
-  private DrillScript(
-      String word,
-      String about,
-      boolean isCrowded,
-      Steps steps,
-      BiConsumer<DrillSite, Consumer<String>> preparation) {
-    this.preparation = preparation;
-    this.word = word;
-    this.about = about;
-    this.isCrowded = isCrowded;
-    this.steps = steps;
   }
 
   /** A drill that repeats its steps until the time is up. */
@@ -72,28 +66,6 @@ public final class DrillScript {
     LargeNode drill = new LargeNode(gigabytes);
     return new DrillScript(
         LARGE, "a large node is killed, restarted and replaced", false, drill::play, drill::fill);
-  }
-
-  /** The name on the command line. */
-  public String word() {
-    return word;
-  }
-
-  String about() {
-    return about;
-  }
-
-  boolean isCrowded() {
-    return isCrowded;
-  }
-
-  /** Runs before the clients start. */
-  void prepare(DrillSite site, Consumer<String> progress) {
-    preparation.accept(site, progress);
-  }
-
-  void play(Stage stage) throws IOException {
-    steps.play(stage);
   }
 
   private static void follow(Stage stage, InputStream steps) throws IOException {
