@@ -38,7 +38,7 @@ final class RecordedClient {
   private static final int APPEND_EVERY = 5;
 
   private final FlotillaClient client;
-  private final Ledger ledger;
+  private final RecordedLoad.Book book;
   private final RandomGenerator random;
   private final boolean isCasUser;
   private final String hot;
@@ -46,43 +46,21 @@ final class RecordedClient {
   private String name;
   private long counter;
 
-  /** Records operations and supplies client names and keys. */
-  interface Ledger {
-    long nanoTime();
-
-    String newName();
-
-    String key(int index);
-
-    int keys();
-
-    /** Whether all clients should now contend on one key. */
-    boolean isCrowd();
-
-    /** The key that stands for {@code first}, which is only appended to and read. */
-    String growing(String first, boolean isAppend);
-
-    /** The operation is over; called on the load's loop. */
-    void ended(RecordedClient client, Operation operation);
-
-    /** An operation has ended without an acknowledgement, for this reason. Any thread. */
-    void refused(String reason);
-
-    /** Runs a task on the load's loop. */
-    void onLoop(Runnable task);
-  }
-
   /**
    * @param hot the prefix of the contended keys
    */
   RecordedClient(
-      FlotillaClient client, Ledger ledger, RandomGenerator random, boolean isCasUser, String hot) {
+      FlotillaClient client,
+      RecordedLoad.Book book,
+      RandomGenerator random,
+      boolean isCasUser,
+      String hot) {
     this.client = client;
     this.hot = hot;
-    this.ledger = ledger;
+    this.book = book;
     this.random = random;
     this.isCasUser = isCasUser;
-    this.name = ledger.newName();
+    this.name = book.newName();
   }
 
   /** The contended keys. */
@@ -102,13 +80,13 @@ final class RecordedClient {
   /** Starts the next operation. */
   void next() {
     boolean isRead = random.nextInt(100) < READ_PERCENT;
-    if (ledger.isCrowd()) {
+    if (book.isCrowd()) {
       meet(hot + CROWDED_KEY, isRead);
       return;
     }
     if (random.nextInt(100) >= HOT_PERCENT) {
-      int index = random.nextInt(ledger.keys());
-      cold(ledger.key(index), isRead, index % APPEND_EVERY == 0);
+      int index = random.nextInt(book.keys());
+      cold(book.key(index), isRead, index % APPEND_EVERY == 0);
       return;
     }
     int kind = random.nextInt(isCasUser ? 3 : 2);
@@ -128,12 +106,12 @@ final class RecordedClient {
 
   /** Takes a new name, because the previous operation may still take effect. */
   void rename() {
-    name = ledger.newName();
+    name = book.newName();
   }
 
   /** Reads one key. */
   void get(String key) {
-    Operation asked = Operation.get(name, key, ledger.nanoTime());
+    Operation asked = Operation.get(name, key, book.nanoTime());
     run(
         asked,
         client.get(bytes(key)),
@@ -158,15 +136,15 @@ final class RecordedClient {
   }
 
   private void cold(String first, boolean isRead, boolean isAppend) {
-    String key = isAppend ? ledger.growing(first, !isRead) : first;
+    String key = isAppend ? book.growing(first, !isRead) : first;
     if (isRead) {
       get(key);
     } else if (isAppend) {
       String value = "[" + value() + "]";
-      Operation asked = Operation.append(name, key, value, ledger.nanoTime());
+      Operation asked = Operation.append(name, key, value, book.nanoTime());
       run(asked, client.append(bytes(key), bytes(value)), (done, now) -> asked.done(now));
     } else if (random.nextInt(100) < DELETE_PERCENT) {
-      Operation asked = Operation.delete(name, key, ledger.nanoTime());
+      Operation asked = Operation.delete(name, key, book.nanoTime());
       run(asked, client.delete(bytes(key)), asked::answered);
     } else {
       put(key);
@@ -175,14 +153,14 @@ final class RecordedClient {
 
   private void put(String key) {
     String value = value();
-    Operation asked = Operation.put(name, key, value, ledger.nanoTime());
+    Operation asked = Operation.put(name, key, value, book.nanoTime());
     run(asked, client.put(bytes(key), bytes(value)), (done, now) -> asked.done(now));
   }
 
   private void cas(String key) {
     Optional<String> expected = Optional.ofNullable(lastSeen.remove(key)).orElseThrow();
     String value = value();
-    Operation asked = Operation.cas(name, key, expected, value, ledger.nanoTime());
+    Operation asked = Operation.cas(name, key, expected, value, book.nanoTime());
     run(
         asked,
         client.compareAndSet(bytes(key), expected.map(ByteString::copyFromUtf8), bytes(value)),
@@ -194,10 +172,10 @@ final class RecordedClient {
     var unused =
         call.whenComplete(
             (result, failure) -> {
-              long now = ledger.nanoTime();
-              ledger.onLoop(
+              long now = book.nanoTime();
+              book.onLoop(
                   () ->
-                      ledger.ended(
+                      book.ended(
                           this,
                           failure == null
                               ? answered.apply(result, now)
@@ -208,7 +186,7 @@ final class RecordedClient {
   private Operation ended(Operation asked, Throwable failure, long now) {
     Throwable cause = failure.getCause();
     Throwable root = failure instanceof CompletionException && cause != null ? cause : failure;
-    ledger.refused(
+    book.refused(
         root instanceof FlotillaException known
             ? known.code() + ": " + known.getMessage()
             : root.toString());

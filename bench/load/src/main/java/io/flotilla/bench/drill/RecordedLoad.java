@@ -309,51 +309,50 @@ public final class RecordedLoad implements AutoCloseable {
     return CompletableFuture.anyOf(answer, died).thenCompose(first -> answer).join();
   }
 
-  /** The clients' ledger. Used on the loop, except for reading the time. */
-  private final class Book implements RecordedClient.Ledger {
-    @Override
-    public long nanoTime() {
+  /**
+   * Records operations and supplies client names and keys. Used on the loop, except for reading the
+   * time.
+   */
+  final class Book {
+    long nanoTime() {
       return loop.nanoTime();
     }
 
-    @Override
-    public String newName() {
+    String newName() {
       names++;
       return "c" + names;
     }
 
-    @Override
-    public String key(int index) {
+    String key(int index) {
       return keys.get(index);
     }
 
-    @Override
-    public int keys() {
+    int keys() {
       return keys.size();
     }
 
-    @Override
-    public boolean isCrowd() {
+    /** Whether all clients should now contend on one key. */
+    boolean isCrowd() {
       return habits.isCrowded() && begun % CROWD_EVERY < CROWD_OPERATIONS;
     }
 
-    @Override
-    public String growing(String first, boolean isAppend) {
+    /** The key that stands for {@code first}, which is only appended to and read. */
+    String growing(String first, boolean isAppend) {
       return isAppend ? growing.grown(first) : growing.current(first);
     }
 
-    @Override
-    public void onLoop(Runnable task) {
+    /** Runs a task on the load's loop. */
+    void onLoop(Runnable task) {
       loop.execute(task);
     }
 
-    @Override
-    public void refused(String reason) {
+    /** An operation has ended without an acknowledgement, for this reason. Any thread. */
+    void refused(String reason) {
       loop.execute(() -> refusals.merge(reason, 1L, Long::sum));
     }
 
-    @Override
-    public void ended(RecordedClient user, Operation operation) {
+    /** The operation is over; called on the load's loop. */
+    void ended(RecordedClient user, Operation operation) {
       history.write(operation);
       if (operation.status() == OpStatus.OK) {
         meter.acknowledged(operation.returned().orElseThrow() - operation.call());
