@@ -79,7 +79,7 @@ public final class DrillRun {
     if (map.groups().isEmpty()) {
       return Optional.of("it has no groups");
     }
-    if (status.getLiveMoves() > 0 || !isOwned(map)) {
+    if (status.getLiveMoves() > 0 || !RetryingAdmin.isOwned(map)) {
       return Optional.of("shards are moving");
     }
     return status.getGroupsList().stream()
@@ -215,12 +215,8 @@ public final class DrillRun {
         "every shard is owned once",
         () -> {
           ShardMap map = stage.map();
-          return isOwned(map) && Owners.isEachServedOnce(addresses, map.shardCount(), site.tls());
+          return RetryingAdmin.isOwned(map)
+              && Owners.isEachServedOnce(addresses, map.shardCount(), site.tls());
         });
-  }
-
-  private static boolean isOwned(ShardMap map) {
-    return map.shards().stream()
-        .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
   }
 }

@@ -1,7 +1,9 @@
 package io.flotilla.bench.drill;
 
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.MoveMessage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,6 +43,25 @@ public final class RetryingAdmin {
         sleep();
       }
     }
+  }
+
+  /** The latest map. */
+  public ShardMap map() {
+    return ask(asked -> asked.query(-1));
+  }
+
+  /** The highest move id so far. Higher ids belong to later steps. */
+  public long lastMove() {
+    return ask(asked -> asked.moves(true)).getMovesList().stream()
+        .mapToLong(MoveMessage::getId)
+        .max()
+        .orElse(0);
+  }
+
+  /** Whether every shard has an owner, and is where it should be. */
+  public static boolean isOwned(ShardMap map) {
+    return map.shards().stream()
+        .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
   }
 
   /**

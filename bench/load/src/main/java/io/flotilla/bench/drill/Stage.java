@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.MoveMessage;
 import io.flotilla.v1.StatusResponse;
 import java.util.ArrayList;
@@ -43,11 +42,7 @@ final class Stage {
     this.random = random;
     this.load = load;
     this.endNanos = endNanos;
-    this.firstMove =
-        ask(() -> admin.moves(true)).getMovesList().stream()
-            .mapToLong(MoveMessage::getId)
-            .max()
-            .orElse(0);
+    this.firstMove = operator.lastMove();
   }
 
   DrillSite site() {
@@ -93,16 +88,11 @@ final class Stage {
   }
 
   ShardMap map() {
-    return ask(() -> admin.query(-1));
+    return operator.map();
   }
 
   StatusResponse status() {
     return ask(admin::status);
-  }
-
-  /** Groups that have a leader now. */
-  List<GroupStatusMessage> ledGroups() {
-    return status().getGroupsList().stream().filter(group -> group.getLeader() != 0).toList();
   }
 
   /** Waits until every shard is where it should be and no move is under way. */
@@ -159,9 +149,7 @@ final class Stage {
 
   private boolean isSettled() {
     collectMoves();
-    return map().shards().stream()
-            .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target())
-        && status().getLiveMoves() == 0;
+    return RetryingAdmin.isOwned(map()) && status().getLiveMoves() == 0;
   }
 
   /** Saves the controller's list of moves. It keeps only a thousand, and a drill may make more. */

@@ -118,11 +118,11 @@ final class Demo {
   }
 
   private void addGroup(RetryingAdmin operator, RecordedLoad load) {
-    ShardMap map = operator.ask(admin -> admin.query(-1));
+    ShardMap map = operator.map();
     int gid = map.groups().lastKey() + 1;
     JoinRequest join = JoinRequest.newBuilder().addGroups(playground.layout().group(gid)).build();
     load.fault("group " + gid + " joins");
-    long moves = moveCount(operator);
+    long moves = operator.lastMove();
     operator.ask(admin -> admin.join(join));
     settle(operator);
     Await.pause(AFTER_MOVES_MILLIS);
@@ -130,11 +130,11 @@ final class Demo {
   }
 
   private void moveShards(RetryingAdmin operator, RecordedLoad load) {
-    ShardMap map = operator.ask(admin -> admin.query(-1));
+    ShardMap map = operator.map();
     int from = map.groups().firstKey();
     int to = map.groups().lastKey();
     load.fault("shards of group " + from + " move to group " + to);
-    long moves = moveCount(operator);
+    long moves = operator.lastMove();
     int asked = 0;
     for (int shard = 0; shard < map.shardCount() && asked < MOVED_SHARDS; shard++) {
       if (map.shard(shard).owner() == from) {
@@ -188,7 +188,7 @@ final class Demo {
       throw CommandFailure.of(Exit.NO, "%d keys could not be read at the end", load.unread());
     }
     Judgement judgement = load.judge();
-    boolean isOwned = isSettled(operator);
+    boolean isOwned = RetryingAdmin.isOwned(operator.map());
     report.line(isOwned ? "every shard has one owner" : "NOT every shard is where it should be");
     report.line("%s", judgement.text());
     return switch (judgement.kind()) {
@@ -199,20 +199,7 @@ final class Demo {
   }
 
   private static void settle(RetryingAdmin operator) {
-    until(operator, "every shard has arrived", () -> isSettled(operator));
-  }
-
-  private static boolean isSettled(RetryingAdmin operator) {
-    return operator.ask(admin -> admin.query(-1)).shards().stream()
-        .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
-  }
-
-  /** The highest move id so far. Higher ids belong to the next step. */
-  private static long moveCount(RetryingAdmin operator) {
-    return operator.ask(admin -> admin.moves(true)).getMovesList().stream()
-        .mapToLong(MoveMessage::getId)
-        .max()
-        .orElse(0);
+    until(operator, "every shard has arrived", () -> RetryingAdmin.isOwned(operator.map()));
   }
 
   private static String moved(RetryingAdmin operator, long before) {
