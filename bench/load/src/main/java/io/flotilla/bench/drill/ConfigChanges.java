@@ -48,7 +48,7 @@ final class ConfigChanges {
     List<Integer> gids = List.copyOf(map.groups().keySet());
     RecordedLoad.Fault storm = stage.fault("%d shards are moved", STORM_SHARDS);
     for (int shard : drawn(stage.random(), map.shardCount())) {
-      int to = gids.get(stage.random().nextInt(gids.size()));
+      int to = stage.any(gids);
       stage.ask(() -> stage.admin().move(shard, to));
     }
     stage.settle();

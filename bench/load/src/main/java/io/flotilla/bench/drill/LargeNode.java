@@ -65,10 +65,8 @@ final class LargeNode {
 
   void play(Stage stage) throws IOException {
     note(stage, "storing " + gigabytes(documents) + " on each node", fillSeconds);
-    int node = stage.site().nodes().get(stage.random().nextInt(stage.site().nodes().size()));
-    RecordedLoad.Fault dead =
-        stage.fault("kill -9 of node %d, %s", node, NodeFaults.duties(stage, node));
-    stage.servers().kill(node);
+    int node = stage.any(stage.site().nodes());
+    RecordedLoad.Fault dead = NodeFaults.kill(stage, node);
     stage.holdFully(DEAD_MILLIS);
     long begin = System.nanoTime();
     stage.servers().start(node);

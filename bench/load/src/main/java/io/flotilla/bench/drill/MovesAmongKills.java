@@ -41,11 +41,8 @@ final class MovesAmongKills {
   /** Kills a server and waits until it serves again, so that two of three are always up. */
   void killOne() throws IOException {
     long begun = System.nanoTime();
-    List<Integer> nodes = stage.site().nodes();
-    int node = nodes.get(stage.random().nextInt(nodes.size()));
-    RecordedLoad.Fault dead =
-        stage.fault("kill -9 of node %d, %s", node, NodeFaults.duties(stage, node));
-    stage.servers().kill(node);
+    int node = stage.any(stage.site().nodes());
+    RecordedLoad.Fault dead = NodeFaults.kill(stage, node);
     while (System.nanoTime() - begun < DEAD_NANOS) {
       travel();
     }
@@ -102,11 +99,11 @@ final class MovesAmongKills {
         shards.add(shard);
       }
     }
-    int shard = shards.get(stage.random().nextInt(shards.size()));
+    int shard = stage.any(shards);
     int home = map.shard(shard).target();
     List<Integer> others = new ArrayList<>(map.groups().keySet());
     others.remove(Integer.valueOf(home));
-    return new Trip(shard, home, others.get(stage.random().nextInt(others.size())), false);
+    return new Trip(shard, home, stage.any(others), false);
   }
 
   /** A group without a leader takes no shard; then the trip is tried again. */

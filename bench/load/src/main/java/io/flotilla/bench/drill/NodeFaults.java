@@ -30,8 +30,7 @@ final class NodeFaults {
   static void killLeaders(Stage stage) throws IOException {
     while (stage.goesOn()) {
       int node = victim(stage);
-      RecordedLoad.Fault dead = stage.fault("kill -9 of node %d, %s", node, duties(stage, node));
-      stage.servers().kill(node);
+      RecordedLoad.Fault dead = kill(stage, node);
       stage.holdFully(DEAD_MILLIS_MIN + stage.random().nextInt(DEAD_MILLIS_SPREAD));
       stage.servers().start(node);
       dead.over();
@@ -57,6 +56,13 @@ final class NodeFaults {
       dead.over();
       stage.hold(stage.random().nextInt(ALIVE_MILLIS_MAX));
     }
+  }
+
+  /** Kills a node, and returns the fault, which lasts until the node serves again. */
+  static RecordedLoad.Fault kill(Stage stage, int node) throws IOException {
+    RecordedLoad.Fault dead = stage.fault("kill -9 of node %d, %s", node, duties(stage, node));
+    stage.servers().kill(node);
+    return dead;
   }
 
   private static List<Integer> some(Stage stage) {
@@ -146,8 +152,7 @@ final class NodeFaults {
 
   /** Picks a group's leader, the controller's leader, or a random node. */
   private static int victim(Stage stage) {
-    List<Integer> nodes = stage.site().nodes();
-    int anyNode = nodes.get(stage.random().nextInt(nodes.size()));
+    int anyNode = stage.any(stage.site().nodes());
     int kind = stage.random().nextInt(4);
     StatusResponse status = stage.status();
     if (kind == 0) {
@@ -161,11 +166,11 @@ final class NodeFaults {
             .map(GroupStatusMessage::getLeader)
             .filter(leader -> leader != 0)
             .toList();
-    return leaders.isEmpty() ? anyNode : leaders.get(stage.random().nextInt(leaders.size()));
+    return leaders.isEmpty() ? anyNode : stage.any(leaders);
   }
 
   /** Describes which groups the node leads. */
-  static String duties(Stage stage, int node) {
+  private static String duties(Stage stage, int node) {
     StatusResponse status = stage.status();
     String groups =
         status.getGroupsList().stream()

@@ -21,7 +21,7 @@ final class ReplicaChanges {
    */
   static void wipeNode(Stage stage) throws IOException {
     while (stage.goesOn()) {
-      wipe(stage, any(stage, stage.site().nodes()));
+      wipe(stage, stage.any(stage.site().nodes()));
       stage.hold(REST_MILLIS);
     }
   }
@@ -56,13 +56,12 @@ final class ReplicaChanges {
   }
 
   private static void replace(Stage stage) {
-    List<GroupMembers> groups = List.copyOf(stage.map().groups().values());
-    GroupMembers group = groups.get(stage.random().nextInt(groups.size()));
+    GroupMembers group = stage.any(List.copyOf(stage.map().groups().values()));
     List<Integer> members = group.nodes().stream().map(NodeAddress::node).toList();
     List<Integer> others = new ArrayList<>(stage.site().nodes());
     others.removeAll(members);
-    int from = any(stage, members);
-    int to = any(stage, others);
+    int from = stage.any(members);
+    int to = stage.any(others);
     RecordedLoad.Fault replaced =
         stage.fault("group %d moves from node %d to node %d", group.gid(), from, to);
     stage.ask(() -> stage.admin().replace(group.gid(), from, to));
@@ -71,7 +70,7 @@ final class ReplicaChanges {
   }
 
   private static void drain(Stage stage) {
-    int node = any(stage, stage.site().nodes());
+    int node = stage.any(stage.site().nodes());
     RecordedLoad.Fault drained = stage.fault("node %d is drained", node);
     stage.ask(() -> stage.admin().drain(node));
     stage.until("node " + node + " is empty", () -> storesOf(stage.map(), node).isEmpty());
@@ -90,9 +89,5 @@ final class ReplicaChanges {
         .filter(member -> member.node() == node)
         .map(NodeAddress::store)
         .toList();
-  }
-
-  private static int any(Stage stage, List<Integer> nodes) {
-    return nodes.get(stage.random().nextInt(nodes.size()));
   }
 }

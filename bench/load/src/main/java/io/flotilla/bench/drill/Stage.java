@@ -65,6 +65,11 @@ final class Stage {
     return random;
   }
 
+  /** One of these, drawn at random. */
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
   /** Whether the drill has time left. */
   boolean goesOn() {
     return System.nanoTime() - endNanos < 0;
