@@ -9,6 +9,7 @@ import io.flotilla.client.reserve.Standing;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.UserList;
@@ -26,7 +27,9 @@ final class ClusterDestination implements Destination {
   private final CopySeams seams;
   private final Restore.Options options;
   private final SavedBackup backup;
-  private final Restore.Sequel sequel;
+
+  /** The archived changes that follow the backup, in a restore to a moment. */
+  private final Optional<Replay> replay;
 
   /** Marks the reservation, so that the same restore can be repeated and no other is mixed in. */
   private final ByteString name;
@@ -42,13 +45,14 @@ final class ClusterDestination implements Destination {
       CopySeams seams,
       Restore.Options options,
       SavedBackup backup,
-      Restore.Sequel sequel) {
+      Optional<Replay> replay) {
     this.client = client;
     this.seams = seams;
     this.options = options;
     this.backup = backup;
-    this.sequel = sequel;
-    this.name = ByteString.copyFromUtf8(backup.id() + sequel.name());
+    this.replay = replay;
+    this.name =
+        ByteString.copyFromUtf8(backup.id() + replay.map(ClusterDestination::nameOf).orElse(""));
     this.whyNotReserved = whyNotReserved();
     look();
   }
@@ -171,8 +175,9 @@ final class ClusterDestination implements Destination {
 
   private void reserve(Standing seen) {
     long now = seams.now().toEpochMilli();
-    long highest = Math.max(backup.highestVersion(), sequel.highestVersion());
-    long epoch = Math.max(backup.manifest().highestEpoch(), sequel.highestEpoch());
+    long highest = Math.max(backup.highestVersion(), replay.map(Replay::highestVersion).orElse(0L));
+    long epoch =
+        Math.max(backup.manifest().highestEpoch(), replay.map(Replay::highestEpoch).orElse(0L));
     long floor = VersionFloor.above(highest, epoch, now);
     mayBeReserved = true;
     ReservedWriter reserved =
@@ -198,7 +203,7 @@ final class ClusterDestination implements Destination {
 
   /** The first user turns the checks on and may lock this command out, so it must come last. */
   private void beginUsers() {
-    UserList saved = sequel.users().orElse(backup.users());
+    UserList saved = replay.flatMap(Replay::users).orElse(backup.users());
     if (!options.withUsers() || saved.getUsersCount() == 0) {
       return;
     }
@@ -214,6 +219,11 @@ final class ClusterDestination implements Destination {
     } else {
       SavedUsers.restore(client, saved, seams);
     }
+  }
+
+  /** Tells two restores of one backup apart. */
+  private static String nameOf(Replay replay) {
+    return replay.reached().equals(replay.base()) ? "" : replay.reached().time().toString();
   }
 
   private static CopyFailure holdsData() {

@@ -13,7 +13,6 @@ import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Place;
-import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -86,26 +85,6 @@ public final class Restore {
     default boolean replaces(ByteString key) {
       return false;
     }
-
-    /** Tells two restores of one backup apart. */
-    default String name() {
-      return "";
-    }
-
-    /** The highest version of the old cluster that the changes know of. */
-    default long highestVersion() {
-      return 0;
-    }
-
-    /** The highest epoch of the old cluster's shards that the changes know of. */
-    default long highestEpoch() {
-      return 0;
-    }
-
-    /** The users after the changes, unless they are those of the backup. */
-    default Optional<UserList> users() {
-      return Optional.empty();
-    }
   }
 
   public Restore(FlotillaClient client, CopySeams seams, Options options) {
@@ -131,18 +110,22 @@ public final class Restore {
         Replay.to(
             moment, series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
     replay.doubt().ifPresent(seams::warn);
-    run(Objects.requireNonNull(backups.get(replay.base())), new ArchivedChanges(replay));
+    run(Objects.requireNonNull(backups.get(replay.base())), replay::write, Optional.of(replay));
     return replay.reached();
   }
 
   /** Restores {@code backup}, followed by {@code sequel}. */
   public void run(SavedBackup backup, Sequel sequel) throws IOException {
+    run(backup, sequel, Optional.empty());
+  }
+
+  private void run(SavedBackup backup, Sequel sequel, Optional<Replay> replay) throws IOException {
     Optional<String> flaw = backup.flaw();
     if (flaw.isPresent() && !options.accepts(Risk.INCOMPLETE_BACKUP)) {
       throw CopyFailure.refused(
           "%s: %s; --accept-incomplete restores what it has", backup, flaw.get());
     }
-    Destination real = destination(backup, sequel);
+    Destination real = destination(backup, replay);
     // A dry run makes the real destination too, so that it is refused where the restore would be.
     Destination destination =
         preview.isPresent() ? new Preview(client, seams, options, backup, preview.get()) : real;
@@ -189,9 +172,9 @@ public final class Restore {
     }
   }
 
-  private Destination destination(SavedBackup backup, Sequel sequel) {
+  private Destination destination(SavedBackup backup, Optional<Replay> replay) {
     return switch (options.mode()) {
-      case CLUSTER -> new ClusterDestination(client, seams, options, backup, sequel);
+      case CLUSTER -> new ClusterDestination(client, seams, options, backup, replay);
       case REPLACE -> new PrefixDestination(client, seams, options, backup);
       case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, options);
     };

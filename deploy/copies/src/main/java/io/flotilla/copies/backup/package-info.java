@@ -13,8 +13,7 @@
  * ├ CheckedFile                    a second reading, which gives only what the first has checked
  * └ SavedRecords                   merges a shard's runs; the newest record wins
  * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
- * ├ ArchivedChanges                the part of the archive that leads to a moment
- * ├ LastChanges                    the last of those changes for each key
+ * ├ LastChanges                    the last archived change of each key
  * ├ LiveDeadlines                  what the keys with a sliding TTL keep
  * ├ Destination, Batches           where the records go; how they are sent
  * ├ ClusterDestination             a whole cluster, which it reserves
