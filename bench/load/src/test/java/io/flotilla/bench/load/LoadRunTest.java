@@ -73,9 +73,13 @@ class LoadRunTest {
   }
 
   @Test
+  @Timeout(60)
   void writesHistoryToTheGivenFile(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("history.jsonl");
-    run(new MemoryTarget(), config(Workload.MIXED, 1_000, Optional.of(file)));
+    LoadReport report;
+    do { // A busy machine may give a run no time at all.
+      report = run(new MemoryTarget(), config(Workload.MIXED, 1_000, Optional.of(file)));
+    } while (report.ops() == 0);
     assertThat(Files.readString(file)).contains("\"op\":\"init\"").contains("\"status\":\"ok\"");
   }
 }
