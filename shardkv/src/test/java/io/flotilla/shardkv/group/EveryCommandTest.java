@@ -23,6 +23,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyRange;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
@@ -163,6 +164,10 @@ final class EveryCommandTest {
   private static Stream<Change> changes(Class<?> type) {
     if (type.isSealed()) {
       return Stream.of(type.getPermittedSubclasses()).flatMap(EveryCommandTest::changes);
+    }
+    if (type == Change.Put.class) {
+      return Stream.of(
+          new Change.Put(BYTES), new Change.Put(BYTES, Optional.of(new HeadHint(1, 1, 1, 1))));
     }
     Class<?>[] types =
         Stream.of(type.getRecordComponents())
