@@ -28,6 +28,7 @@
  * ├ CatchUp                       reports when a restarted node is up to date
  * └ GracefulShutdown              transfers leadership before a stop
  * ReplicaReports                  replica state for a controller rebuild
+ * VoterChanges                    answers the controller's requests for voters
  * </pre>
  *
  * <p>{@code raft.replica} runs a single replica; {@code raft.directory} maintains the data

@@ -5,9 +5,10 @@ import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.internal.v1.GroupMembersRequest;
+import io.flotilla.internal.v1.GroupMembersResponse;
 import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.rebalance.CopyLimits;
-import io.flotilla.shardctrler.replacement.GroupVoters.Response;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Replacement;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -35,7 +37,7 @@ public final class ReplacementDriver {
 
   private final Scope loop;
   private final GroupCalls calls;
-  private final OwnVoters own;
+  private final Function<GroupMembersRequest, GroupMembersResponse> own;
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
   private final TreeMap<Long, Track> tracks = new TreeMap<>();
@@ -60,12 +62,16 @@ public final class ReplacementDriver {
   /**
    * @param loop ends with the leadership. Requests in flight may still take effect, which is
    *     harmless.
-   * @param own the voters of the controller's own group
+   * @param own asks the controller's own group. This node is its leader, so no RPC is needed.
    * @param state supplies the current applied state
    * @param decisions the controller's log
    */
   public ReplacementDriver(
-      Scope loop, Rpc rpc, OwnVoters own, Supplier<ControllerState> state, Decisions decisions) {
+      Scope loop,
+      Rpc rpc,
+      Function<GroupMembersRequest, GroupMembersResponse> own,
+      Supplier<ControllerState> state,
+      Decisions decisions) {
     this.loop = loop;
     this.own = own;
     this.calls = new GroupCalls(loop, rpc, ASK_NANOS);
@@ -104,34 +110,36 @@ public final class ReplacementDriver {
     track.isBusy = true;
     track.turn = ++turns;
     GroupMembers group = state.get().group(replacement.gid()).orElseThrow();
-    GroupVoters wanted = GroupVoters.of(group, replacement, track.isTooLate);
+    GroupMembersRequest wanted = GroupVoters.request(group, replacement, track.isTooLate);
     if (replacement.gid() == Seats.GID) {
-      Response response = own.ask(wanted);
+      GroupMembersResponse response = own.apply(wanted);
       loop.execute(() -> answered(replacement, track, Optional.of(response)));
     } else {
       calls.ask(
           group,
           InternalApi.Group.CHANGE_MEMBERS,
-          wanted.request(group),
+          wanted,
           GroupVoters::read,
           response -> answered(replacement, track, response));
     }
   }
 
-  private void answered(Replacement replacement, Track track, Optional<Response> response) {
+  private void answered(
+      Replacement replacement, Track track, Optional<GroupMembersResponse> response) {
     track.isBusy = false;
-    track.isMoving = response.isPresent() && !isLate(response.get());
+    track.isMoving = response.isPresent() && !response.get().getUnderWay().getLate();
     if (!loop.isClosed() && tracks.get(replacement.id()) == track) {
       response.ifPresent(latest -> heard(replacement, track, latest));
     }
   }
 
-  private void heard(Replacement replacement, Track track, Response response) {
-    if (response instanceof Response.Settled settled) {
-      propose(track, new CtrlCommand.Settle(replacement.id(), settled.voters()));
-    } else if (response instanceof Response.TooLate) {
+  private void heard(Replacement replacement, Track track, GroupMembersResponse response) {
+    if (response.hasMembers()) {
+      propose(
+          track, new CtrlCommand.Settle(replacement.id(), response.getMembers().getVotersList()));
+    } else if (response.hasVotes()) {
       track.isTooLate = true;
-    } else if (isLate(response) && isGivenUp(replacement, track)) {
+    } else if (response.getUnderWay().getLate() && isGivenUp(replacement, track)) {
       String why = "node " + replacement.to() + " did not catch up";
       propose(track, new CtrlCommand.GiveUp(replacement.id(), why));
     }
@@ -146,10 +154,6 @@ public final class ReplacementDriver {
     return !replacement.isGivenUp()
         && !replacement.isOfLostDisk()
         && track.delays++ >= state.get().replacements().failuresOf(replacement.to());
-  }
-
-  private static boolean isLate(Response response) {
-    return response instanceof Response.UnderWay underWay && underWay.isLate();
   }
 
   private void propose(Track track, CtrlCommand command) {

@@ -9,9 +9,9 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.VoterChanges;
 import io.flotilla.shardctrler.move.MoveDriver;
 import io.flotilla.shardctrler.move.SessionExpiry;
-import io.flotilla.shardctrler.replacement.OwnVoters;
 import io.flotilla.shardctrler.replacement.ReplacementDriver;
 import io.flotilla.shardctrler.seat.SeatPublisher;
 import io.flotilla.shardctrler.state.ControllerMachine;
@@ -139,11 +139,11 @@ final class ControllerReplica {
 
   private void startDrivers(Scope term) {
     Rpc rpc = node.seams().rpc();
-    OwnVoters own = new OwnVoters(() -> group.status().membership(), group::changeMembers);
+    VoterChanges own = new VoterChanges();
     Drivers started =
         new Drivers(
             new MoveDriver(term, rpc, this::state, log, config.limits()),
-            new ReplacementDriver(term, rpc, own, this::state, log),
+            new ReplacementDriver(term, rpc, wanted -> own.ask(group, wanted), this::state, log),
             new SeatPublisher(
                 term, rpc, node.identity().cluster(), this::state, log, this::founders),
             new SessionExpiry(term, rpc, this::state, log, config.blockLifeNanos()));

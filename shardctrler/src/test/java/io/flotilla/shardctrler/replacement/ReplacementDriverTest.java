@@ -11,7 +11,6 @@ import io.flotilla.internal.v1.GroupMembersRequest;
 import io.flotilla.internal.v1.GroupMembersResponse;
 import io.flotilla.internal.v1.GroupMembersResponse.Members;
 import io.flotilla.internal.v1.GroupMembersResponse.UnderWay;
-import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardctrler.state.ControllerMachine;
@@ -114,7 +113,7 @@ final class ReplacementDriverTest {
     return new ReplacementDriver(
         leadership,
         simulation.network().rpc(controller),
-        new OwnVoters(() -> Membership.NONE, (members, callback) -> {}),
+        request -> GroupMembersResponse.getDefaultInstance(),
         machine::state,
         (command, onOver) -> {
           apply(command);

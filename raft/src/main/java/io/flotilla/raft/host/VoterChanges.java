@@ -1,0 +1,45 @@
+package io.flotilla.raft.host;
+
+import io.flotilla.internal.v1.GroupMembersRequest;
+import io.flotilla.internal.v1.GroupMembersResponse;
+import io.flotilla.internal.v1.GroupMembersResponse.Members;
+import io.flotilla.raft.ChangeResult;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.Membership;
+import io.flotilla.raft.RaftGroup;
+import java.util.TreeMap;
+
+/**
+ * Answers the controller's requests for the voters of groups that this node leads. A new replica
+ * may need minutes to catch up, so every request gets an immediate response. Owned by the loop.
+ */
+public final class VoterChanges {
+  /** Decisions abandoned because the new replica was too slow, and not yet reported. */
+  private final TreeMap<GroupId, Integer> late = new TreeMap<>();
+
+  /** Asks {@code group} for the voters of {@code request}, and returns how the change stands. */
+  public GroupMembersResponse ask(RaftGroup<?> group, GroupMembersRequest request) {
+    GroupMembersResponse.Builder response = GroupMembersResponse.newBuilder();
+    if (group.status().membership().isVoter(request.getUnless())) {
+      return response.setVotes(true).build();
+    }
+    boolean isLate = late.remove(group.id(), request.getDecision());
+    response.getUnderWayBuilder().setLate(isLate);
+    // After a late change, the controller may change its plan; its next request starts the change.
+    if (!isLate) {
+      // The callback runs at once if the group already has these voters, or cannot change them.
+      group.changeMembers(
+          Membership.of(request.getVotersList()).decidedBy(request.getDecision()),
+          result -> {
+            if (result instanceof ChangeResult.Done done) {
+              response.setMembers(Members.newBuilder().addAllVoters(done.membership().voters()));
+            } else if (result instanceof ChangeResult.NotLeader refused) {
+              response.setElsewhere(refused.leader());
+            } else if (result instanceof ChangeResult.NotCaughtUp) {
+              late.put(group.id(), request.getDecision());
+            }
+          });
+    }
+    return response.build();
+  }
+}
