@@ -1,5 +1,6 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.base.runtime.Countdown;
 import io.flotilla.raft.replica.GroupRunner;
 import java.util.List;
 
@@ -9,47 +10,23 @@ import java.util.List;
  * Owned by the loop.
  */
 final class GracefulShutdown {
-  private final Runnable then;
-
-  /** Unfinished steps, plus one until all have started, because some finish at once. */
-  private int open = 1;
-
-  private GracefulShutdown(Runnable then) {
-    this.then = then;
-  }
+  private GracefulShutdown() {}
 
   /** Calls {@code then} once, when every transfer and checkpoint has succeeded or failed. */
   static void of(List<GroupRunner<?>> replicas, Runnable then) {
-    transferLeaderships(replicas, () -> checkpointForShutdown(replicas, then));
+    Runnable checkpoints =
+        () -> Countdown.forEach(replicas, GroupRunner::checkpointForShutdown, then);
+    Countdown.forEach(replicas, GracefulShutdown::transferLeadership, checkpoints);
   }
 
-  private static void transferLeaderships(List<GroupRunner<?>> replicas, Runnable then) {
-    GracefulShutdown transfers = new GracefulShutdown(then);
-    for (GroupRunner<?> replica : replicas) {
-      List<Integer> successors = replica.successors();
-      if (!successors.isEmpty()) {
-        // Spreads the groups over the nodes.
-        int turn = Math.floorMod(replica.id().gid(), successors.size());
-        transfers.open++;
-        replica.group().transferLeader(successors.get(turn), result -> transfers.ended());
-      }
-    }
-    transfers.ended();
-  }
-
-  private static void checkpointForShutdown(List<GroupRunner<?>> replicas, Runnable then) {
-    GracefulShutdown checkpoints = new GracefulShutdown(then);
-    for (GroupRunner<?> replica : replicas) {
-      checkpoints.open++;
-      replica.checkpointForShutdown(checkpoints::ended);
-    }
-    checkpoints.ended();
-  }
-
-  private void ended() {
-    open--;
-    if (open == 0) {
-      then.run();
+  private static void transferLeadership(GroupRunner<?> replica, Runnable ended) {
+    List<Integer> successors = replica.successors();
+    if (successors.isEmpty()) {
+      ended.run();
+    } else {
+      // Spreads the groups over the nodes.
+      int turn = Math.floorMod(replica.id().gid(), successors.size());
+      replica.group().transferLeader(successors.get(turn), result -> ended.run());
     }
   }
 }

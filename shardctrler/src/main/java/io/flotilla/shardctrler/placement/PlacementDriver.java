@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.placement;
 
 import io.flotilla.base.runtime.Alarm;
+import io.flotilla.base.runtime.Countdown;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.move.Decisions;
@@ -40,7 +41,6 @@ public final class PlacementDriver {
   private final Alarm idle;
   private Optional<Reports> latest = Optional.empty();
   private List<Replacement> ended;
-  private int pendingSteps;
 
   /** The calls to other nodes. Callbacks run on the loop. */
   public interface Cluster {
@@ -173,34 +173,27 @@ public final class PlacementDriver {
 
   private void begin(List<PlacementStep> steps) {
     steps.forEach(step -> node.listener().decided(step.text()));
+    // The next round must see the effect of all these steps.
+    Runnable nextRound = () -> loop.schedule(BUSY_ROUND_NANOS, this::round);
     if (steps.get(0).action() == Action.CREATE_GROUP) {
-      pendingSteps = 1;
-      propose(
-          new PlacementCommand.AddGroups(
-              steps.stream()
-                  .map(step -> new CtrlCommand.NewGroup(step.gid(), step.to()))
-                  .toList()));
-      return;
-    }
-    pendingSteps = steps.size();
-    for (PlacementStep step : steps) {
-      if (step.action() == Action.MOVE_LEADER) {
-        leaders.started(step, loop.nanoTime());
-        cluster.transfer(step.gid(), step.target(), this::stepEnded);
-      } else {
-        propose(new PlacementCommand.PlaceReplica(step.gid(), step.from(), step.target()));
-      }
+      List<CtrlCommand.NewGroup> groups =
+          steps.stream().map(step -> new CtrlCommand.NewGroup(step.gid(), step.to())).toList();
+      propose(new PlacementCommand.AddGroups(groups), nextRound);
+    } else {
+      Countdown.forEach(steps, this::begin, nextRound);
     }
   }
 
-  private void propose(PlacementCommand command) {
-    decisions.propose(command.entry(), isApplied -> stepEnded());
+  private void begin(PlacementStep step, Runnable ended) {
+    if (step.action() == Action.MOVE_LEADER) {
+      leaders.started(step, loop.nanoTime());
+      cluster.transfer(step.gid(), step.target(), ended);
+    } else {
+      propose(new PlacementCommand.PlaceReplica(step.gid(), step.from(), step.target()), ended);
+    }
   }
 
-  /** The next round must see the effect of all these steps. */
-  private void stepEnded() {
-    if (--pendingSteps == 0) {
-      loop.schedule(BUSY_ROUND_NANOS, this::round);
-    }
+  private void propose(PlacementCommand command, Runnable ended) {
+    decisions.propose(command.entry(), isApplied -> ended.run());
   }
 }

@@ -3,8 +3,8 @@ package io.flotilla.shardkv.divergence;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi.Audit;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.runtime.Countdown;
 import io.flotilla.base.runtime.Scope;
-import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ChainPointMessage;
 import io.flotilla.internal.v1.ChainsRequest;
 import io.flotilla.internal.v1.ChainsResponse;
@@ -84,8 +84,11 @@ public final class ChainWatch {
     questions.keySet().removeIf(peer -> peer == node.self().node() || node.find(peer).isEmpty());
     // SAFETY unheard-peers-outvote-nobody: only Raft's link shows that a peer runs on an older disk
     questions.keySet().removeAll(node.host().linksDown());
-    Round round = new Round(questions.size());
-    questions.forEach((peer, question) -> round.ask(node.find(peer).orElseThrow(), question));
+    Round round = new Round();
+    Countdown.forEach(
+        questions.entrySet(),
+        (each, ended) -> round.ask(each.getKey(), each.getValue().build(), ended),
+        round::end);
   }
 
   /** A removed replica is never compared again, so its alarm would never clear. */
@@ -168,20 +171,18 @@ public final class ChainWatch {
   /** Collects the peers' responses, and compares them once all have arrived or timed out. */
   private final class Round {
     private final TreeMap<GroupId, ChainTable> tables = new TreeMap<>();
-    private int open;
 
-    Round(int open) {
-      this.open = open;
-    }
-
-    void ask(NodeAddress peer, ChainsRequest.Builder question) {
+    void ask(int peer, ChainsRequest question, Runnable ended) {
       caller.ask(
-          peer.client(),
+          node.find(peer).orElseThrow().client(),
           Audit.CHAINS,
-          question.build(),
+          question,
           ANSWER_NANOS,
-          response -> answered(peer.node(), response),
-          failure -> end());
+          response -> {
+            answered(peer, response);
+            ended.run();
+          },
+          failure -> ended.run());
     }
 
     private void answered(int peer, ChainsResponse response) {
@@ -191,7 +192,6 @@ public final class ChainWatch {
             .filter(group -> group.raft().id().incarnation() == replica.getIncarnation())
             .ifPresent(group -> add(group, peer, replica));
       }
-      end();
     }
 
     /** Samples the local chain now, because a busy group soon drops the common position. */
@@ -207,8 +207,7 @@ public final class ChainWatch {
     }
 
     private void end() {
-      open--;
-      if (open == 0 && !scope.isClosed()) {
+      if (!scope.isClosed()) {
         tables.forEach((id, table) -> operations.group(id).ifPresent(group -> judge(group, table)));
       }
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import io.flotilla.base.rpc.InternalApi.Rebuild;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.runtime.Countdown;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.GroupsReport;
 import io.flotilla.internal.v1.GroupsReportRequest;
@@ -18,7 +19,7 @@ import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import java.util.List;
+import java.util.function.Consumer;
 
 /** Reports this node's map and replicas for the rebuild of a lost controller. Owned by the loop. */
 final class GroupsReportService {
@@ -41,21 +42,38 @@ final class GroupsReportService {
   }
 
   private void serve(GroupsReportRequest request, Reply<GroupsReport> reply) {
-    List<OpenGroup> groups = ImmutableList.copyOf(operations.groups());
-    Pending pending = new Pending(groups.size(), reply);
-    pending.answerIfComplete();
-    for (OpenGroup group : groups) {
-      if (!group.isLedHere()) {
-        pending.add(group, false);
-      } else if (request.getSettle()) {
-        settle(group, pending);
-      } else {
-        confirm(group, pending);
-      }
+    GroupsReport.Builder report = GroupsReport.newBuilder();
+    Countdown.forEach(
+        ImmutableList.copyOf(operations.groups()),
+        (group, ended) ->
+            examine(
+                group,
+                request.getSettle(),
+                isConfirmed -> {
+                  ReplicaReports.of(node.host(), group.raft().id())
+                      .map(
+                          replica -> withShards(replica, group.machine()).setConfirmed(isConfirmed))
+                      .ifPresent(report::addReplicas);
+                  ended.run();
+                }),
+        () -> {
+          operations.map().ifPresent(map -> report.setMap(ShardMaps.encode(map).toByteString()));
+          reply.answer(report.build());
+        });
+  }
+
+  /** {@code then} learns whether a majority has confirmed that this node leads the group. */
+  private static void examine(OpenGroup group, boolean mustSettle, Consumer<Boolean> then) {
+    if (!group.isLedHere()) {
+      then.accept(false);
+    } else if (mustSettle) {
+      settle(group, then);
+    } else {
+      confirm(group, then);
     }
   }
 
-  private static void settle(OpenGroup group, Pending pending) {
+  private static void settle(OpenGroup group, Consumer<Boolean> then) {
     Membership now = group.raft().status().membership();
     group
         .raft()
@@ -63,15 +81,15 @@ final class GroupsReportService {
             Membership.of(now.voters()).decidedBy(now.decision() + DECISION_GAP),
             result -> {
               if (result instanceof ChangeResult.Done) {
-                confirm(group, pending);
+                confirm(group, then);
               } else {
-                pending.add(group, false);
+                then.accept(false);
               }
             });
   }
 
-  private static void confirm(OpenGroup group, Pending pending) {
-    group.raft().readIndex(read -> pending.add(group, read instanceof ReadResult.Ready));
+  private static void confirm(OpenGroup group, Consumer<Boolean> then) {
+    group.raft().readIndex(read -> then.accept(read instanceof ReadResult.Ready));
   }
 
   private static ReplicaReport.Builder withShards(ReplicaReport.Builder report, KvMachine machine) {
@@ -93,32 +111,5 @@ final class GroupsReportService {
       }
     }
     return report.setExpireBefore(machine.expireBefore());
-  }
-
-  /** A report that waits for its groups. */
-  private final class Pending {
-    private final GroupsReport.Builder report = GroupsReport.newBuilder();
-    private final Reply<GroupsReport> reply;
-    private int missing;
-
-    Pending(int groups, Reply<GroupsReport> reply) {
-      this.missing = groups;
-      this.reply = reply;
-    }
-
-    void add(OpenGroup group, boolean isConfirmed) {
-      ReplicaReports.of(node.host(), group.raft().id())
-          .map(replica -> withShards(replica, group.machine()).setConfirmed(isConfirmed))
-          .ifPresent(report::addReplicas);
-      missing--;
-      answerIfComplete();
-    }
-
-    void answerIfComplete() {
-      if (missing == 0) {
-        operations.map().ifPresent(map -> report.setMap(ShardMaps.encode(map).toByteString()));
-        reply.answer(report.build());
-      }
-    }
   }
 }
