@@ -8,6 +8,8 @@ import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.text.Printable;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.InitRequest;
@@ -86,7 +88,7 @@ final class Bootstrap {
             uninitialized.node(),
             uninitialized.store(),
             request.getCluster(),
-            request.getControllersList().stream().map(IdentityFile::address).toList(),
+            request.getControllersList().stream().map(NodeMessages::node).toList(),
             request.getShards(),
             request.getReplicas(),
             0,
@@ -157,14 +159,15 @@ final class Bootstrap {
   }
 
   private void register(String address) {
+    NodeAddress self =
+        new NodeAddress(
+            uninitialized.node(),
+            uninitialized.store(),
+            config.clientAddress(),
+            config.peerAddress());
     RegisterRequest request =
         RegisterRequest.newBuilder()
-            .setNode(
-                Voter.newBuilder()
-                    .setNode(uninitialized.node())
-                    .setStore(uninitialized.store())
-                    .setClient(config.clientAddress())
-                    .setPeer(config.peerAddress()))
+            .setNode(NodeMessages.voter(self))
             .setFeatureLevel(config.featureLevel())
             .setProcess(config.process())
             .build();
@@ -194,7 +197,7 @@ final class Bootstrap {
               uninitialized.node(),
               uninitialized.store(),
               found.getCluster(),
-              found.getControllersList().stream().map(IdentityFile::address).toList(),
+              found.getControllersList().stream().map(NodeMessages::node).toList(),
               found.getShards(),
               0,
               found.getAdmission(),

@@ -6,9 +6,8 @@ import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.WholeFile;
-import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.IdentityRecord;
-import io.flotilla.internal.v1.Voter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -66,7 +65,7 @@ public final class IdentityFile {
         record.getNode(),
         record.getStore(),
         record.getCluster(),
-        record.getControllersList().stream().map(IdentityFile::address).toList(),
+        record.getControllersList().stream().map(NodeMessages::node).toList(),
         record.getShards(),
         record.getReplicas(),
         record.getAdmission(),
@@ -84,20 +83,7 @@ public final class IdentityFile {
             .setReplicas(identity.replicas())
             .setAdmission(identity.admission())
             .setSeats(identity.seats());
-    identity.controllers().forEach(each -> record.addControllers(voter(each)));
+    identity.controllers().forEach(each -> record.addControllers(NodeMessages.voter(each)));
     return record.setChecksum(Crc.of(record.build().toByteArray())).build();
-  }
-
-  static NodeAddress address(Voter voter) {
-    return new NodeAddress(voter.getNode(), voter.getStore(), voter.getClient(), voter.getPeer());
-  }
-
-  static Voter voter(NodeAddress address) {
-    return Voter.newBuilder()
-        .setNode(address.node())
-        .setStore(address.store())
-        .setClient(address.client())
-        .setPeer(address.peer())
-        .build();
   }
 }

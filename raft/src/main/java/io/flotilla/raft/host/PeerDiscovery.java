@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.transport.PeerDirectory;
@@ -38,7 +39,7 @@ final class PeerDiscovery {
     this.self = self;
     this.directory = directory;
     this.request =
-        HelloRequest.newBuilder().setCluster(cluster).setNode(IdentityFile.voter(self)).build();
+        HelloRequest.newBuilder().setCluster(cluster).setNode(NodeMessages.voter(self)).build();
   }
 
   /** Announces this node at the client addresses {@code controllers}, which may include its own. */
@@ -56,7 +57,7 @@ final class PeerDiscovery {
     if (hello.isEmpty()) {
       seams.meter().count("flotilla_raft_introductions_refused_total", 1);
     } else if (hello.get().hasNode()) {
-      meet(hello.get().getCluster(), IdentityFile.address(hello.get().getNode()));
+      meet(hello.get().getCluster(), NodeMessages.node(hello.get().getNode()));
     }
   }
 
@@ -75,10 +76,7 @@ final class PeerDiscovery {
   private void visit(String address, Runnable again) {
     Consumer<HelloResponse> answered =
         hello -> {
-          meet(
-              hello.getCluster(),
-              new NodeAddress(
-                  hello.getNode(), hello.getStore(), hello.getClient(), hello.getPeer()));
+          meet(hello.getCluster(), NodeMessages.sender(hello));
           if (!hello.getCluster().equals(cluster)) {
             again.run();
           }

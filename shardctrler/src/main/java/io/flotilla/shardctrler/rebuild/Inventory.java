@@ -1,10 +1,10 @@
 package io.flotilla.shardctrler.rebuild;
 
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ReplicaReport;
 import io.flotilla.internal.v1.SeatReport;
-import io.flotilla.shardctrler.state.Messages;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +17,7 @@ final class Inventory {
   /** The report of one node, with the newest map it knows and its replicas of data groups. */
   record NodeReport(SeatReport seat, Optional<ShardMap> map, List<ReplicaReport> replicas) {
     NodeAddress address() {
-      return Messages.node(seat.getSelf().getNode());
+      return NodeMessages.node(seat.getSelf().getNode());
     }
   }
 
@@ -64,7 +64,7 @@ final class Inventory {
   List<NodeAddress> lost() {
     TreeMap<Integer, NodeAddress> lost = new TreeMap<>();
     for (NodeReport node : nodes) {
-      node.seat().getPeersList().forEach(peer -> lost.put(peer.getNode(), Messages.node(peer)));
+      node.seat().getPeersList().forEach(peer -> lost.put(peer.getNode(), NodeMessages.node(peer)));
     }
     // A node's directory may name a store that the newest map has replaced.
     map.replicaNodes().stream()

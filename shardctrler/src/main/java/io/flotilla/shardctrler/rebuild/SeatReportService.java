@@ -4,13 +4,13 @@ import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.StandingOrders;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.Optional;
@@ -56,7 +56,7 @@ public final class SeatReportService {
             .setFeatureLevel(node.level().value())
             .setUsers(users.get().orElseThrow().encode())
             .setSelf(SeatMessages.registration(node));
-    node.directory().all().forEach(peer -> report.addPeers(Messages.voter(peer)));
+    node.directory().all().forEach(peer -> report.addPeers(NodeMessages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
     state.get().map(StandingOrders::of).ifPresent(report::setOrders);
     reply.answer(report.build());

@@ -2,10 +2,10 @@ package io.flotilla.shardctrler.seat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
 
 /** Encodes the seats, for the network and the seats file, and a node's registration. Pure. */
@@ -17,7 +17,7 @@ public final class SeatMessages {
     return SeatsRequest.newBuilder()
         .setCluster(cluster)
         .setVersion(seats.version())
-        .addAllNodes(seats.members().nodes().stream().map(Messages::voter).toList())
+        .addAllNodes(seats.members().nodes().stream().map(NodeMessages::voter).toList())
         .addAllReplicas(seats.members().replicas())
         .setShards(shards)
         .setFeatureLevel(featureLevel)
@@ -27,7 +27,7 @@ public final class SeatMessages {
   /** Describes {@code node}, for its registration and for its report to a rebuild. */
   public static RegisterRequest registration(NodeAccess node) {
     return RegisterRequest.newBuilder()
-        .setNode(Messages.voter(node.self()))
+        .setNode(NodeMessages.voter(node.self()))
         .setCluster(node.identity().cluster())
         .setZone(node.config().zone())
         .setProcess(node.config().process())
@@ -44,7 +44,7 @@ public final class SeatMessages {
         new GroupMembers(
             Seats.GID,
             Seats.incarnationOf(message.getVersion()),
-            message.getNodesList().stream().map(Messages::node).toList(),
+            message.getNodesList().stream().map(NodeMessages::node).toList(),
             message.getReplicasList(),
             message.getReplicasList());
     return new Seats(message.getVersion(), members);

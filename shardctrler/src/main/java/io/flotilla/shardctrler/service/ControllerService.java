@@ -13,6 +13,7 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.client.request.PublicApi.Controller;
@@ -301,7 +302,7 @@ final class ControllerService implements Backend {
 
   /** An uninitialized node learns its cluster here. A node of another cluster is refused. */
   private void register(RegisterRequest request, Reply<RegisterResponse> reply) {
-    NodeAddress node = Messages.node(request.getNode());
+    NodeAddress node = NodeMessages.node(request.getNode());
     if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
       reply.fail(Failures.invalid("this is cluster " + cluster));
     } else if (request.getCluster().isEmpty() && isFounder(node)) {
@@ -354,7 +355,7 @@ final class ControllerService implements Backend {
       Seats seats = state().seats().orElseThrow();
       GroupMembers members = seats.members();
       response
-          .addAllControllers(members.nodes().stream().map(Messages::voter).toList())
+          .addAllControllers(members.nodes().stream().map(NodeMessages::voter).toList())
           .setShards(state().map().shardCount())
           .setAdmission(ReplicaNumber.admission(seat.getAsInt()))
           .setSeats(seats.version());

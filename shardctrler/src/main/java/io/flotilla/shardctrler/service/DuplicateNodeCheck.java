@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.internal.v1.HelloResponse;
+import io.flotilla.base.shard.NodeMessages;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -26,16 +26,9 @@ final class DuplicateNodeCheck {
         known.stream().toList(),
         hellos ->
             then.accept(
-                known.filter(
-                    node ->
-                        isHere(
-                            node,
-                            hellos.getOrDefault(
-                                node.node(), HelloResponse.getDefaultInstance())))));
-  }
-
-  private static boolean isHere(NodeAddress node, HelloResponse hello) {
-    return node.equals(
-        new NodeAddress(hello.getNode(), hello.getStore(), hello.getClient(), hello.getPeer()));
+                hellos.values().stream()
+                    .map(NodeMessages::sender)
+                    .filter(node -> known.equals(Optional.of(node)))
+                    .findFirst()));
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.ControllerEntry;
 import io.flotilla.shardctrler.state.CtrlCommand.Abandon;
 import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;
@@ -41,7 +42,7 @@ public final class CommandCodec {
     if (command instanceof Register register) {
       entry
           .getRegisterBuilder()
-          .setNode(Messages.voter(register.node()))
+          .setNode(NodeMessages.voter(register.node()))
           .setZone(register.zone())
           .setHost(register.host())
           .setProcess(register.process())
@@ -107,7 +108,7 @@ public final class CommandCodec {
     return switch (entry.getCommandCase()) {
       case REGISTER ->
           new Register(
-              Messages.node(entry.getRegister().getNode()),
+              NodeMessages.node(entry.getRegister().getNode()),
               entry.getRegister().getZone(),
               !entry.getRegister().getWithoutData(),
               FeatureLevel.of(entry.getRegister().getFeatureLevel()),
@@ -173,7 +174,7 @@ public final class CommandCodec {
       throw new InvalidProtocolBufferException("invalid controller members");
     }
     return new Found(
-        entry.getNodesList().stream().map(Messages::node).toList(), entry.getReplicasList());
+        entry.getNodesList().stream().map(NodeMessages::node).toList(), entry.getReplicasList());
   }
 
   private static boolean encodeOfReplica(CtrlCommand command, ControllerEntry.Builder entry) {
@@ -186,7 +187,7 @@ public final class CommandCodec {
     } else if (command instanceof Found found) {
       entry
           .getFoundBuilder()
-          .addAllNodes(found.nodes().stream().map(Messages::voter).toList())
+          .addAllNodes(found.nodes().stream().map(NodeMessages::voter).toList())
           .addAllReplicas(found.replicas());
     } else if (command instanceof RaiseLevel raise) {
       entry.getRaiseLevelBuilder().setLevel(raise.level()).addAllNodes(raise.nodes());

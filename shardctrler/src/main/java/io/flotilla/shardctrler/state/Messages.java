@@ -2,36 +2,20 @@ package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.MoveFigures;
 import io.flotilla.internal.v1.RegisterRequest;
-import io.flotilla.internal.v1.Voter;
 
 /** Conversions shared by the log, the checkpoint and the calls between nodes. */
 public final class Messages {
   private Messages() {}
 
-  /** Encodes a node's address. */
-  public static Voter voter(NodeAddress node) {
-    return Voter.newBuilder()
-        .setNode(node.node())
-        .setStore(node.store())
-        .setClient(node.client())
-        .setPeer(node.peer())
-        .build();
-  }
-
-  /** Decodes a node's address. */
-  public static NodeAddress node(Voter voter) {
-    return new NodeAddress(voter.getNode(), voter.getStore(), voter.getClient(), voter.getPeer());
-  }
-
   /** The log command for a registration. */
   public static CtrlCommand.Register command(RegisterRequest request) {
     return new CtrlCommand.Register(
-        node(request.getNode()),
+        NodeMessages.node(request.getNode()),
         request.getZone(),
         !request.getWithoutData(),
         FeatureLevel.of(request.getFeatureLevel()),
@@ -72,7 +56,7 @@ public final class Messages {
     return ControllerBlob.Group.newBuilder()
         .setGid(group.gid())
         .setIncarnation(group.incarnation())
-        .addAllNodes(group.nodes().stream().map(Messages::voter).toList())
+        .addAllNodes(group.nodes().stream().map(NodeMessages::voter).toList())
         .addAllReplicas(group.replicas())
         .addAllFounders(group.founders())
         .build();
@@ -82,7 +66,7 @@ public final class Messages {
     return new GroupMembers(
         group.getGid(),
         group.getIncarnation(),
-        group.getNodesList().stream().map(Messages::node).toList(),
+        group.getNodesList().stream().map(NodeMessages::node).toList(),
         group.getReplicasList(),
         group.getFoundersList());
   }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ControllerBlob;
@@ -19,7 +20,7 @@ final class StateCodec {
   static ByteString encode(ControllerState state) {
     ControllerBlob.Builder blob = ControllerBlob.newBuilder();
     encodeHistory(state.history(), blob);
-    state.nodes().values().forEach(node -> blob.addNodes(Messages.voter(node)));
+    state.nodes().values().forEach(node -> blob.addNodes(NodeMessages.voter(node)));
     blob.addAllLeaving(state.leaving()).addAllPinned(state.pinned());
     state.incarnations.forEach(
         (gid, incarnation) ->
@@ -70,7 +71,7 @@ final class StateCodec {
     ControllerState state =
         new ControllerState(
             history(blob), new SessionBlocks(blob.getNextBlock()), blob.getNextMove());
-    blob.getNodesList().forEach(node -> state.nodes.put(node.getNode(), Messages.node(node)));
+    blob.getNodesList().forEach(node -> state.nodes.put(node.getNode(), NodeMessages.node(node)));
     state.leaving.addAll(blob.getLeavingList());
     state.pinned.addAll(blob.getPinnedList());
     blob.getIncarnationsList()

@@ -2,8 +2,8 @@ package io.flotilla.shardctrler.users;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.WitnessList;
-import io.flotilla.shardctrler.state.Messages;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,9 @@ public final class Witnesses {
   /** These nodes. */
   public static Witnesses of(Collection<NodeAddress> nodes) {
     return new Witnesses(
-        WitnessList.newBuilder().addAllNodes(nodes.stream().map(Messages::voter).toList()).build());
+        WitnessList.newBuilder()
+            .addAllNodes(nodes.stream().map(NodeMessages::voter).toList())
+            .build());
   }
 
   static Optional<Witnesses> decode(byte[] bytes) {
@@ -51,7 +53,7 @@ public final class Witnesses {
   }
 
   List<NodeAddress> nodes() {
-    return list.getNodesList().stream().map(Messages::node).toList();
+    return list.getNodesList().stream().map(NodeMessages::node).toList();
   }
 
   /** Whether more than half of the witnesses are among {@code nodes}. */

@@ -13,6 +13,7 @@ import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.request.PublicApi.Controller;
@@ -26,7 +27,6 @@ import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.rebalance.MoveLimits;
 import io.flotilla.shardctrler.service.SimControllers.Outcome;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.SimNode;
 import io.flotilla.v1.HotShard;
@@ -329,7 +329,7 @@ final class ControllerClusterTest {
   private static RegisterRequest register(NodeAddress node) {
     return RegisterRequest.newBuilder()
         .setCluster("test")
-        .setNode(Messages.voter(node))
+        .setNode(NodeMessages.voter(node))
         .setFeatureLevel(FeatureLevel.LATEST)
         .build();
   }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.sim.SimNode;
 import io.flotilla.v1.NodeStatus;
@@ -153,7 +153,7 @@ final class SeatsTest {
     return SeatsRequest.newBuilder()
         .setCluster("test")
         .setVersion(seats.version())
-        .addAllNodes(seats.members().nodes().stream().map(Messages::voter).toList())
+        .addAllNodes(seats.members().nodes().stream().map(NodeMessages::voter).toList())
         .addAllReplicas(seats.members().replicas())
         .setShards(SimControllers.SHARDS)
         .build();

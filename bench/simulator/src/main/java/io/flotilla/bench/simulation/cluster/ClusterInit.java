@@ -9,6 +9,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.LoopPool;
+import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.Voter;
@@ -86,13 +87,7 @@ public final class ClusterInit {
   /** Converts a Hello response to an initial voter of the controller. */
   public static Voter voter(ByteString answer) {
     try {
-      HelloResponse hello = HelloResponse.parseFrom(answer);
-      return Voter.newBuilder()
-          .setNode(hello.getNode())
-          .setStore(hello.getStore())
-          .setClient(hello.getClient())
-          .setPeer(hello.getPeer())
-          .build();
+      return NodeMessages.voter(NodeMessages.sender(HelloResponse.parseFrom(answer)));
     } catch (InvalidProtocolBufferException malformed) {
       throw new IllegalStateException(malformed);
     }
