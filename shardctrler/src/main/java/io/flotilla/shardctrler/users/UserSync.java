@@ -11,6 +11,7 @@ import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
+import io.flotilla.internal.v1.WitnessList;
 import io.flotilla.raft.host.NodeAccess;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -91,7 +92,7 @@ public final class UserSync {
 
   private Witnesses readWitnesses() {
     try {
-      return witnessFile.read().flatMap(Witnesses::decode).orElse(Witnesses.NONE);
+      return witnessFile.read(WitnessList::parseFrom).map(Witnesses::new).orElse(Witnesses.NONE);
     } catch (DiskException unreadable) {
       return Witnesses.NONE;
     }

@@ -1,12 +1,10 @@
 package io.flotilla.shardctrler.users;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.WitnessList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -32,14 +30,6 @@ public final class Witnesses {
         WitnessList.newBuilder()
             .addAllNodes(nodes.stream().map(NodeMessages::voter).toList())
             .build());
-  }
-
-  static Optional<Witnesses> decode(byte[] bytes) {
-    try {
-      return Optional.of(new Witnesses(WitnessList.parseFrom(bytes)));
-    } catch (InvalidProtocolBufferException malformed) {
-      return Optional.empty();
-    }
   }
 
   /** The form for the wire and the disk. */

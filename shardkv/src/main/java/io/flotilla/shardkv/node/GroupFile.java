@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.node;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
@@ -86,7 +85,8 @@ final class GroupFile {
         continue;
       }
       SealedFile file = new SealedFile(disk, directory(id.get()), NAME);
-      Optional<GroupMembers> members = read(file);
+      Optional<GroupMembers> members =
+          file.read(bytes -> ShardMaps.decode(GroupMessage.parseFrom(bytes)));
       members = members.filter(group -> name.equals(group.gid() + "." + group.incarnation()));
       if (members.isPresent()) {
         found.groups().add(members.get());
@@ -139,16 +139,5 @@ final class GroupFile {
     }
     disk.delete(directory);
     disk.dirSync(GROUPS);
-  }
-
-  private static Optional<GroupMembers> read(SealedFile file) throws DiskException {
-    Optional<byte[]> message = file.read();
-    try {
-      return message.isPresent()
-          ? Optional.of(ShardMaps.decode(GroupMessage.parseFrom(message.get())))
-          : Optional.empty();
-    } catch (InvalidProtocolBufferException malformed) {
-      return Optional.empty();
-    }
   }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.node;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
@@ -33,13 +32,6 @@ final class MapFile {
    */
   Optional<ShardMap> read() throws DiskException {
     disk.dirSync("");
-    Optional<byte[]> message = file.read();
-    try {
-      return message.isPresent()
-          ? Optional.of(ShardMaps.decode(ShardMapMessage.parseFrom(message.get())))
-          : Optional.empty();
-    } catch (InvalidProtocolBufferException malformed) {
-      return Optional.empty();
-    }
+    return file.read(bytes -> ShardMaps.decode(ShardMapMessage.parseFrom(bytes)));
   }
 }

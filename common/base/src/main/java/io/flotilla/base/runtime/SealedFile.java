@@ -1,5 +1,6 @@
 package io.flotilla.base.runtime;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Crc;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -13,6 +14,11 @@ public final class SealedFile {
   private static final int BYTES_MAX = 16 << 20;
 
   private final WholeFile file;
+
+  /** Turns the content of a file into a value. */
+  public interface Decoder<T> {
+    T decode(byte[] message) throws InvalidProtocolBufferException;
+  }
 
   /** The file {@code name} in {@code directory}, which exists. */
   public SealedFile(Disk disk, String directory, String name) {
@@ -33,6 +39,16 @@ public final class SealedFile {
   /** The content; empty if the file is missing or corrupt. */
   public Optional<byte[]> read() throws DiskException {
     return file.read(BYTES_MAX).flatMap(SealedFile::unseal);
+  }
+
+  /** Like {@link #read()}, and also empty if {@code decoder} finds the content malformed. */
+  public <T> Optional<T> read(Decoder<T> decoder) throws DiskException {
+    Optional<byte[]> message = read();
+    try {
+      return message.isPresent() ? Optional.of(decoder.decode(message.get())) : Optional.empty();
+    } catch (InvalidProtocolBufferException malformed) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<byte[]> unseal(ByteBuffer bytes) {
