@@ -29,8 +29,6 @@ record Frame(Kind kind, ByteString body) {
   /** The largest body of all kinds but {@code MESSAGE}. */
   static final int CONTROL_BYTES_MAX = 16 << 10;
 
-  private static final int REASON_CHARS_MAX = 512;
-
   /** The ordinals are part of the format. */
   enum Kind {
     MESSAGE,
@@ -41,13 +39,8 @@ record Frame(Kind kind, ByteString body) {
   }
 
   static Frame close(RpcFailure reason) {
-    // A request that the server could not forward is UNAVAILABLE to its caller.
-    Code code = reason.code() == Code.UNSENT ? Code.UNAVAILABLE : reason.code();
-    String message = reason.message();
-    return of(
-        Kind.CLOSE,
-        code.name(),
-        message.substring(0, Math.min(message.length(), REASON_CHARS_MAX)));
+    RpcFailure sent = reason.asSent();
+    return of(Kind.CLOSE, sent.code().name(), sent.message());
   }
 
   /** A frame whose body is two texts. The first has no line feed. */
@@ -66,13 +59,7 @@ record Frame(Kind kind, ByteString body) {
 
   /** The reason in a {@code CLOSE}. An unknown code proves nothing. */
   RpcFailure reason() {
-    String name = first();
-    for (Code code : Code.values()) {
-      if (code != Code.UNSENT && code.name().equals(name)) {
-        return new RpcFailure(code, second());
-      }
-    }
-    return new RpcFailure(Code.NO_ANSWER, second());
+    return new RpcFailure(Code.received(first()).orElse(Code.NO_ANSWER), second());
   }
 
   ByteString encoded() {

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.net.SocketException;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Converts failures to gRPC statuses and back.
@@ -22,22 +23,15 @@ final class FailureStatus {
   private static final Metadata.Key<String> CODE =
       Metadata.Key.of("flotilla-code", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Messages are truncated so that they fit the receiver's header limit. */
-  private static final int MESSAGE_CHARS_MAX = 512;
-
   private FailureStatus() {}
 
   static Status status(RpcFailure failure) {
-    String message = failure.message();
-    if (message.length() > MESSAGE_CHARS_MAX) {
-      message = message.substring(0, MESSAGE_CHARS_MAX);
-    }
-    return base(sendable(failure.code())).withDescription(message);
+    return base(failure.code()).withDescription(failure.asSent().message());
   }
 
   static Metadata trailers(RpcFailure failure) {
     Metadata trailers = new Metadata();
-    trailers.put(CODE, sendable(failure.code()).name());
+    trailers.put(CODE, failure.asSent().code().name());
     return trailers;
   }
 
@@ -56,15 +50,10 @@ final class FailureStatus {
 
   /** Classifies the failure of a call that reached a connection. */
   static RpcFailure failure(Status status, Metadata trailers) {
-    String signed = trailers.get(CODE);
-    if (signed != null) {
-      for (Code code : Code.values()) {
-        if (code != Code.UNSENT && code.name().equals(signed)) {
-          return new RpcFailure(code, message(status));
-        }
-      }
-    }
-    return unsigned(status.getCode());
+    return Optional.ofNullable(trailers.get(CODE))
+        .flatMap(Code::received)
+        .map(code -> new RpcFailure(code, message(status)))
+        .orElseGet(() -> unsigned(status.getCode()));
   }
 
   /** Users read these messages, so they replace gRPC's internal descriptions. */
@@ -77,11 +66,6 @@ final class FailureStatus {
           new RpcFailure(Code.NO_ANSWER, "deadline exceeded before the node answered");
       default -> new RpcFailure(Code.NO_ANSWER, "the connection broke before there was an answer");
     };
-  }
-
-  /** A request that the server could not forward is UNAVAILABLE to its caller. */
-  private static Code sendable(Code code) {
-    return code == Code.UNSENT ? Code.UNAVAILABLE : code;
   }
 
   private static Status base(Code code) {

@@ -1,5 +1,8 @@
 package io.flotilla.base.rpc;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
  * Why a request failed.
  *
@@ -38,7 +41,24 @@ public record RpcFailure(Code code, String message) {
     /** The write adds data, and a disk is above its quota; no effect. */
     NO_SPACE,
     /** The cluster is a standby or is being restored; no effect. */
-    RESERVED
+    RESERVED;
+
+    /** The code that a peer has sent as {@code name}; empty if it is not one that peers send. */
+    public static Optional<Code> received(String name) {
+      return Stream.of(values())
+          .filter(code -> code != UNSENT && code.name().equals(name))
+          .findFirst();
+    }
+  }
+
+  /** Messages are truncated so that they fit the receiver's header limit. */
+  private static final int SENT_CHARS_MAX = 512;
+
+  /** The form for a peer. A request that the server could not forward is UNAVAILABLE to it. */
+  public RpcFailure asSent() {
+    return new RpcFailure(
+        code == Code.UNSENT ? Code.UNAVAILABLE : code,
+        message.substring(0, Math.min(message.length(), SENT_CHARS_MAX)));
   }
 
   /** Whether the caller's credentials or rights were refused, so that a retry does not help. */
