@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * What a group replicates. Deterministic: the same commands in the same order give the same state
@@ -140,6 +141,21 @@ public interface StateMachine<R> {
 
   /** How a checkpoint ended, called on the group's loop. */
   interface CheckpointDone {
+    /** Runs one of the two callbacks. */
+    static CheckpointDone of(Runnable onDurable, Consumer<DiskException> onFailure) {
+      return new CheckpointDone() {
+        @Override
+        public void durable() {
+          onDurable.run();
+        }
+
+        @Override
+        public void failed(DiskException failure) {
+          onFailure.accept(failure);
+        }
+      };
+    }
+
     /** It is durable. */
     void durable();
 

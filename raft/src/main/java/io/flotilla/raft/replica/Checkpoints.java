@@ -175,40 +175,27 @@ final class Checkpoints {
     bytesAtLast = bytes;
     machine.checkpoint(
         header,
-        new StateMachine.CheckpointDone() {
-          @Override
-          public void durable() {
-            failure = Optional.empty();
-            newest = header.position();
-            bytesAtNewest = bytes;
-            onDurable.accept(newest);
-            ended(run);
-          }
-
-          @Override
-          public void failed(DiskException cause) {
-            failure = Optional.of(cause);
-            ticksToRetry = TICKS_BEFORE_RETRY;
-            ended(run);
-          }
-        });
+        StateMachine.CheckpointDone.of(
+            () -> {
+              failure = Optional.empty();
+              newest = header.position();
+              bytesAtNewest = bytes;
+              onDurable.accept(newest);
+              ended(run);
+            },
+            cause -> {
+              failure = Optional.of(cause);
+              ticksToRetry = TICKS_BEFORE_RETRY;
+              ended(run);
+            }));
   }
 
   /** Has the machine free space. {@code then} also learns if the last checkpoint has failed. */
   void freeSpace(StateMachine.Thrift thrift, Consumer<Optional<DiskException>> then) {
     machine.freeSpace(
         thrift,
-        new StateMachine.CheckpointDone() {
-          @Override
-          public void durable() {
-            then.accept(failure);
-          }
-
-          @Override
-          public void failed(DiskException cause) {
-            then.accept(Optional.of(cause));
-          }
-        });
+        StateMachine.CheckpointDone.of(
+            () -> then.accept(failure), cause -> then.accept(Optional.of(cause))));
   }
 
   /** Whether there is a durable checkpoint with the entry at {@code index}, to send to a peer. */

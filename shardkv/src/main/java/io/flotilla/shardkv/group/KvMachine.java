@@ -178,19 +178,15 @@ public final class KvMachine implements StateMachine<KvResult> {
     store.checkpoint(
         header,
         CheckpointMeta.encode(states, rows.chain().value()),
-        new CheckpointDone() {
-          @Override
-          public void durable() {
-            checkpointFailure = Optional.empty();
-            done.durable();
-          }
-
-          @Override
-          public void failed(DiskException failure) {
-            checkpointFailure = Optional.of(failure);
-            done.failed(failure);
-          }
-        });
+        CheckpointDone.of(
+            () -> {
+              checkpointFailure = Optional.empty();
+              done.durable();
+            },
+            failure -> {
+              checkpointFailure = Optional.of(failure);
+              done.failed(failure);
+            }));
   }
 
   /** Why the last checkpoint could not be written; empty if it was. */

@@ -140,19 +140,13 @@ public final class SmallStore {
     store.checkpoint(
         new SnapshotHeader(new LogPosition(1, at), MEMBERS),
         meta(at),
-        new StateMachine.CheckpointDone() {
-          @Override
-          public void durable() {
-            durable = at;
-            compareCheckpoint();
-            repair();
-          }
-
-          @Override
-          public void failed(DiskException cause) {
-            repair();
-          }
-        });
+        StateMachine.CheckpointDone.of(
+            () -> {
+              durable = at;
+              compareCheckpoint();
+              repair();
+            },
+            cause -> repair()));
   }
 
   private void compareCheckpoint() {
@@ -171,17 +165,7 @@ public final class SmallStore {
     store.freeSpace(
         StateMachine.Thrift.URGENT,
         rows,
-        new StateMachine.CheckpointDone() {
-          @Override
-          public void durable() {
-            isSweeping = false;
-          }
-
-          @Override
-          public void failed(DiskException cause) {
-            isSweeping = false;
-          }
-        });
+        StateMachine.CheckpointDone.of(() -> isSweeping = false, cause -> isSweeping = false));
   }
 
   private void repair() {
