@@ -36,7 +36,7 @@ public final class CompactService {
   private void serve(CompactRequest request, Reply<CompactResponse> reply) {
     if (request.getStart()) {
       if (pending == PENDING_MAX) {
-        reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "too many compactions are waiting"));
+        reply.fail(RpcFailure.Code.BUSY, "too many compactions are waiting");
         return;
       }
       pending++;

@@ -24,10 +24,8 @@ final class FrameWriter {
   private static final int GROUP_BYTES_MAX = 40;
 
   private final FrameHeader header;
-  private final List<Addressed> messages = new ArrayList<>();
+  private final List<Frame.Item> messages = new ArrayList<>();
   private int bytesMax;
-
-  private record Addressed(GroupId group, int from, int to, Message message) {}
 
   FrameWriter(FrameHeader header) {
     this.header = header;
@@ -35,7 +33,7 @@ final class FrameWriter {
   }
 
   void add(GroupId group, int from, int to, Message message) {
-    messages.add(new Addressed(group, from, to, message));
+    messages.add(new Frame.Item(group, from, to, message));
     bytesMax = Math.addExact(bytesMax, GROUP_BYTES_MAX + MessageCodec.bytesMax(message));
   }
 
@@ -59,7 +57,7 @@ final class FrameWriter {
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
       write(header, out);
-      for (Addressed each : messages) {
+      for (Frame.Item each : messages) {
         out.writeInt32NoTag(each.group().gid());
         out.writeInt64NoTag(each.group().incarnation());
         out.writeInt32NoTag(each.from());

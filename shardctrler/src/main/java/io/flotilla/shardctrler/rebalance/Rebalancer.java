@@ -103,7 +103,9 @@ public final class Rebalancer {
       SortedMap<Integer, List<Integer>> held,
       SortedMap<Integer, Integer> quotas,
       SortedSet<Integer> free) {
-    PriorityQueue<Deficit> lacking = new PriorityQueue<>();
+    PriorityQueue<Deficit> lacking =
+        new PriorityQueue<>(
+            Comparator.comparingInt(Deficit::shards).reversed().thenComparingInt(Deficit::gid));
     held.forEach(
         (gid, shards) ->
             lacking.add(new Deficit(gid, quotas.getOrDefault(gid, 0) - shards.size())));
@@ -116,14 +118,7 @@ public final class Rebalancer {
   }
 
   /** A group's deficit of shards. The largest sorts first, then the lowest gid. */
-  private record Deficit(int gid, int shards) implements Comparable<Deficit> {
-    @Override
-    public int compareTo(Deficit other) {
-      return shards != other.shards
-          ? Integer.compare(other.shards, shards)
-          : Integer.compare(gid, other.gid);
-    }
-  }
+  private record Deficit(int gid, int shards) {}
 
   private static boolean isPinned(List<ShardAssignment> places, int shard) {
     return places.get(shard).hold() == ShardAssignment.Hold.PINNED;

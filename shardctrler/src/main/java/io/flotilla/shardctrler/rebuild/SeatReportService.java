@@ -47,7 +47,7 @@ public final class SeatReportService {
   private void serve(Reply<SeatReport> reply) {
     if (seat.isBusy() || users.get().isEmpty()) {
       // A replica that is still being opened would count as lost.
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "its controller replica is changing"));
+      reply.fail(RpcFailure.Code.BUSY, "its controller replica is changing");
       return;
     }
     SeatReport.Builder report =

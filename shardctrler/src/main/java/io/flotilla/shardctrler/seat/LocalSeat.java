@@ -189,26 +189,24 @@ public final class LocalSeat {
     boolean isNewer = seats.version() > current.getVersion();
     if (!request.getCluster().equals(node.identity().cluster())) {
       reply.fail(
-          new RpcFailure(
-              RpcFailure.Code.INVALID_ARGUMENT,
-              "this node belongs to cluster " + node.identity().cluster()));
+          RpcFailure.Code.INVALID_ARGUMENT,
+          "this node belongs to cluster " + node.identity().cluster());
     } else if (!isNewer
         && request.getRebuild() != 0
         && request.getRebuild() != current.getRebuild()) {
       // Two runs with one incarnation would give its replicas different first states.
-      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "another rebuild came first"));
+      reply.fail(RpcFailure.Code.INVALID_ARGUMENT, "another rebuild came first");
     } else if (!isNewer) {
       reply.answer(SeatsResponse.getDefaultInstance());
     } else if (isBusy || life.isClosed()) {
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the previous seats update is in progress"));
+      reply.fail(RpcFailure.Code.BUSY, "the previous seats update is in progress");
     } else if (lacksUsers(request) && users.get().isEmpty()) {
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "this node is still reading its users"));
+      reply.fail(RpcFailure.Code.BUSY, "this node is still reading its users");
     } else if (lacksUsers(request) && !users.get().orElseThrow().isEmpty()) {
       // A new node would give every certificate full access.
       reply.fail(
-          new RpcFailure(
-              RpcFailure.Code.INVALID_ARGUMENT,
-              "the rebuilt controller would lose the users; use flotilla 0.3.0 or later"));
+          RpcFailure.Code.INVALID_ARGUMENT,
+          "the rebuilt controller would lose the users; use flotilla 0.3.0 or later");
     } else {
       isBusy = true;
       // SAFETY seats-begin-empty: a replica with a new number must not inherit the old one's state
@@ -234,7 +232,7 @@ public final class LocalSeat {
 
   private void storeFailed(Reply<SeatsResponse> reply) {
     isBusy = false;
-    reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "cannot write the seats file"));
+    reply.fail(RpcFailure.Code.UNAVAILABLE, "cannot write the seats file");
   }
 
   private void stored(SeatsRequest request, boolean isStaying, Reply<SeatsResponse> reply) {

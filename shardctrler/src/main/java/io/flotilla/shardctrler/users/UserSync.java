@@ -192,8 +192,7 @@ public final class UserSync {
   /** A node without its file may have lost a change that the controller has counted on. */
   private void testify(SyncUsersRequest request, Reply<SyncUsersResponse> reply) {
     if (!request.getCluster().equals(node.identity().cluster()) || stored < 0) {
-      reply.fail(
-          new RpcFailure(RpcFailure.Code.UNAVAILABLE, "this node has no copy of your users"));
+      reply.fail(RpcFailure.Code.UNAVAILABLE, "this node has no copy of your users");
       return;
     }
     SyncUsersResponse.Builder response =

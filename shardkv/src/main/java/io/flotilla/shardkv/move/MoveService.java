@@ -223,7 +223,7 @@ public final class MoveService {
       Reply<GroupCommandResponse> reply) {
     // SAFETY replaced-controllers-are-fenced: its successor may have decided a move the other way
     if (request.getControllerRebuilds() < level.controllerRebuilds()) {
-      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "this controller was replaced"));
+      reply.fail(RpcFailure.Code.INVALID_ARGUMENT, "this controller was replaced");
       return;
     }
 
@@ -252,7 +252,7 @@ public final class MoveService {
     Optional<String> shortage = operations.shortage(piece.stamp().group());
     // A frozen shard serves nobody, so its last pieces may use the space above the quota.
     if (shortage.isPresent() && !piece.isAwaited()) {
-      reply.fail(new RpcFailure(RpcFailure.Code.NO_SPACE, shortage.get()));
+      reply.fail(RpcFailure.Code.NO_SPACE, shortage.get());
       return;
     }
     // The log stores the request as it was built, which saves encoding and checksumming it again.
@@ -280,7 +280,7 @@ public final class MoveService {
   /** Tries again soon, as long as time is left. */
   private void retryWhenFree(long leftNanos, Reply<?> reply, LongConsumer again) {
     if (leftNanos < FULL_LOG_RETRY_NANOS) {
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the log is full; retry"));
+      reply.fail(RpcFailure.Code.BUSY, "the log is full; retry");
     } else {
       loop.schedule(FULL_LOG_RETRY_NANOS, () -> again.accept(leftNanos - FULL_LOG_RETRY_NANOS));
     }
@@ -312,9 +312,7 @@ public final class MoveService {
               } else if (result instanceof ProposeResult.Busy<KvResult>) {
                 onBusy.run();
               } else {
-                reply.fail(
-                    new RpcFailure(
-                        RpcFailure.Code.UNKNOWN_OUTCOME, "the command was not confirmed; retry"));
+                reply.fail(RpcFailure.Code.UNKNOWN_OUTCOME, "the command was not confirmed; retry");
               }
             });
   }

@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.service.ShardPlace;
 import java.util.TreeMap;
 
 /**
@@ -17,7 +18,7 @@ final class PauseClock {
 
   private final EventLoop loop;
   private final Meter meter;
-  private final TreeMap<Integer, Long> frozenAt = new TreeMap<>();
+  private final TreeMap<ShardPlace, Long> frozenAt = new TreeMap<>();
   private final TreeMap<Long, Long> pauseOfMove = new TreeMap<>();
 
   PauseClock(EventLoop loop, Meter meter) {
@@ -27,9 +28,9 @@ final class PauseClock {
 
   void changed(int gid, int shard, ShardState before, ShardState after) {
     if (after.phase() == Phase.FROZEN && before.phase() != Phase.FROZEN) {
-      frozenAt.put(key(gid, shard), loop.nanoTime());
+      frozenAt.put(new ShardPlace(gid, shard), loop.nanoTime());
     } else if (before.phase() == Phase.FROZEN && after.phase() != Phase.FROZEN) {
-      Long since = frozenAt.remove(key(gid, shard));
+      Long since = frozenAt.remove(new ShardPlace(gid, shard));
       if (since != null) {
         long pause = loop.nanoTime() - since;
         meter.observe("flotilla_move_pause_seconds", pause / SECOND_NANOS);
@@ -50,9 +51,5 @@ final class PauseClock {
     ShardStatus.Builder changed = status.toBuilder();
     changed.getFiguresBuilder().setPauseNanos(pause);
     return changed.build();
-  }
-
-  private static int key(int gid, int shard) {
-    return gid * 16_384 + shard;
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.base.grpc;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.frames.FramedServer;
@@ -29,7 +30,6 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -302,13 +302,8 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   }
 
   private String reason(IOException e) {
-    Throwable cause = e;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    String message = String.valueOf(cause.getMessage());
-    boolean taken = cause instanceof BindException || message.contains("in use");
-    if (taken && message.contains("in use")) {
+    String message = String.valueOf(Throwables.getRootCause(e).getMessage());
+    if (message.contains("in use")) {
       return "port " + port + " on " + host + " is in use";
     }
     return "cannot listen on " + host + ":" + port + ": " + message;

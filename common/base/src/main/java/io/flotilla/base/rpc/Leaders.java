@@ -20,11 +20,9 @@ public final class Leaders {
 
   /** Records {@code leader} as the group's leader. Ignores a node that is not a member. */
   public void led(GroupMembers group, int leader) {
-    for (int i = 0; i < group.nodes().size(); i++) {
-      if (group.nodes().get(i).node() == leader) {
-        turns.put(group.gid(), i);
-        return;
-      }
+    int place = group.placeOf(leader);
+    if (place >= 0) {
+      turns.put(group.gid(), place);
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -90,9 +91,7 @@ final class BatchConnection implements RpcStream.Listener {
           try {
             take(BatchRequest.parseFrom(frame));
           } catch (InvalidProtocolBufferException malformed) {
-            RpcFailure failure =
-                new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request");
-            drain(() -> stream.fail(failure));
+            drain(() -> stream.fail(LoopServer.MALFORMED));
           }
           taken.run();
           report();

@@ -78,13 +78,7 @@ public final class Intake {
 
   /** The command for a valid write to one key. */
   public static KvCommand.Mutate command(Operation operation, Now now) {
-    OpId id =
-        operation.hasOp()
-            ? new OpId(
-                operation.getOp().getSession(),
-                operation.getOp().getSeq(),
-                operation.getOp().getFirstIncomplete())
-            : OpId.NONE;
+    OpId id = operation.hasOp() ? TransactionIntake.id(operation.getOp()) : OpId.NONE;
     Change change = OperationTable.writeOf(operation).change().apply(operation, now);
     return new KvCommand.Mutate(operation.getShard(), id, keyOf(operation), change);
   }
