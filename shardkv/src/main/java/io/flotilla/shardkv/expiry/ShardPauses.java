@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.expiry;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -24,14 +23,14 @@ final class ShardPauses {
 
   /** Returns the outage that this change ends, if there is one. */
   Optional<Downtime> changed(int shard, ShardState before, ShardState after) {
-    if (isPaused(after)) {
-      if (!isPaused(before)) {
+    if (after.phase().parks()) {
+      if (!before.phase().parks()) {
         sinceNanos.put(shard, loop.nanoTime());
       }
       return Optional.empty();
     }
     Optional<Downtime> ended =
-        isPaused(before) && after.phase().serves() ? soFar(shard) : Optional.empty();
+        before.phase().parks() && after.phase().serves() ? soFar(shard) : Optional.empty();
     sinceNanos.remove(shard);
     return ended.filter(any -> after.tally().time().mayHaveLeases());
   }
@@ -41,9 +40,5 @@ final class ShardPauses {
     long now = loop.nanoTime();
     long millis = (now - sinceNanos.getOrDefault(shard, openedNanos)) / 1_000_000;
     return millis > USUAL_MILLIS_MAX ? Optional.of(new Downtime(now, millis)) : Optional.empty();
-  }
-
-  private static boolean isPaused(ShardState state) {
-    return state.phase() == Phase.FROZEN || state.phase() == Phase.READY;
   }
 }

@@ -122,7 +122,7 @@ public final class PinnedGroup implements AutoCloseable {
       return Optional.of(
           UnreadableRows.newBuilder().setKeys(true).setSessions(true).setMissing(missing).build());
     }
-    Namespace namespace = states.get(shard).namespace(shard);
+    Namespace namespace = states.namespace(shard);
     Optional<KeyRange> keys = salvage.get().unreadable(namespace, RowKind.DATA);
     UnreadableRows.Builder rows =
         UnreadableRows.newBuilder()
@@ -191,7 +191,7 @@ public final class PinnedGroup implements AutoCloseable {
     long bytesMax =
         limitBytes > 0 ? Math.min(limitBytes, Limits.SCAN_BYTES_MAX) : Limits.SCAN_BYTES_MAX;
     List<PageRow> page = new ArrayList<>();
-    RowCursor cursor = rows.scan(states.get(shard).namespace(shard), RowKind.DATA, after);
+    RowCursor cursor = rows.scan(states.namespace(shard), RowKind.DATA, after);
     long bytes = 0;
     while (cursor.next()) {
       if (!cursor.key().equals(after) && !cursor.row().isTombstone()) {
@@ -244,7 +244,7 @@ public final class PinnedGroup implements AutoCloseable {
     KvCommand.MovedRow.Kind moved =
         kind == RowKind.DATA ? KvCommand.MovedRow.Kind.DATA : KvCommand.MovedRow.Kind.SESSION;
     PieceCut cut = new PieceCut(PieceCursor.START, sizes.pieceBytes());
-    RowCursor cursor = rows.scan(states.get(shard).namespace(shard), kind, after);
+    RowCursor cursor = rows.scan(states.namespace(shard), kind, after);
     boolean isFull = false;
     while (!isFull && cursor.next()) {
       Row row = cursor.row();
@@ -259,7 +259,7 @@ public final class PinnedGroup implements AutoCloseable {
 
   /** A backup has no leases, so it needs the time at which a leased key would end. */
   private Row withDeadline(int shard, Row row) throws StoreDamage {
-    long deadline = LeaseRows.deadline(rows, states.get(shard).namespace(shard), row.lifetime());
+    long deadline = LeaseRows.deadline(rows, states.namespace(shard), row.lifetime());
     return Row.of(row.value(), row.counter(), new Lifetime(deadline, row.lifetime().lease()));
   }
 

@@ -110,7 +110,7 @@ final class Prefetch {
       need(prepare.part());
     } else if (command instanceof KvCommand.Decide decide) {
       need(decide.part());
-      Namespace home = states.get(decide.shard()).namespace(decide.shard());
+      Namespace home = states.namespace(decide.shard());
       rows.add(new RowKey(home, RowKind.SESSION, SessionRows.key(decide.id().session())));
       decide
           .request()
@@ -119,21 +119,20 @@ final class Prefetch {
     } else if (command instanceof KvCommand.Reserved reserved) {
       need(reserved);
     } else if (command instanceof KvCommand.DeleteRange step) {
-      Namespace namespace = states.get(step.shard()).namespace(step.shard());
+      Namespace namespace = states.namespace(step.shard());
       rows.add(new RowKey(namespace, RowKind.SESSION, SessionRows.key(step.id().session())));
       need(step.shard(), step.range(), step.rowsMax() + 1);
     } else if (command instanceof KvCommand.Reap reap) {
       reaps.add(reap);
     } else if (command instanceof KvCommand.Piece piece) {
       int shard = piece.stamp().shard();
-      Namespace namespace = states.get(shard).namespace(shard);
+      Namespace namespace = states.namespace(shard);
       piece.rows().stream()
           .filter(row -> row.kind() != KvCommand.MovedRow.Kind.SESSION)
           .forEach(row -> rows.add(new RowKey(namespace, RowKind.DATA, row.key())));
     }
     if (command instanceof KvCommand.ReapKey reap) {
-      rows.add(
-          new RowKey(states.get(reap.shard()).namespace(reap.shard()), RowKind.DATA, reap.key()));
+      rows.add(new RowKey(states.namespace(reap.shard()), RowKind.DATA, reap.key()));
     }
     RowWalks.of(command, states).ifPresent(this::walk);
   }
@@ -145,7 +144,7 @@ final class Prefetch {
 
   private void need(int shard, KeyRange range, int max) {
     missing++;
-    store.fetchHeads(states.get(shard).namespace(shard), range, max, this::arrived);
+    store.fetchHeads(states.namespace(shard), range, max, this::arrived);
   }
 
   private void need(KvCommand.Mutate operation) {
@@ -182,7 +181,7 @@ final class Prefetch {
     for (Part.Claim claim : part.claims()) {
       int shard = claim.key().shard();
       if (states.get(shard).phase().serves()) {
-        keys.add(new RowKey(states.get(shard).namespace(shard), RowKind.DATA, claim.key().bytes()));
+        keys.add(new RowKey(states.namespace(shard), RowKind.DATA, claim.key().bytes()));
       }
     }
     return keys;

@@ -43,8 +43,7 @@ final class RowWalks {
   }
 
   private static KvStore.AheadReader sweep(List<Integer> shards, ShardStates states, long block) {
-    List<Namespace> namespaces =
-        shards.stream().map(shard -> states.get(shard).namespace(shard)).toList();
+    List<Namespace> namespaces = shards.stream().map(shard -> states.namespace(shard)).toList();
     return files -> {
       long left = Limits.SWEEP_ROWS_MAX;
       for (Namespace namespace : namespaces) {
@@ -68,7 +67,7 @@ final class RowWalks {
     return files -> {
       long left = Math.min(max, Limits.REAP_ROWS_MAX);
       for (int shard : shards) {
-        Namespace namespace = states.get(shard).namespace(shard);
+        Namespace namespace = states.namespace(shard);
         RowCursor index =
             ExpiryIndex.from(files, namespace, states.get(shard).tally().time().nextDue());
         while (left-- > 0 && index.next()) {

@@ -91,26 +91,26 @@ public final class ShardReads {
 
   /** The first keys of a range in a shard that is served here. */
   public List<KeyHead> first(int shard, KeyRange range, int max) throws StoreDamage {
-    Namespace namespace = states.get().get(shard).namespace(shard);
+    Namespace namespace = states.get().namespace(shard);
     return guard.ask(() -> store.heads(namespace, range, max));
   }
 
   /** When a lease ends unless it is kept alive; in the past if it is gone. */
   public long leaseDeadline(int shard, long lease) throws StoreDamage {
-    Namespace namespace = states.get().get(shard).namespace(shard);
+    Namespace namespace = states.get().namespace(shard);
     return guard.ask(() -> LeaseRows.deadline(rows, namespace, new Lifetime(0, lease)));
   }
 
   /** The keys of a lease; none if it is gone. */
   public List<ByteString> leasedKeys(int shard, long lease) throws StoreDamage {
-    Namespace namespace = states.get().get(shard).namespace(shard);
+    Namespace namespace = states.get().namespace(shard);
     return guard.ask(() -> ExpiryIndex.keysOf(rows, namespace, lease));
   }
 
   /** All local data rows of a shard, served or not, by key. */
   public SortedMap<ByteString, Row> rows(int shard) throws StoreDamage {
     TreeMap<ByteString, Row> found = new TreeMap<>(KeyOrder.UNSIGNED);
-    Namespace namespace = states.get().get(shard).namespace(shard);
+    Namespace namespace = states.get().namespace(shard);
     return guard.ask(
         () -> {
           RowCursor cursor = store.scan(namespace, RowKind.DATA, ByteString.EMPTY);
@@ -220,7 +220,7 @@ public final class ShardReads {
     return shards.stream()
         .distinct()
         .filter(shard -> states.get().get(shard).phase().serves())
-        .map(shard -> states.get().get(shard).namespace(shard))
+        .map(shard -> states.get().namespace(shard))
         .toList();
   }
 
@@ -236,7 +236,7 @@ public final class ShardReads {
   public boolean readAhead(int shard, ByteString from, int bytesMax, Runnable then) {
     PieceCursor cursor = PieceCursor.decode(from).orElse(PieceCursor.START);
     RowKind kind = cursor.stage() == PieceCursor.Stage.ROWS ? RowKind.DATA : RowKind.SESSION;
-    Namespace namespace = states.get().get(shard).namespace(shard);
+    Namespace namespace = states.get().namespace(shard);
     return store.readAhead(
         files -> {
           RowCursor rows = files.scan(namespace, kind, cursor.after());
@@ -250,8 +250,7 @@ public final class ShardReads {
   /** When a row that was just written is due, by itself or with its lease; 0 for never. */
   public long deadlineOf(int shard, Lifetime lifetime) {
     try {
-      return guard.ask(
-          () -> LeaseRows.deadline(rows, states.get().get(shard).namespace(shard), lifetime));
+      return guard.ask(() -> LeaseRows.deadline(rows, states.get().namespace(shard), lifetime));
     } catch (StoreDamage found) {
       // Writing the row has read its lease, so the lease is in memory.
       throw new IllegalStateException("the lease of a written key cannot be read", found);

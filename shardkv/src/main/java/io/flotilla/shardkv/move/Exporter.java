@@ -126,11 +126,7 @@ final class Exporter {
     Optional<OpenGroup> group = operations.group(gid);
     return group.isPresent()
         && group.get().isLedHere()
-        && isLeaving(group.get().machine().shard(shard).phase());
-  }
-
-  private static boolean isLeaving(Phase phase) {
-    return phase == Phase.EXPORTING || phase == Phase.FROZEN;
+        && group.get().machine().shard(shard).phase().leaves();
   }
 
   /** Takes one step from the applied state. {@code heard} is empty if the cursor is unknown. */

@@ -167,8 +167,7 @@ public final class MoveService {
   }
 
   private static String gone(Phase before) {
-    boolean isSource = before == Phase.EXPORTING || before == Phase.FROZEN;
-    return isSource ? "flotilla_move_releases_total" : "flotilla_move_aborted_imports_total";
+    return before.leaves() ? "flotilla_move_releases_total" : "flotilla_move_aborted_imports_total";
   }
 
   /**

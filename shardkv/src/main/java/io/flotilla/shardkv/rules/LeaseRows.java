@@ -59,13 +59,14 @@ public final class LeaseRows {
   }
 
   Optional<Held> get(int shard, long id) throws StoreDamage {
-    return rows.get(namespace(shard), RowKind.SESSION, rowKey(id)).map(row -> decode(id, row));
+    return rows.get(states.namespace(shard), RowKind.SESSION, rowKey(id))
+        .map(row -> decode(id, row));
   }
 
   /** The {@code max} oldest leases of a shard. */
   List<Held> first(int shard, int max) throws StoreDamage {
     List<Held> found = new ArrayList<>();
-    RowCursor cursor = rows.scan(namespace(shard), RowKind.SESSION, rowKey(0));
+    RowCursor cursor = rows.scan(states.namespace(shard), RowKind.SESSION, rowKey(0));
     // The rows that follow the leases have longer keys.
     while (found.size() < max && cursor.next() && cursor.key().size() == SessionRows.KEY_BYTES) {
       found.add(decode(idOf(cursor.key()), cursor.row()));
@@ -74,7 +75,7 @@ public final class LeaseRows {
   }
 
   List<ByteString> keysOf(int shard, Held lease) throws StoreDamage {
-    return ExpiryIndex.keysOf(rows, namespace(shard), lease.id);
+    return ExpiryIndex.keysOf(rows, states.namespace(shard), lease.id);
   }
 
   void add(int shard, Held lease) {
@@ -82,13 +83,14 @@ public final class LeaseRows {
     ShardState state = states.get(shard);
     states.set(
         shard,
-        state.with(index.addLease(namespace(shard), state.tally(), lease.id, lease.lifetime)));
+        state.with(
+            index.addLease(states.namespace(shard), state.tally(), lease.id, lease.lifetime)));
     states.countSessions(shard, 1);
   }
 
   void remove(int shard, Held lease) {
-    rows.remove(namespace(shard), RowKind.SESSION, rowKey(lease.id));
-    index.removeLease(namespace(shard), lease.id, lease.lifetime);
+    rows.remove(states.namespace(shard), RowKind.SESSION, rowKey(lease.id));
+    index.removeLease(states.namespace(shard), lease.id, lease.lifetime);
     states.countSessions(shard, -1);
   }
 
@@ -114,7 +116,7 @@ public final class LeaseRows {
         ByteString.copyFrom(
             ByteBuffer.allocate(HEAD_BYTES).putLong(lease.ttlMillis).putInt(lease.keys).flip());
     rows.put(
-        namespace(shard),
+        states.namespace(shard),
         RowKind.SESSION,
         rowKey(lease.id),
         Row.of(head.concat(lease.key), 0, lease.lifetime));
@@ -124,9 +126,5 @@ public final class LeaseRows {
     ByteBuffer head = row.value().asReadOnlyByteBuffer();
     return new Held(
         id, row.lifetime(), head.getLong(), head.getInt(), row.value().substring(HEAD_BYTES));
-  }
-
-  private Namespace namespace(int shard) {
-    return states.get(shard).namespace(shard);
   }
 }

@@ -34,7 +34,7 @@ public enum Phase {
   }
 
   /** Whether this group is the source of a move. */
-  boolean leaves() {
+  public boolean leaves() {
     return this == EXPORTING || this == FROZEN;
   }
 

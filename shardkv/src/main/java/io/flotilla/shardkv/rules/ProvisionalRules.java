@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.rules;
 
 import io.flotilla.shardkv.store.row.Lifetime;
-import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -37,7 +36,7 @@ final class ProvisionalRules {
     }
     long until = time.latestStart(now);
     List<ExpiryIndex.Due> batch = new ArrayList<>();
-    RowCursor cursor = index.startsAfter(namespace(shard), until);
+    RowCursor cursor = index.startsAfter(states.namespace(shard), until);
     while (batch.size() < budget && cursor.next() && ExpiryIndex.isStart(cursor)) {
       ExpiryIndex.Due late = ExpiryIndex.Due.at(cursor);
       // A prepared transaction relies on the version of its key.
@@ -77,10 +76,6 @@ final class ProvisionalRules {
 
   private StoreDamage damage(int shard) {
     return new StoreDamage(
-        namespace(shard).toString(), "the expiry index names no provisional deadline");
-  }
-
-  private Namespace namespace(int shard) {
-    return states.get(shard).namespace(shard);
+        states.namespace(shard).toString(), "the expiry index names no provisional deadline");
   }
 }

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.rules;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
-import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowHead;
@@ -194,13 +193,14 @@ final class ReapRules {
       return true;
     }
     return !locks.index().isEmpty()
-        && ExpiryIndex.keysOf(rows, namespace(shard), lease).stream().anyMatch(locks::isLocked);
+        && ExpiryIndex.keysOf(rows, states.namespace(shard), lease).stream()
+            .anyMatch(locks::isLocked);
   }
 
   /** Removes a lease and all its keys in one step. */
   void endLease(int shard, long lease) throws StoreDamage {
     leases.get(shard, lease).ifPresent(held -> leases.remove(shard, held));
-    for (ByteString key : ExpiryIndex.keysOf(rows, namespace(shard), lease)) {
+    for (ByteString key : ExpiryIndex.keysOf(rows, states.namespace(shard), lease)) {
       expireIndexed(shard, key);
     }
   }
@@ -210,7 +210,7 @@ final class ReapRules {
     ShardTime time = states.time(shard);
     List<ExpiryIndex.Due> batch = new ArrayList<>();
     long nextDue = ShardTime.NEVER;
-    RowCursor cursor = ExpiryIndex.from(rows, namespace(shard), time.nextDue());
+    RowCursor cursor = ExpiryIndex.from(rows, states.namespace(shard), time.nextDue());
     while (cursor.next()) {
       ExpiryIndex.Due due = ExpiryIndex.Due.at(cursor);
       if (due.time() > time.now() || batch.size() >= budget) {
@@ -248,7 +248,7 @@ final class ReapRules {
     if (due.lease() == 0) {
       expireIndexed(shard, due.key());
     } else {
-      index.removeLease(namespace(shard), due.lease(), Lifetime.until(due.time()));
+      index.removeLease(states.namespace(shard), due.lease(), Lifetime.until(due.time()));
       reapLease(shard, due.lease());
     }
     ShardState.Tally after = states.get(shard).tally();
@@ -261,17 +261,13 @@ final class ReapRules {
     Optional<RowHead> row = keys.head(shard, key);
     if (row.isEmpty() || !row.get().lifetime().isLimited()) {
       throw new StoreDamage(
-          namespace(shard).toString(), "the expiry index names a key without a lifetime");
+          states.namespace(shard).toString(), "the expiry index names a key without a lifetime");
     }
     keys.expire(shard, key, row.orElseThrow());
   }
 
   private boolean isDue(int shard, Lifetime lifetime) throws StoreDamage {
     return lifetime.isLimited()
-        && LeaseRows.deadline(rows, namespace(shard), lifetime) <= states.time(shard).now();
-  }
-
-  private Namespace namespace(int shard) {
-    return states.get(shard).namespace(shard);
+        && LeaseRows.deadline(rows, states.namespace(shard), lifetime) <= states.time(shard).now();
   }
 }

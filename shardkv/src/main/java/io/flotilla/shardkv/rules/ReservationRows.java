@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -60,7 +59,7 @@ public final class ReservationRows {
 
   /** A note of a served shard. */
   public Optional<ByteString> note(int shard, int number) throws StoreDamage {
-    return rows.get(namespace(shard), RowKind.SESSION, key(number)).map(Row::value);
+    return rows.get(states.namespace(shard), RowKind.SESSION, key(number)).map(Row::value);
   }
 
   /** The answer to an ordinary write to a served shard; empty if the write may go on. */
@@ -83,16 +82,16 @@ public final class ReservationRows {
     if (note(shard, number).isEmpty()) {
       states.countSessions(shard, 1);
     }
-    rows.put(namespace(shard), RowKind.SESSION, key(number), Row.of(content, 0));
+    rows.put(states.namespace(shard), RowKind.SESSION, key(number), Row.of(content, 0));
   }
 
   void dropNotes(int shard) throws StoreDamage {
     List<ByteString> notes = new ArrayList<>();
-    RowCursor cursor = rows.scan(namespace(shard), RowKind.SESSION, key(RESERVATION + 1));
+    RowCursor cursor = rows.scan(states.namespace(shard), RowKind.SESSION, key(RESERVATION + 1));
     while (cursor.next() && cursor.key().byteAt(0) == TAG) {
       notes.add(cursor.key());
     }
-    notes.forEach(key -> rows.remove(namespace(shard), RowKind.SESSION, key));
+    notes.forEach(key -> rows.remove(states.namespace(shard), RowKind.SESSION, key));
     states.countSessions(shard, -notes.size());
   }
 
@@ -108,11 +107,8 @@ public final class ReservationRows {
     return stored.isEmpty()
         ? Reservation.NONE
         : Reservation.decode(stored.get())
-            .orElseThrow(() -> new StoreDamage(namespace(shard).toString(), "reservation row"));
-  }
-
-  private Namespace namespace(int shard) {
-    return states.get(shard).namespace(shard);
+            .orElseThrow(
+                () -> new StoreDamage(states.namespace(shard).toString(), "reservation row"));
   }
 
   private static ByteString key(int number) {

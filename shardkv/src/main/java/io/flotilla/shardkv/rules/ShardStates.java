@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.Namespace;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -87,6 +88,11 @@ public final class ShardStates {
   /** The state of {@code shard}. */
   public ShardState get(int shard) {
     return shard < byShard.length ? byShard[shard] : ShardState.UNKNOWN;
+  }
+
+  /** Where the rows of {@code shard} are. */
+  public Namespace namespace(int shard) {
+    return get(shard).namespace(shard);
   }
 
   /** Replaces the state of {@code shard}. */

@@ -206,7 +206,7 @@ public final class TransactionRows {
   }
 
   private void put(int shard, ByteString key, Row row, boolean isNew) {
-    Namespace namespace = states.get(shard).namespace(shard);
+    Namespace namespace = states.namespace(shard);
     if (isNew) {
       rows.putBrief(namespace, key, row);
     } else {
@@ -217,7 +217,7 @@ public final class TransactionRows {
   }
 
   private void remove(int shard, ByteString key) {
-    rows.remove(states.get(shard).namespace(shard), RowKind.SESSION, key);
+    rows.remove(states.namespace(shard), RowKind.SESSION, key);
     states.countSessions(shard, -1);
     listener.changed(shard);
   }
