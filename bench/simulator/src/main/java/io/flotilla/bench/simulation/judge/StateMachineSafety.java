@@ -11,8 +11,8 @@ import java.util.TreeMap;
  * effects from them.
  */
 final class StateMachineSafety implements Judge {
-  private final TreeMap<GroupId, TreeMap<Long, Long>> terms = new TreeMap<>();
-  private final TreeMap<GroupId, TreeMap<Long, Long>> chains = new TreeMap<>();
+  private final TreeMap<GroupId, Map<Long, Long>> terms = new TreeMap<>();
+  private final TreeMap<GroupId, Map<Long, Long>> chains = new TreeMap<>();
 
   @Override
   public void opened(ObservedReplica replica) {
@@ -51,7 +51,7 @@ final class StateMachineSafety implements Judge {
 
   /** The value of the first replica of the group that has applied as much. */
   private static long first(
-      Map<GroupId, TreeMap<Long, Long>> values, ObservedReplica replica, long own) {
+      Map<GroupId, Map<Long, Long>> values, ObservedReplica replica, long own) {
     return values
         .computeIfAbsent(replica.group, absent -> new TreeMap<>())
         .computeIfAbsent(replica.applied(), absent -> own);
