@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.rules;
 
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.shardkv.rules.ShardState.Changes;
@@ -9,6 +8,7 @@ import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -82,6 +82,8 @@ final class ChangedKeys {
   }
 
   private static ByteString key(long counter) {
-    return UnsafeByteOperations.unsafeWrap(Longs.toByteArray(counter));
+    byte[] bytes = new byte[Long.BYTES];
+    ByteBuffer.wrap(bytes).putLong(counter);
+    return UnsafeByteOperations.unsafeWrap(bytes);
   }
 }
