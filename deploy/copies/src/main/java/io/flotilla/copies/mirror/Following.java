@@ -59,12 +59,7 @@ final class Following {
   void run(String primaryName) {
     isMirror = true;
     recordNanos = setting.seams().nanoTime();
-    if (!standby.state().getPrimary().equals(primaryName)) {
-      standby.recover();
-      if (!isCopying()) {
-        primary.withView(this::changePrimary);
-      }
-    }
+    turnTo(primaryName);
     if (standby.state().hasProgress()) {
       resume(standby.state().getProgress());
     }
@@ -73,6 +68,16 @@ final class Following {
     }
     while (true) {
       Link.gapOf(this::follow).ifPresent(this::closeGap);
+    }
+  }
+
+  /** Goes on with this cluster, if the standby has so far followed its predecessor. */
+  void turnTo(String primaryName) {
+    if (!standby.state().getPrimary().equals(primaryName)) {
+      standby.recover();
+      if (!isCopying()) {
+        primary.withView(this::changePrimary);
+      }
     }
   }
 

@@ -3,14 +3,17 @@ package io.flotilla.copies.mirror;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.Lineage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * What the promotion of a standby can still get from its primary. Finding out changes nothing.
  *
- * @param primary present if it takes cuts and continues the standby's history
+ * @param primary present if it takes cuts and continues the standby's history; it may be the
+ *     successor of the cluster that the standby follows
  * @param obstacle why writes may be lost; empty if the primary can be demoted and copied to its end
  */
 record Outlook(Optional<Site> primary, Optional<String> obstacle) {
@@ -19,9 +22,49 @@ record Outlook(Optional<Site> primary, Optional<String> obstacle) {
     if (state.getToken().isEmpty() || !standby.standing().isWhole()) {
       return blocked("the keys of the standby are no moment of the primary");
     }
+    Optional<Outlook> known =
+        state.getEarlierList().stream()
+            .filter(each -> each.getUnfenced() && each.getToken().isEmpty())
+            .flatMap(
+                each ->
+                    ofSuccessor(standby, others, each.getCluster(), each.getEndpointsList())
+                        .stream())
+            .findFirst();
+    return known.orElseGet(() -> ofPrimary(standby, state, others));
+  }
+
+  /**
+   * The promotion would demote a successor that takes writes, so it must get those writes first.
+   */
+  private static Optional<Outlook> ofSuccessor(
+      Site standby, OtherClusters others, String name, List<String> endpoints) {
+    if (name.isEmpty() || name.equals(standby.name())) {
+      return Optional.empty();
+    }
+    try {
+      Site successor = others.at(standby.link().seams(), name, endpoints);
+      String followed = standby.state().orElseThrow().getPrimary();
+      if (successor.role() != ClusterRole.PRIMARY
+          || !successor.lineage().getPredecessorsList().contains(followed)) {
+        return Optional.empty();
+      }
+      successor.link().await(successor.link().client().cut());
+      return Optional.of(new Outlook(Optional.of(successor), Optional.empty()));
+    } catch (RuntimeException cannotServe) {
+      return Optional.empty();
+    }
+  }
+
+  private static Outlook ofPrimary(Site standby, StandbyState state, OtherClusters others) {
     try {
       Site primary =
           others.find(standby.link().seams(), state.getPrimary(), state.getPrimaryEndpointsList());
+      Lineage its = primary.lineage();
+      Optional<Outlook> handedOver =
+          ofSuccessor(standby, others, its.getSuccessor(), its.getSuccessorEndpointsList());
+      if (handedOver.isPresent()) {
+        return handedOver.get();
+      }
       Link link = primary.link();
       Cut now = link.await(link.client().cut());
       // SAFETY no-copy-from-a-primary-that-went-back: the standby has the only copy of some writes
@@ -76,6 +119,12 @@ record Outlook(Optional<Site> primary, Optional<String> obstacle) {
   String preview(StandbyState state, Instant now) {
     if (primary.isEmpty()) {
       return loss(state, now).orElseThrow();
+    }
+    if (!primary.get().name().equals(state.getPrimary())) {
+      return "the primary has handed over to "
+          + primary.get().name()
+          + ", which takes writes; a promotion would first compare all keys with it, and copy its writes"
+          + " unless it lacks some of the standby's";
     }
     return "the standby lacks "
         + primary.get().link().writesSince(state.getToken())

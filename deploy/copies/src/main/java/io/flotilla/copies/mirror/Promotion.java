@@ -189,7 +189,9 @@ public record Promotion(
             Optional.empty(),
             listener);
     standby.recover();
-    new Following(setting, standby, PrimaryFacts.of(setting)).catchUpOrCompare();
+    Following following = new Following(setting, standby, PrimaryFacts.of(setting));
+    following.turnTo(primary.name());
+    following.catchUpOrCompare();
     if (demotes) {
       Site now = primary.again();
       if (!now.lineage().equals(primary.lineage())) {

@@ -116,6 +116,29 @@ final class KnownSitesTest extends TwoSites {
     await(commands.switchOver(north, west, this).end());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSecondStandbyIsPromotedWithTheWritesOfTheSuccessor(boolean isOldPrimaryOff) {
+    put(east, "a", "east");
+    SimCluster north = standbyOf(east);
+    SimStandby.Job<Void> second = follow();
+    if (!isOldPrimaryOff) {
+      second.kill();
+    }
+    await(commands.switchOver(east, north, this).end());
+    simulation.runFor(3 * SECOND);
+    commands.killAll();
+    if (isOldPrimaryOff) {
+      stop(east);
+    }
+    put(north, "b", "north");
+
+    await(promote(west, false).end());
+
+    assertThat(rows(west)).containsExactly("a=east", "b=north");
+    assertThat(isOpen(north)).isFalse();
+  }
+
   @Test
   void aSecondStandbyKeepsWhatTheSuccessorLacks() {
     SimCluster north = standbyOf(east);
