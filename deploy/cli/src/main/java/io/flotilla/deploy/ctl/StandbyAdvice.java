@@ -16,6 +16,8 @@ import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.StandbyComparison;
+import io.flotilla.deploy.health.StandbyComparison.Finding;
+import io.flotilla.deploy.health.StandbyComparison.Weight;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.v1.SiteRecord.Lapse;
 import java.nio.file.Path;
@@ -33,6 +35,8 @@ import picocli.CommandLine.Option;
 final class StandbyAdvice {
   private static final String UNKNOWN =
       "no node that answers knows of a standby; if there is one, it may be ahead of the surviving replicas, and --standby compares both";
+  private static final String UNASKED =
+      "no node has reported, so no standby was compared; if there is one, it may be ahead, so repeat this with a node's certificate before you recover anything";
 
   @Option(
       names = "--standby",
@@ -58,6 +62,9 @@ final class StandbyAdvice {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, own.tls())) {
       MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
       NodeReports reports = Await.end(monitor.reports(own.endpoints()));
+      if (reports.byNode().isEmpty() && own.tls().isEnabled()) {
+        return List.of(UNASKED);
+      }
       ClusterHealth health = new ClusterHealth(reports);
       if (!health.hasLostGroup()) {
         return List.of();
@@ -65,23 +72,29 @@ final class StandbyAdvice {
       StandbyComparison comparison =
           new StandbyComparison(reports, Await.end(monitor.replicas(reports)).values());
       if (!named.isEmpty()) {
-        return compare(comparison, named, tls, own.deadline());
+        return StandbyComparison.sentences(
+            List.of(compare(comparison, named, tls, own.deadline())));
       }
-      List<String> lines = new ArrayList<>();
+      List<Finding> findings = new ArrayList<>();
       for (SiteStatus site :
           SiteStatus.of(reports.sites().orElse(List.of()), Optional.empty(), Instant.now())) {
         if (site.isStandby() && site.note().getLapse() != Lapse.DEMOTED) {
-          lines.add(site.name() + " may have writes that the surviving replicas lack");
-          lines.addAll(compare(comparison, site.note().getEndpointsList(), tls, own.deadline()));
+          findings.add(
+              Finding.of(
+                  Weight.NOTHING,
+                  site.name() + " may have writes that the surviving replicas lack"));
+          findings.add(compare(comparison, site.note().getEndpointsList(), tls, own.deadline()));
         }
       }
       // A replica of a controller without a majority may have missed the record of a standby.
       boolean isRecordCurrent = health.hasController() && reports.sites().isPresent();
-      return lines.isEmpty() && !isRecordCurrent ? List.of(UNKNOWN) : lines;
+      return findings.isEmpty() && !isRecordCurrent
+          ? List.of(UNKNOWN)
+          : StandbyComparison.sentences(findings);
     }
   }
 
-  private static List<String> compare(
+  private static Finding compare(
       StandbyComparison comparison, List<String> endpoints, Tls tls, Duration deadline) {
     String where = Printable.of(String.join(",", endpoints));
     try (FlotillaClient client =
@@ -89,7 +102,8 @@ final class StandbyAdvice {
             ClientConfig.of(endpoints).withTls(tls).withDeadline(deadline).withoutFollowing())) {
       return comparison.with(where, Await.end(client.reservations().first()));
     } catch (FlotillaException | IllegalArgumentException failure) {
-      return List.of(
+      return Finding.of(
+          Weight.UNKNOWN,
           "the standby at " + where + " cannot be compared (" + Reasons.of(failure) + ")",
           "give --standby and --standby-tls, or see what it has with: flotilla ctl promote --dry-run --endpoints "
               + where);

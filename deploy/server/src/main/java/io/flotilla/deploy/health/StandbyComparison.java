@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -54,16 +55,53 @@ public final class StandbyComparison {
     }
   }
 
+  /** How much speaks against a recovery, from least to most. */
+  public enum Weight {
+    NOTHING,
+    UNKNOWN,
+    AHEAD,
+    PROMOTED
+  }
+
   /**
-   * What an operator must know of the standby at {@code endpoints}, as sentences.
+   * What is known of one standby.
+   *
+   * @param changesAhead the changes that only the standby has
+   * @param advice what to do if this standby weighs most
+   */
+  public record Finding(
+      List<String> facts, Weight weight, long changesAhead, Optional<String> advice) {
+    /** A finding without a count, whose facts say all. */
+    public static Finding of(Weight weight, String... facts) {
+      return new Finding(List.of(facts), weight, 0, Optional.empty());
+    }
+  }
+
+  /** The facts of all standbys, and then the one advice that keeps the most. */
+  public static List<String> sentences(List<Finding> findings) {
+    List<String> lines = new ArrayList<>();
+    findings.forEach(finding -> lines.addAll(finding.facts()));
+    findings.stream()
+        .max(
+            Comparator.comparing(Finding::weight)
+                .thenComparingLong(Finding::changesAhead)
+                .thenComparing(finding -> finding.advice().isPresent()))
+        .flatMap(Finding::advice)
+        .ifPresent(lines::add);
+    return lines;
+  }
+
+  /**
+   * What an operator must know of the standby at {@code endpoints}.
    *
    * @param first the reservation of its shard 0
    */
-  public List<String> with(String endpoints, ReservationResponse first) {
+  public Finding with(String endpoints, ReservationResponse first) {
     String standby = "the standby at " + endpoints;
     if (first.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
         && first.getLineage().getPredecessorsList().contains(cluster)) {
-      return List.of(
+      return Finding.of(
+          Weight.PROMOTED,
           standby
               + " has been PROMOTED, and takes writes; recover nothing here while applications can reach this cluster");
     }
@@ -72,19 +110,22 @@ public final class StandbyComparison {
             .flatMap(ReservedStatus::standby)
             .filter(state -> state.getPrimary().equals(cluster));
     if (found.isEmpty()) {
-      return List.of(
+      return Finding.of(
+          Weight.UNKNOWN,
           "the cluster at "
               + endpoints
               + " is no standby of this one; if it has been promoted, recover nothing here while applications can reach this cluster");
     }
     StandbyState state = found.get();
     if (state.getToken().isEmpty()) {
-      return List.of(standby + " is in the middle of a full copy, so it cannot take over");
+      return Finding.of(
+          Weight.NOTHING, standby + " is in the middle of a full copy, so it cannot take over");
     }
     String reached = standby + " has reached " + Instant.ofEpochMilli(state.getCutMs());
     String dryRun = "flotilla ctl promote --dry-run --endpoints " + endpoints;
     if (!hasCounters) {
-      return List.of(
+      return Finding.of(
+          Weight.UNKNOWN,
           reached + ", and may be ahead of the surviving replicas",
           "they cannot be compared while a node runs an older release; see " + dryRun);
     }
@@ -110,8 +151,8 @@ public final class StandbyComparison {
               + unapplied
               + " log entries that are not applied, and so not counted");
     }
-    lines.add(advice(onlyThere, onlyHere, dryRun));
-    return lines;
+    Weight weight = onlyThere > 0 ? Weight.AHEAD : Weight.NOTHING;
+    return new Finding(lines, weight, onlyThere, Optional.of(advice(onlyThere, onlyHere, dryRun)));
   }
 
   private String advice(long onlyThere, long onlyHere, String dryRun) {

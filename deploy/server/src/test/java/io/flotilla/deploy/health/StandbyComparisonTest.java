@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.deploy.health.StandbyComparison.Finding;
+import io.flotilla.deploy.health.StandbyComparison.Weight;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
@@ -12,12 +14,25 @@ import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The choice between a forced recovery and a promotion, for a cluster of two shards. */
 final class StandbyComparisonTest {
   private final ReplicaStatus.Builder survivor =
       ReplicaStatus.newBuilder().setGid(1).addServing(0).addServing(1);
+
+  @Test
+  void severalStandbysGiveOneAdvice() {
+    Finding stale = new Finding(List.of("stale"), Weight.NOTHING, 0, Optional.of("RECOVER"));
+    Finding ahead = new Finding(List.of("ahead"), Weight.AHEAD, 3, Optional.of("PROMOTE"));
+    Finding silent = Finding.of(Weight.UNKNOWN, "silent");
+
+    assertThat(StandbyComparison.sentences(List.of(ahead, stale, silent)))
+        .containsExactly("ahead", "stale", "silent", "PROMOTE");
+    assertThat(StandbyComparison.sentences(List.of(stale, silent)))
+        .containsExactly("stale", "silent");
+  }
 
   @Test
   void aStandbyThatIsAheadIsToBePromoted() {
@@ -83,6 +98,7 @@ final class StandbyComparisonTest {
         new StandbyComparison(
             new NodeReports(Map.of("n1", node.build())),
             List.of(ReplicasResponse.newBuilder().addReplicas(survivor).build()));
-    return String.join("\n", comparison.with("west:1", standby));
+    return String.join(
+        "\n", StandbyComparison.sentences(List.of(comparison.with("west:1", standby))));
   }
 }
