@@ -119,12 +119,14 @@ final class LostReplay {
   }
 
   String summary() {
+    int marked = file.writes().size() - steps.size();
     return String.format(
-        Locale.ROOT,
-        "replayed %d keys; %d had their lost state already, and %d conflicts were skipped",
-        written,
-        steps.size() - written - skipped,
-        skipped);
+            Locale.ROOT,
+            "replayed %d keys; %d had their lost state already, and %d conflicts were skipped",
+            written,
+            steps.size() - written - skipped,
+            skipped)
+        + (marked == 0 ? "" : "; " + marked + " keys with may_be_older were left out");
   }
 
   private List<ImportStep> read(List<JsonLine.Change> changes) {
@@ -192,7 +194,7 @@ final class LostReplay {
         conflicts.stream().filter(step -> unknownKeys.contains(step.change().key())).count();
     return unknown == 0
         ? ""
-        : "; the file does not say what " + unknown + " of these held, so they may be unchanged";
+        : "; the file is not sure what " + unknown + " of these held, so they may be unchanged";
   }
 
   private CommandFailure stopped(int exit, String why) {

@@ -60,7 +60,7 @@ public final class MirrorCommand extends ClientCommand {
       throw CommandFailure.usage("--interval must be between 100ms and 1h");
     }
     Optional<LostWritesFile> file = lostWrites.map(path -> new LostWritesFile(path, shell()));
-    try (FlotillaClient primary = pair.connect(shell(), timeout());
+    try (FlotillaClient primary = pair.connect(shell(), timeout(), tls());
         SignalStop signals = new SignalStop(shell(), () -> {})) {
       if (!isShared()) {
         signals.armService();

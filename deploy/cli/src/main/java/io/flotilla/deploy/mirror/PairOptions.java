@@ -1,5 +1,7 @@
 package io.flotilla.deploy.mirror;
 
+import io.flotilla.base.tls.Tls;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
@@ -22,8 +24,14 @@ final class PairOptions {
       description = "Do not give the standby the primary's users at its promotion.")
   private boolean withoutUsers;
 
-  FlotillaClient connect(Shell shell, Duration deadline) {
-    return FlotillaClient.connect(login.config(shell, endpoints).withDeadline(deadline));
+  /** A primary without TLS may have a standby with it, so the standby's files are not taken. */
+  FlotillaClient connect(Shell shell, Duration deadline, Tls ofStandby) {
+    ClientConfig config = login.config(shell, endpoints).withDeadline(deadline);
+    if (ofStandby.isEnabled() && !config.tls().isEnabled()) {
+      shell.warn(
+          "the primary is called without TLS; if it needs TLS, give --from-ca, --from-cert and --from-key");
+    }
+    return FlotillaClient.connect(config);
   }
 
   boolean withUsers() {

@@ -32,7 +32,7 @@ public final class SwitchOverCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient standby) {
-    try (FlotillaClient primary = pair.connect(shell(), timeout())) {
+    try (FlotillaClient primary = pair.connect(shell(), timeout(), tls())) {
       MirrorSetting setting =
           new MirrorSetting(
               primary,
