@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.rebuild;
 
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ReplicaReport;
 import io.flotilla.internal.v1.SeatReport;

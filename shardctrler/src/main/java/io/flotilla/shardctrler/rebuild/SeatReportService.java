@@ -2,9 +2,9 @@ package io.flotilla.shardctrler.rebuild;
 
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;

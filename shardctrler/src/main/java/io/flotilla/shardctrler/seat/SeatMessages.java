@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.seat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.raft.host.NodeAccess;

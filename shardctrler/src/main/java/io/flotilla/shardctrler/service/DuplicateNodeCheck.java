@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.base.shard.NodeMessages;
 import java.util.Optional;
 import java.util.function.Consumer;
 

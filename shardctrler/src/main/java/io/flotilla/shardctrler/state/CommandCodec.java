@@ -3,7 +3,7 @@ package io.flotilla.shardctrler.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.shard.NodeMessages;
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.internal.v1.ControllerEntry;
 import io.flotilla.shardctrler.state.CtrlCommand.Abandon;
 import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;

@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.MoveFigures;

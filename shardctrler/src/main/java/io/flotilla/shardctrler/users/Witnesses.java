@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.users;
 
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.base.shard.NodeMessages;
 import io.flotilla.internal.v1.WitnessList;
 import java.util.Collection;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.shard.NodeMessages;
+import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.raft.RaftConfig;

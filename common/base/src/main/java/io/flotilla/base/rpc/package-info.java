@@ -24,6 +24,7 @@
  * ByteStream                    a connection for a protocol with its own framing
  * SenderCheck                   whether a message is from a given node
  * HostPort                      parses addresses
+ * NodeMessages                  the address of a node in internal messages
  * </pre>
  */
 package io.flotilla.base.rpc;

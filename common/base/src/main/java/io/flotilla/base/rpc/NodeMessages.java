@@ -1,5 +1,6 @@
-package io.flotilla.base.shard;
+package io.flotilla.base.rpc;
 
+import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.Voter;
 
