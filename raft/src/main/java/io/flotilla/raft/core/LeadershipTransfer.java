@@ -16,6 +16,10 @@ final class LeadershipTransfer {
   private final Replica replica;
   private final PeerSet peers;
   private int target = NO_TARGET;
+
+  /** The target of the last transfer that timed out, until it is heard from. */
+  private int silent = NO_TARGET;
+
   private long deadlineNanos;
   private boolean isTold;
   private long settledAt;
@@ -50,6 +54,10 @@ final class LeadershipTransfer {
       return Optional.of(
           new TransferResult.Busy("a transfer to " + ReplicaNumber.node(target) + " is under way"));
     }
+    // Each attempt refuses proposals, so a caller that repeats it would keep all writers out.
+    if (voter.get() == silent) {
+      return Optional.of(new TransferResult.TimedOut());
+    }
     target = voter.get();
     deadlineNanos = replica.nowNanos() + replica.config().electionMaxNanos();
     isTold = false;
@@ -82,6 +90,9 @@ final class LeadershipTransfer {
     if (node == target) {
       isTold = false;
     }
+    if (node == silent) {
+      silent = NO_TARGET;
+    }
   }
 
   /** Aborts the transfer if its deadline has passed; returns whether it did. */
@@ -89,6 +100,7 @@ final class LeadershipTransfer {
     if (!isUnderWay() || replica.nowNanos() - deadlineNanos < 0) {
       return false;
     }
+    silent = target;
     target = NO_TARGET;
     replica.out().transferEnded(new TransferResult.TimedOut());
     return true;

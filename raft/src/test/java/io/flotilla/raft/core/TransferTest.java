@@ -69,6 +69,22 @@ class TransferTest {
     throw new AssertionError("the transfer does not end");
   }
 
+  @Test
+  void aRepeatedTransferToASilentVoterKeepsNoWriterOut() {
+    OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.core().transferTo(3);
+    for (int i = 0; i < 20 && one.ready().transferEnd().isEmpty(); i++) {
+      one.passHeartbeat();
+      one.step(2, new HeartbeatReply(1, 0));
+    }
+
+    assertThat(one.core().transferTo(3)).contains(new TransferResult.TimedOut());
+    assertThat(one.core().propose(COMMAND)).isInstanceOf(ProposeOutcome.Accepted.class);
+
+    one.step(3, new HeartbeatReply(1, 0));
+    assertThat(one.core().transferTo(3)).isEmpty();
+  }
+
   @Test // the next caller would receive the previous result
   void nextTransferWaitsUntilTheLastResultIsReported() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
