@@ -39,6 +39,9 @@ class RedisPipelineTest {
   void separateTheKeys() {
     redis.scene.moveTo(KeySlot.shard(bytes("one"), redis.scene.shards()), 1);
     redis.scene.moveTo(KeySlot.shard(bytes("two"), redis.scene.shards()), 2);
+    // Calls to one node share a stream, in which none overtakes another.
+    redis.scene.await(redis.library.admin().transferLeader(1, 1));
+    redis.scene.await(redis.library.admin().transferLeader(2, 2));
   }
 
   @Test
