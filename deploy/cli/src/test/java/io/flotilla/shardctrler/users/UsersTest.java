@@ -108,11 +108,13 @@ final class UsersTest {
             "usage",
             "user list",
             "user add eve",
-            "recover",
             "backup " + temp.resolve("backup"),
             "bundle " + temp.resolve("bundle"))) {
       run(ada, "ctl " + command).refused("role admin");
     }
+    CommandResult recover = run(ada, "ctl recover");
+    assertThat(recover.exit()).isEqualTo(2);
+    assertThat(recover.err()).contains("no standby was compared", "role admin");
   }
 
   @Test
