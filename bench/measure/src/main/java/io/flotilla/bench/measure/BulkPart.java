@@ -2,6 +2,7 @@ package io.flotilla.bench.measure;
 
 import com.google.common.math.Quantiles;
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
@@ -46,7 +47,7 @@ final class BulkPart {
   private void measure(Section section) throws Exception {
     client.deleteEverything().join();
     Store store = cluster.store();
-    new Filling(end).into(store);
+    new Filling(end, LoadConfig.VALUE_BYTES_DEFAULT).into(store);
     Table times = new Table("work", "seconds");
     times.row("count all " + Text.of(end) + " keys", Driver.secondsOf(() -> requireAll(cluster)));
     String backup = lab.site().directory("backup").toString();
@@ -88,7 +89,7 @@ final class BulkPart {
   private Turn delete() throws Exception {
     if (end < 2 * lab.sized(DELETED_KEYS)) {
       end = lab.sized(KEYS);
-      new Filling(end).into(cluster.store());
+      new Filling(end, LoadConfig.VALUE_BYTES_DEFAULT).into(cluster.store());
     }
     return lab.driver.during(this::deleteLastKeys, cluster.store(), Load.PUT_FEW).asOne();
   }
@@ -118,7 +119,7 @@ final class BulkPart {
           i ->
               client.put(
                   dueKey(i),
-                  Filling.value(i),
+                  Driver.value(LoadConfig.VALUE_BYTES_DEFAULT, i),
                   PutOptions.expiresAt(first.plusMillis(i * 100L / keys))));
       lead = Duration.between(start, Instant.now()).multipliedBy(2);
       due = first;

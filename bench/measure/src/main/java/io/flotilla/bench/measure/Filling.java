@@ -18,19 +18,21 @@ import java.util.stream.IntStream;
 
 /** The keys of a large store, which are written in random order. */
 final class Filling {
-  static final int ROW_BYTES = LoadConfig.KEY_BYTES_DEFAULT + LoadConfig.VALUE_BYTES_DEFAULT;
-
   private static final KeyNames NAMES = new KeyNames(LoadConfig.KEY_BYTES_DEFAULT);
   private static final int OUTSTANDING = 4_096;
   private static final int CHECKED_KEYS = 1_000;
   private static final int RETRIES = 3;
 
-  /** By default, etcd takes no more operations in a transaction. */
-  private static final int TRANSACTION_PUTS = 128;
+  /**
+   * Each transaction makes etcd copy its buffer of recent writes, so few large ones load faster.
+   */
+  static final int TRANSACTION_PUTS = 1_024;
 
   private final int[] order;
+  private final int valueBytes;
 
-  Filling(int keys) {
+  Filling(int keys, int valueBytes) {
+    this.valueBytes = valueBytes;
     order = IntStream.range(0, keys).toArray();
     Collections.shuffle(Ints.asList(order), new Random(1));
   }
@@ -39,7 +41,6 @@ final class Filling {
   void into(Store store) throws IOException {
     long start = System.nanoTime();
     Target client = store.client();
-    // Single puts would take etcd a quarter of an hour.
     int step = store.name().equals(Peers.ETCD) ? TRANSACTION_PUTS : 1;
     Driver.fill(
         (order.length + step - 1) / step,
@@ -58,8 +59,8 @@ final class Filling {
     return NAMES.key(number);
   }
 
-  static ByteString value(int number) {
-    return Driver.value(LoadConfig.VALUE_BYTES_DEFAULT, number);
+  private ByteString value(int number) {
+    return Driver.value(valueBytes, number);
   }
 
   private CompletableFuture<Void> put(Target client, int from, int count) {

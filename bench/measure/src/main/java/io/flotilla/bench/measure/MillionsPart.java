@@ -1,8 +1,11 @@
 package io.flotilla.bench.measure;
 
 import com.google.common.base.Verify;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
@@ -27,8 +30,14 @@ final class MillionsPart {
   /** For each server of each store, with its page cache. */
   private static final long MEMORY_GIB = 4;
 
-  /** The comparisons share the time that the loading leaves of this. */
-  private static final double SECONDS = 620;
+  /** As in etcd's own benchmark. Smaller values would need more keys, and a longer loading. */
+  private static final int VALUE_BYTES = 256;
+
+  /** Some machines take the pages of a file back when it has been idle for a minute. */
+  private static final double CACHE_SECONDS = 15;
+
+  /** A store that reads this share of its files from the disk has not had them in the cache. */
+  private static final double UNCACHED_SHARE = 0.05;
 
   private static final int SCANS_OUTSTANDING = 16;
   private static final double SCAN_LAYOUT_SECONDS = 10;
@@ -41,6 +50,7 @@ final class MillionsPart {
 
   private final Map<Store, Site> sites = new LinkedHashMap<>();
   private final Map<Store, Long> readBytes = new HashMap<>();
+  private final Map<Site, Long> cachedAt = new HashMap<>();
   private final Table ratios =
       new Table("call", "Flotilla, a second", "times RheaKV", "times etcd");
   private final Table rates = new Table("call", "store", "a second", "p99, ms", "server CPU, µs");
@@ -85,10 +95,10 @@ final class MillionsPart {
       throw new IOException("Flotilla has not taken its keys");
     }
     Store unary = servers.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
-    compareWithUnary("put", unary, Load.PUT_MANY, Plan.ofRates(21, 1, share(0.45)));
+    compareWithUnary("put", unary, Load.PUT_MANY, Plan.ofRates(21, 1, 250));
     prepareReads();
     sites.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    compareWithUnary("get", unary, Load.GET_MANY, Plan.ofRates(12, 0.5, share(0.5)));
+    compareWithUnary("get", unary, Load.GET_MANY, Plan.ofRates(12, 0.5, 90));
     sites
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
@@ -96,8 +106,8 @@ final class MillionsPart {
     lab.driver.attempt(
         "The first scans",
         () -> lab.driver.run(scanning(ours, 2), scans(), lab.seconds(SCAN_LAYOUT_SECONDS)));
-    compareScans("short scan of 100 rows", 2, share(0.55));
-    compareScans("prefix of 10 rows", 1, share(1));
+    compareScans("short scan of 100 rows", 2);
+    compareScans("prefix of 10 rows", 1);
     write(section, memory);
   }
 
@@ -128,7 +138,7 @@ final class MillionsPart {
 
   /** The stores load at the same time, so that one works while another waits for the disk. */
   private void fill() throws InterruptedException {
-    Filling filling = new Filling(keys);
+    Filling filling = new Filling(keys, VALUE_BYTES);
     Map<Store, Future<?>> loads = new LinkedHashMap<>();
     sites
         .keySet()
@@ -142,38 +152,47 @@ final class MillionsPart {
   }
 
   private void prepareReads() {
-    sites.forEach(
-        (store, site) ->
-            lab.driver.attempt(
-                "Preparing the reads of " + store.name(),
-                () -> {
-                  Footprint.cache(site);
-                  Peers.prepareReads(store);
-                }));
+    for (Store store : sites.keySet()) {
+      lab.driver.attempt("Preparing the reads of " + store.name(), () -> Peers.prepareReads(store));
+    }
   }
 
-  /** This share of the time that is left, before the option {@code --longer} multiplies it. */
-  private double share(double share) {
-    return share * (SECONDS - Driver.secondsSince(start) / lab.options.longer);
+  /** A side whose files are in the page cache when its turn begins, as those of its rivals are. */
+  private Side cached(Store store, Load load) {
+    Site site =
+        Iterables.getOnlyElement(
+            Maps.filterKeys(sites, each -> each.pids().equals(store.pids())).values());
+    Side side = lab.driver.side(store, load);
+    return new Side(
+        side.name(),
+        side.pids(),
+        seconds -> {
+          if (Driver.secondsSince(cachedAt.getOrDefault(site, start)) > CACHE_SECONDS) {
+            Footprint.cache(site);
+            cachedAt.put(site, System.nanoTime());
+          }
+          return side.step().run(seconds);
+        });
   }
 
   private void compareWithUnary(String call, Store unary, Load load, Plan plan) throws Exception {
     List<Store> stores = new ArrayList<>(sites.keySet());
     stores.add(unary);
-    Map<String, Turns> turns = compare(call, stores, load.over(keys), plan);
+    Map<String, Turns> turns = compare(call, stores, load.over(keys, VALUE_BYTES), plan);
     Turns ours = of(turns, unary.name());
     ratios.row(call + ", one gRPC request each", ours.rate(), "", ours.over(of(turns, Peers.ETCD)));
   }
 
-  private void compareScans(String call, int digits, double seconds) throws Exception {
+  private void compareScans(String call, int digits) throws Exception {
     List<Store> stores = sites.keySet().stream().map(store -> scanning(store, digits)).toList();
-    compare(call, stores, scans(), Plan.ofRates(6, 0.4, seconds));
+    compare(call, stores, scans(), Plan.ofRates(6, 0.4, 45));
   }
 
   private Map<String, Turns> compare(String call, List<Store> stores, Load load, Plan plan)
       throws InterruptedException {
     Text.say("%s, %.0f s after the start", call, Driver.secondsSince(start));
-    List<Turns> all = lab.driver.compare(stores, load, plan);
+    List<Turns> all =
+        lab.driver.compare(stores.stream().map(store -> cached(store, load)).toList(), plan);
     Map<String, Turns> byName = new HashMap<>();
     for (int i = 0; i < stores.size(); i++) {
       Turns turns = all.get(i);
@@ -187,22 +206,7 @@ final class MillionsPart {
   }
 
   private void write(Section section, String memory) {
-    double megabytes = (double) keys * Filling.ROW_BYTES / 1e6;
-    for (String block : List.of(Section.HEADLINE, Section.MAIN)) {
-      section.into(block);
-      section.add(
-          "Each store has {} keys, whose {} MB are {} times what Flotilla's heap keeps of rows.",
-          keys,
-          megabytes,
-          megabytes * 1e6 / (ROWS_SHARE * (HEAP_MIB << 20)));
-      section.add(ratios);
-    }
-    section.add(rates);
-    section.add(
-        "The JVMs have heaps of {} MiB. {} At the end, a server held this much, in MB:",
-        HEAP_MIB,
-        memory);
-    Table table =
+    Table held =
         new Table(
             "store",
             "live heap",
@@ -210,17 +214,42 @@ final class MillionsPart {
             "data files",
             "of these in the page cache",
             "read from the disk during the gets");
+    List<String> uncached = new ArrayList<>();
     sites.forEach(
         (store, site) ->
             lab.driver.attempt(
                 "Measuring the memory of " + store.name(),
                 () -> {
-                  Footprint held = Footprint.of(site, store);
+                  Footprint its = Footprint.of(site, store);
                   double read = readBytes.getOrDefault(store, 0L) / 1e6 / store.pids().size();
-                  table.row(
-                      store.name(), held.heap(), held.process(), held.files(), held.cached(), read);
+                  held.row(
+                      store.name(), its.heap(), its.process(), its.files(), its.cached(), read);
+                  if (read > UNCACHED_SHARE * its.files()) {
+                    uncached.add(store.name());
+                  }
                 }));
-    section.add(table);
+    double megabytes = (double) keys * (LoadConfig.KEY_BYTES_DEFAULT + VALUE_BYTES) / 1e6;
+    for (String block : List.of(Section.HEADLINE, Section.MAIN)) {
+      section.into(block);
+      section.add(
+          "Each store has {} keys with values of {} bytes. These {} MB are {} times what Flotilla's heap keeps of rows.",
+          keys,
+          VALUE_BYTES,
+          megabytes,
+          megabytes * 1e6 / (ROWS_SHARE * (HEAP_MIB << 20)));
+      section.add(ratios);
+      for (String store : uncached) {
+        section.add(
+            "{} had to read a part of its files from the disk during the gets, which slowed it down.",
+            store);
+      }
+    }
+    section.add(rates);
+    section.add(
+        "The JVMs have heaps of {} MiB. {} At the end, a server held this much, in MB:",
+        HEAP_MIB,
+        memory);
+    section.add(held);
   }
 
   private Load scans() {

@@ -28,7 +28,7 @@ final class Options {
       names = "--keys",
       paramLabel = "N",
       description = "Keys of the part millions (default ${DEFAULT-VALUE}).")
-  int keys = 4_000_000;
+  int keys = 2_000_000;
 
   @Option(
       names = "--nodes",

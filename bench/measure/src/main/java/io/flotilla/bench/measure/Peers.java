@@ -74,6 +74,7 @@ final class Peers {
               "--listen-peer-urls=http://" + peers.get(i),
               "--initial-advertise-peer-urls=http://" + peers.get(i),
               "--initial-cluster=" + members,
+              "--max-txn-ops=" + Filling.TRANSACTION_PUTS,
               // With the defaults of version 3.4, a large store would fill its memory and its
               // quota.
               "--snapshot-count=10000",

@@ -50,7 +50,7 @@ final class ScaleOutPart {
     for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
       List<Side> sides = stores.stream().map(store -> side(lab, store, workload)).toList();
       List<Turns> all =
-          lab.driver.compare(sides, Plan.ofRates(1, 1.5, workload == Workload.PUT ? 60 : 35));
+          lab.driver.compare(sides, Plan.ofRates(1, 1.5, workload == Workload.PUT ? 150 : 70));
 
       growth.row(workload.word(), all.get(1).over(all.get(0)), all.get(2).over(all.get(0)));
       for (int i = 0; i < SIZES.size(); i++) {
