@@ -40,7 +40,7 @@ public final class LostLine {
    *
    * @param time the moment of the cut before which it was written, if that is known
    * @param expect the state of the key at {@link Header#since}, if that is known
-   * @param isConflict whether the successor had another state when the file was written
+   * @param isConflict whether the successor has a state that the writer may not have seen
    * @param mayBeOlder whether it may be no lost write, but a state that the successor has passed
    */
   public record Write(
@@ -48,7 +48,12 @@ public final class LostLine {
       Optional<Instant> time,
       Optional<State> expect,
       boolean isConflict,
-      boolean mayBeOlder) {}
+      boolean mayBeOlder) {
+    /** The same write, which a replay takes only if it is told to overwrite. */
+    public Write asConflict() {
+      return new Write(change, time, Optional.empty(), true, mayBeOlder);
+    }
+  }
 
   /** Writes the first line, without an end of line. */
   public static void write(OutputStream out, Header header) throws IOException {

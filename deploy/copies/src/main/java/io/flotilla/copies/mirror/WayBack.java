@@ -201,7 +201,10 @@ final class WayBack {
       return Optional.empty();
     }
     if (found.copy().isPresent()) {
-      return Optional.of(line(found, origin == Descent.UNKNOWN));
+      LostLine.Write line = line(found, origin == Descent.UNKNOWN);
+      // A shard that has lost changes may never have seen the value that its write would replace.
+      boolean isBlind = !past.isWhole(found.key()) && found.original().isPresent();
+      return Optional.of(isBlind ? line.asConflict() : line);
     }
     // A delete leaves no row, so only the successor can show that there was a key to delete.
     boolean isDeleted =

@@ -58,11 +58,11 @@ final class RecoveredPrimaryTest extends TwoSites {
     recover();
     String key = older().get(0);
     put(east, key, "lost");
-
+    put(east, "fresh", "lost");
     mirrorAndUndo(east, west);
     awaitCuts();
 
-    assertThat(review()).containsExactly(key + "=lost was newer");
+    assertThat(review()).containsExactly("fresh=lost was absent", key + "=lost conflicts");
     assertThat(rows(east)).hasSize(KEYS).allMatch(row -> row.endsWith("=newer"));
   }
 
