@@ -41,6 +41,7 @@ final class MirrorCommandTest {
 
       run(standby, from + login)
           .refused("the primary: a password or token needs TLS; give --from-ca");
+      assertThat(run(standby, from, "1s").err()).contains("the primary is called without TLS");
       run(primary, mirror).refused("name the same cluster");
       run(primary, "ctl user add job --new-password-file " + password).succeeded();
       run(primary, "ctl user backup-right job").succeeded();

@@ -121,7 +121,9 @@ final class LostReplayTest {
     assertThat(refused.err()).contains("1 of its keys may only be older", "such as x");
     assertThat(rows()).isEqualTo(BEFORE);
     for (String option : List.of("--skip-conflicts", "--overwrite-conflicts")) {
-      assertThat(run(file, option).succeeded().err()).doesNotContain("transactions");
+      CommandResult replay = run(file, option).succeeded();
+      assertThat(replay.err()).doesNotContain("transactions");
+      assertThat(replay.out() + replay.err()).contains("1 keys with may_be_older were left out");
       assertThat(rows()).isEqualTo(AFTER);
     }
   }
