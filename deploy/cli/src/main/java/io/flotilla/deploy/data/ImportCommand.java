@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
@@ -15,6 +16,7 @@ import io.flotilla.deploy.data.LostReplay.OnConflict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -127,18 +129,27 @@ public final class ImportCommand extends DataCommand {
     LostReplay replay = new LostReplay(client, lost, skipsConflicts ? OnConflict.SKIP : others);
     lost.requireLineageOf(client);
     shell().say("%s: %s", file, lost.origin());
-    long doubtful = lost.writes().stream().filter(LostLine.Write::mayBeOlder).count();
-    if (doubtful > 0) {
+    List<ByteString> doubtful =
+        lost.writes().stream()
+            .filter(LostLine.Write::mayBeOlder)
+            .map(write -> write.change().key())
+            .toList();
+    if (!doubtful.isEmpty()) {
       shell()
           .warn(
-              doubtful
-                  + " of its keys may only be older states, which no option writes; remove 'may_be_older' from each line that you know to be a lost write");
+              doubtful.size()
+                  + " of its keys may be older states or be made from them, and no option writes these; compare each with its 'expect', and remove 'may_be_older' from the lines that you want");
     }
     replay.check();
     if (isDryRun) {
-      new ImportPreview(shell()).ofReplay(replay.steps(), overwritesConflicts);
+      new ImportPreview(shell()).ofReplay(replay.steps(), doubtful, overwritesConflicts);
     }
     replay.refuseConflicts();
+    if (replay.isPartial()) {
+      shell()
+          .warn(
+              "the replay writes only a part of the file, so it tears each transaction that has one of the other keys; check those keys afterwards");
+    }
     if (replay.transactions() > 1) {
       shell()
           .warn(

@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Shell;
@@ -9,9 +10,11 @@ import io.flotilla.deploy.data.ImportStep.Kind;
 import io.flotilla.deploy.view.KeyText;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /** Prints what an import would do: a word and a key on each line, and then the sums. */
 final class ImportPreview {
@@ -40,8 +43,13 @@ final class ImportPreview {
     sum();
   }
 
-  void ofReplay(List<ImportStep> steps, boolean overwritesConflicts) {
+  /** The doubtful keys come last, whether or not they are among the steps. */
+  void ofReplay(List<ImportStep> all, List<ByteString> doubtful, boolean overwritesConflicts) {
+    Set<ByteString> marked = new HashSet<>(doubtful);
+    List<ImportStep> steps =
+        all.stream().filter(step -> !marked.contains(step.change().key())).toList();
     steps.forEach(this::print);
+    doubtful.forEach(key -> shell.out().println("doubtful\t" + KeyText.of(key)));
     sum();
     long deletes =
         steps.stream()

@@ -83,6 +83,11 @@ final class LostReplay {
     return batches.size();
   }
 
+  /** Whether it will write some keys and leave others out, which may tear a transaction. */
+  boolean isPartial() {
+    return !batches.isEmpty() && (skipped > 0 || steps.size() < file.writes().size());
+  }
+
   /** What the check has found. */
   List<ImportStep> steps() {
     return steps;
@@ -122,10 +127,11 @@ final class LostReplay {
     int marked = file.writes().size() - steps.size();
     return String.format(
             Locale.ROOT,
-            "replayed %d keys; %d had their lost state already, and %d conflicts were skipped",
+            "replayed %d keys; %d had their lost state already, and %d conflicts were %s",
             written,
             steps.size() - written - skipped,
-            skipped)
+            onConflict == OnConflict.OVERWRITE ? conflictsIn(steps).size() : skipped,
+            onConflict == OnConflict.OVERWRITE ? "overwritten" : "skipped")
         + (marked == 0 ? "" : "; " + marked + " keys with may_be_older were left out");
   }
 
@@ -175,8 +181,7 @@ final class LostReplay {
   }
 
   private void refuseConflictsIn(List<ImportStep> found) {
-    List<ImportStep> conflicts =
-        found.stream().filter(step -> step.kind() == Kind.CONFLICT).toList();
+    List<ImportStep> conflicts = conflictsIn(found);
     if (onConflict == OnConflict.REFUSE && !conflicts.isEmpty()) {
       throw CommandFailure.of(
           Exit.NO,
@@ -189,12 +194,18 @@ final class LostReplay {
     }
   }
 
+  private static List<ImportStep> conflictsIn(List<ImportStep> found) {
+    return found.stream().filter(step -> step.kind() == Kind.CONFLICT).toList();
+  }
+
   private String doubtAbout(List<ImportStep> conflicts) {
     long unknown =
         conflicts.stream().filter(step -> unknownKeys.contains(step.change().key())).count();
     return unknown == 0
         ? ""
-        : "; the file is not sure what " + unknown + " of these held, so they may be unchanged";
+        : "; "
+            + unknown
+            + " of these have may_be_older or no expect in the file, so the successor may not have changed them";
   }
 
   private CommandFailure stopped(int exit, String why) {

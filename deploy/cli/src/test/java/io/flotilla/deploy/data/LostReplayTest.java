@@ -95,9 +95,12 @@ final class LostReplayTest {
     assertThat(refused.err()).contains("bob", "nothing was written");
     assertThat(rows()).isEqualTo("ada=100 bob=5 cart=full");
 
-    run(HEADER + WRITES, "--skip-conflicts").succeeded();
+    assertThat(run(HEADER + WRITES, "--skip-conflicts").succeeded().err())
+        .contains("only a part", "1 conflicts were skipped");
     assertThat(rows()).isEqualTo("ada=70 bob=5 order=paid");
-    run(HEADER + WRITES, "--overwrite-conflicts").succeeded();
+    assertThat(run(HEADER + WRITES, "--overwrite-conflicts").succeeded().err())
+        .contains("1 conflicts were overwritten")
+        .doesNotContain("only a part");
     assertThat(rows()).isEqualTo(AFTER);
   }
 
@@ -105,8 +108,9 @@ final class LostReplayTest {
   void aKnownConflictIsNotCalledUnchangedAndAPreviewCountsItsLoss() throws IOException {
     String known = HEADER + "{'key':'ada','value':null,'conflict':true}\n";
 
-    assertThat(run(known).err()).contains("1 of the keys conflict").doesNotContain("unchanged");
-    assertThat(run(known + "{'key':'bob','value':'1'}\n").err()).contains("what 1 of these held");
+    assertThat(run(known).err()).contains("1 of the keys conflict").doesNotContain("may not have");
+    assertThat(run(known + "{'key':'bob','value':'1'}\n").err())
+        .contains("1 of these have may_be_older or no expect");
     assertThat(run(known, "--dry-run", "--overwrite-conflicts").succeeded().err())
         .contains("0 would be overwritten and 1 deleted");
   }
@@ -118,9 +122,10 @@ final class LostReplayTest {
     CommandResult refused = run(file);
 
     assertThat(refused.exit()).isOne();
-    assertThat(refused.err()).contains("1 of its keys may only be older", "such as x");
+    assertThat(refused.err()).contains("1 of its keys may be older", "such as x");
     assertThat(rows()).isEqualTo(BEFORE);
     for (String option : List.of("--skip-conflicts", "--overwrite-conflicts")) {
+      assertThat(run(file, option, "--dry-run").succeeded().out()).contains("doubtful\tx\n");
       CommandResult replay = run(file, option).succeeded();
       assertThat(replay.err()).doesNotContain("transactions");
       assertThat(replay.out() + replay.err()).contains("1 keys with may_be_older were left out");

@@ -40,8 +40,8 @@ public final class LostLine {
    *
    * @param time the moment of the cut before which it was written, if that is known
    * @param expect the state of the key at {@link Header#since}, if that is known
-   * @param isConflict whether the successor has a state that the writer may not have seen
-   * @param mayBeOlder whether it may be no lost write, but a state that the successor has passed
+   * @param isConflict whether the successor had another state when the file was written
+   * @param mayBeOlder whether it may be a state that the successor has passed, or be made from one
    */
   public record Write(
       JsonLine.Change change,
@@ -49,9 +49,9 @@ public final class LostLine {
       Optional<State> expect,
       boolean isConflict,
       boolean mayBeOlder) {
-    /** The same write, which a replay takes only if it is told to overwrite. */
-    public Write asConflict() {
-      return new Write(change, time, Optional.empty(), true, mayBeOlder);
+    /** The same write, which a replay leaves out until somebody has reviewed it. */
+    public Write inDoubt() {
+      return new Write(change, time, expect, isConflict, true);
     }
   }
 

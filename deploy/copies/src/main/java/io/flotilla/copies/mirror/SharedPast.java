@@ -120,6 +120,26 @@ record SharedPast(boolean hasForked, List<Shard> shards) {
     return shards.get(KeySlot.shard(key, shards.size())).isWhole;
   }
 
+  /** Whether all changes of the key's shard that the cut lacks came after its last recovery. */
+  boolean wasIdleUntilRecovery(ByteString key) {
+    Shard shard = shards.get(KeySlot.shard(key, shards.size()));
+    return !shard.isWhole
+        && shard.recoveries.stream().limit(1).anyMatch(span -> span.from == shard.shared + 1);
+  }
+
+  /** The token of the changes after the last recovery, in the shards that are not whole. */
+  Optional<String> sinceRecovery(String cluster) {
+    long[] positions =
+        shards.stream()
+            .mapToLong(
+                shard ->
+                    shard.isWhole || shard.recoveries.isEmpty()
+                        ? shard.counter
+                        : shard.recoveries.get(0).to)
+            .toArray();
+    return Optional.of(WatchToken.of(cluster, 0, positions).toString()).filter(any -> hasForked);
+  }
+
   /** The origin of the cluster's row. For an absent one, that of the last change of its shard. */
   Descent originOf(ByteString key, Optional<KeyValue> row) {
     Shard shard = shards.get(KeySlot.shard(key, shards.size()));

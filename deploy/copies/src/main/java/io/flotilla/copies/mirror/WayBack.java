@@ -108,7 +108,9 @@ final class WayBack {
               known.getErasList(),
               link.await(link.client().cut()),
               gap.get().isOfOtherHistory());
-      compare(found -> judge(found, past, fork.isFenced() && !past.hasForked()));
+      WrittenKeys recovered = new WrittenKeys(link, past.sinceRecovery(old.name()));
+      recovered.read();
+      compare(found -> judge(found, past, recovered, fork.isFenced() && !past.hasForked()));
       return;
     }
     lost.finish(standby);
@@ -193,8 +195,13 @@ final class WayBack {
             });
   }
 
-  /** Empty if the old primary has not caused the difference. */
-  private Optional<LostLine.Write> judge(Difference found, SharedPast past, boolean isFenced) {
+  /**
+   * Empty if the old primary has not caused the difference.
+   *
+   * @param recovered what it has written since a recovery that cost it a part of the common past
+   */
+  private Optional<LostLine.Write> judge(
+      Difference found, SharedPast past, WrittenKeys recovered, boolean isFenced) {
     Descent origin = past.originOf(found.key(), found.copy());
     // SAFETY older-states-are-not-lost: a replay would undo a later write
     if (origin == Descent.SHARED) {
@@ -202,9 +209,15 @@ final class WayBack {
     }
     if (found.copy().isPresent()) {
       LostLine.Write line = line(found, origin == Descent.UNKNOWN);
-      // A shard that has lost changes may never have seen the value that its write would replace.
-      boolean isBlind = !past.isWhole(found.key()) && found.original().isPresent();
-      return Optional.of(isBlind ? line.asConflict() : line);
+      // A shard that has lost changes may never have seen the put or delete that its write undoes.
+      boolean isInformed =
+          past.isWhole(found.key()) || (found.original().isEmpty() && recovered.isNew(found.key()));
+      return Optional.of(isInformed || line.isConflict() ? line : line.inDoubt());
+    }
+    if (past.wasIdleUntilRecovery(found.key())
+        && recovered.isComplete()
+        && !recovered.has(found.key())) {
+      return Optional.empty();
     }
     // A delete leaves no row, so only the successor can show that there was a key to delete.
     boolean isDeleted =

@@ -20,8 +20,9 @@
  *
  * Site, ClusterRole                      the role of a cluster
  * Lineages, Predecessors                 which clusters it has replaced
- * SiteRecords                              what each controller knows of the other clusters
+ * SiteRecords                            what each controller knows of the other clusters
  * LostList, Conflicts, LostWrites        the writes that a mirror undoes
+ * WrittenKeys                            which keys a cluster has written since a token
  * SharedUsers                            the users that a promotion carries over
  * Link, StandbyRefusal                   the calls to one cluster, and why it does not fit
  * </pre>

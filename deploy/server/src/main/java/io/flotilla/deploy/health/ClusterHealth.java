@@ -304,7 +304,9 @@ public final class ClusterHealth implements JsonText {
       add(
           Urgency.CRITICAL,
           shardsWithoutOwner + " shards belong to no group",
-          "flotilla ctl placement enable");
+          hasLostGroup()
+              ? "first recover the groups without a majority: flotilla ctl recover"
+              : "flotilla ctl placement enable");
     }
   }
 

@@ -8,6 +8,7 @@ import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.bench.simulation.scene.RecoveryTool;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,8 +63,37 @@ final class RecoveredPrimaryTest extends TwoSites {
     mirrorAndUndo(east, west);
     awaitCuts();
 
-    assertThat(review()).containsExactly("fresh=lost was absent", key + "=lost conflicts");
+    assertThat(review()).containsExactly("fresh=lost was absent", key + "=lost was newer?");
     assertThat(rows(east)).hasSize(KEYS).allMatch(row -> row.endsWith("=newer"));
+  }
+
+  @Test
+  void theHistorySinceARecoverySeparatesWritesFromWhatItHasLost() {
+    // A shard that never changed keeps no record of its recovery.
+    IntStream.range(0, 100).forEach(key -> put(east, "z" + key, "first"));
+    leaveTheSurvivorBehind(
+        () -> {
+          for (int key = 0; key < KEYS; key++) {
+            await(east.operator().delete("k" + key));
+            put(east, "n" + key, "newer");
+          }
+        });
+    promoteWithout(east, west);
+    recover();
+    String revived = older().get(0);
+    String missed =
+        IntStream.range(0, KEYS)
+            .mapToObj(key -> "n" + key)
+            .filter(key -> !rows(east).contains(key + "=newer"))
+            .findFirst()
+            .orElseThrow();
+    put(east, revived, "lost");
+    put(east, missed, "lost");
+    await(east.operator().delete(missed));
+    mirrorAndUndo(east, west);
+    awaitCuts();
+    assertThat(review())
+        .containsExactly(revived + "=lost was absent?", missed + " deleted was newer?");
   }
 
   @Test
@@ -103,12 +133,16 @@ final class RecoveredPrimaryTest extends TwoSites {
   }
 
   private void leaveTheSurvivorBehind() {
+    leaveTheSurvivorBehind(() -> putAll("newer"));
+  }
+
+  private void leaveTheSurvivorBehind(Runnable missedWrites) {
     SimStandby.Job<Void> mirror = follow();
     putAll("older");
     simulation.runFor(5 * SECOND);
     mirror.kill();
     east.nodes().get(2).process().crash(false);
-    putAll("newer");
+    missedWrites.run();
     follow().kill();
   }
 
