@@ -21,4 +21,18 @@ public final class KeyOrder {
     }
     return left.size() - right.size();
   }
+
+  /** A prefix of all keys from {@code from} on that lie before {@code to}; it may be empty. */
+  public static ByteString sharedPrefix(ByteString from, ByteString to) {
+    int shared = 0;
+    while (shared < Math.min(from.size(), to.size()) && from.byteAt(shared) == to.byteAt(shared)) {
+      shared++;
+    }
+    // The end is exclusive: all keys from "a/" to "a0" start with "a/".
+    boolean endsAtSuccessor =
+        shared == to.size() - 1
+            && shared < from.size()
+            && (from.byteAt(shared) & 0xff) + 1 == (to.byteAt(shared) & 0xff);
+    return from.substring(0, endsAtSuccessor ? shared + 1 : shared);
+  }
 }

@@ -24,16 +24,7 @@ public final class RangeRequests {
 
   /** The longest prefix of all keys that have {@code prefix} and are between the bounds. */
   public static ByteString sharedPrefix(ByteString prefix, ByteString from, ByteString to) {
-    int shared = 0;
-    while (shared < Math.min(from.size(), to.size()) && from.byteAt(shared) == to.byteAt(shared)) {
-      shared++;
-    }
-    // The end is exclusive: all keys from "a/" to "a0" start with "a/".
-    boolean endsAtSuccessor =
-        shared == to.size() - 1
-            && shared < from.size()
-            && (from.byteAt(shared) & 0xff) + 1 == (to.byteAt(shared) & 0xff);
-    ByteString ofBounds = from.substring(0, endsAtSuccessor ? shared + 1 : shared);
+    ByteString ofBounds = KeyOrder.sharedPrefix(from, to);
     return ofBounds.startsWith(prefix) ? ofBounds : prefix;
   }
 

@@ -3,6 +3,8 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyPrefixes;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -144,6 +146,43 @@ final class Checkpoint {
     return false;
   }
 
+  /** Whether the filters in memory show that the namespace's entries lack a prefix of data keys. */
+  boolean rulesOut(Namespace namespace, ByteString prefix) {
+    if (prefix.isEmpty() || !namespaces.contains(namespace)) {
+      return false;
+    }
+    byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);
+    for (Layer layer : layers) {
+      if (layer.covers(namespace) && layer.mayHavePrefix(tableKey)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * The layers that a walk of a range of data keys needs. It brings their filters into memory, and
+   * leaves out those that rule out the range's prefix.
+   */
+  private List<Layer> layersFor(Namespace namespace, KeyRange range) throws StoreDamage {
+    ByteString prefix = KeyPrefixes.of(range);
+    if (prefix.isEmpty()) {
+      return layers;
+    }
+    byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);
+    List<Layer> needed = new ArrayList<>();
+    for (Layer layer : layers) {
+      layer.loadFilter(tableKey, layer == layers.get(layers.size() - 1));
+      if (layer.mayHavePrefix(tableKey)) {
+        needed.add(layer);
+      }
+      if (layer.hidesBelow(namespace)) {
+        break;
+      }
+    }
+    return needed;
+  }
+
   /** The layers with {@code merged} replaced by {@code by}, which go on top if none were merged. */
   List<Layer> replaced(List<Layer> merged, List<Layer> by) {
     List<Layer> result = new ArrayList<>(layers);
@@ -160,12 +199,14 @@ final class Checkpoint {
 
   /** Walks the entries of a namespace and kind, including removals. */
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
-    return walk(namespace, kind, fromInclusive, Direction.FORWARD);
+    return new MergedWalk(walks(layers, namespace, kind, fromInclusive, Direction.FORWARD));
   }
 
-  /** Walks from a {@link Direction#start}. */
-  LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
-    return new MergedWalk(walks(layers, namespace, kind, start, direction), direction);
+  /** Walks the data entries of a range. After those, it may show only some of the others. */
+  LayerWalk walk(Namespace namespace, KeyRange range, Direction direction) throws StoreDamage {
+    List<Layer> needed = layersFor(namespace, range);
+    return new MergedWalk(
+        walks(needed, namespace, RowKind.DATA, direction.start(range), direction), direction);
   }
 
   /** One walk for each layer that is visible for the namespace, starting at a key. */

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
-import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
@@ -38,7 +37,7 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
     Direction direction = query.direction();
     NamespacesWalk walk = new NamespacesWalk(range, direction);
     for (Namespace namespace : namespaces) {
-      walk.add(namespace, files.walk(namespace, RowKind.DATA, direction.start(range), direction));
+      walk.add(namespace, files.walk(namespace, range, direction));
     }
     List<FiledRow> rows = new ArrayList<>();
     long bytes = 0;

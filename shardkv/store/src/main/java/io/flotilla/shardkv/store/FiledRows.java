@@ -264,6 +264,21 @@ final class FiledRows {
     return newest.walk(namespace, kind, fromInclusive);
   }
 
+  /** Those of {@code namespaces} that may have data keys with the prefix in {@link #newest}. */
+  List<Namespace> having(List<Namespace> namespaces, ByteString prefix) {
+    List<Namespace> having = new ArrayList<>();
+    if (newest.layers().isEmpty()) {
+      return having;
+    }
+    for (Namespace namespace : namespaces) {
+      if (!newest.rulesOut(namespace, prefix)) {
+        having.add(namespace);
+      }
+    }
+    seams.meter().count("flotilla_store_filtered_shards_total", namespaces.size() - having.size());
+    return having;
+  }
+
   /** The checkpoint that new reads use. */
   Checkpoint newest() {
     return newest;

@@ -1,9 +1,11 @@
 package io.flotilla.shardkv.store;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.store.FiledPage.FiledRow;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -35,6 +37,11 @@ final class PageRun {
   private final List<Namespace> namespaces;
   private final PageQuery query;
   private final KvStore.PageReader reader;
+  private final ByteString prefix;
+
+  /** The namespaces that the filters of {@link #view} do not rule out. */
+  private List<Namespace> inFiles = List.of();
+
   private final List<FiledRow> filed = new ArrayList<>();
   private Optional<KeyRange> unread = Optional.empty();
   private Checkpoint view = Checkpoint.NONE;
@@ -53,13 +60,17 @@ final class PageRun {
     this.namespaces = List.copyOf(namespaces);
     this.query = query;
     this.reader = reader;
+    this.prefix = KeyPrefixes.of(query.range());
   }
 
-  void start() {
+  /** Returns the namespaces that it looks for in the files. */
+  List<Namespace> start() {
     view = files.newest();
     filed.clear();
-    unread = view.layers().isEmpty() ? Optional.empty() : Optional.of(query.range());
+    inFiles = files.having(namespaces, prefix);
+    unread = inFiles.isEmpty() ? Optional.empty() : Optional.of(query.range());
     readOn();
+    return inFiles;
   }
 
   private void readOn() {
@@ -68,11 +79,12 @@ final class PageRun {
       return;
     }
     Checkpoint from = view;
+    List<Namespace> wanted = inFiles;
     KeyRange range = unread.get();
     int pages = pagesToRead;
     pagesToRead = Math.min(FiledPage.KEYS_MAX, GROWTH * pages);
     files.look(
-        () -> FiledPage.read(from, namespaces, query, range, pages),
+        () -> FiledPage.read(from, wanted, query, range, pages),
         new Heard<FiledPage>() {
           @Override
           public void found(FiledPage page) {
@@ -142,7 +154,7 @@ final class PageRun {
       known = direction.before(known, unread.get());
     }
     NamespacesWalk changed = new NamespacesWalk(known, direction);
-    for (Namespace namespace : namespaces) {
+    for (Namespace namespace : recent.having(namespaces, prefix)) {
       changed.add(
           namespace, recent.walk(namespace, RowKind.DATA, direction.start(known), direction));
     }

@@ -84,10 +84,10 @@ final class PinnedCheckpoint implements PinnedRows {
 
   private Page read(List<Namespace> namespaces, PageQuery query) throws StoreDamage {
     Direction direction = query.direction();
-    ByteString start = direction.start(query.range());
+
     NamespacesWalk walk = new NamespacesWalk(query.range(), direction);
     for (Namespace namespace : namespaces) {
-      walk.add(namespace, checkpoint.walk(namespace, RowKind.DATA, start, direction));
+      walk.add(namespace, checkpoint.walk(namespace, query.range(), direction));
     }
     PageCut page = new PageCut(query);
     while (!walk.atEnd() && (walk.row().isEmpty() || page.take(walk.key(), walk.row().get()))) {

@@ -330,8 +330,7 @@ public final class SortedFileStore implements KvStore {
     if (files.isFull()) {
       return false;
     }
-    upkeep.scanned(namespaces);
-    new PageRun(seams.loop(), recent, files, namespaces, query, reader).start();
+    upkeep.scanned(new PageRun(seams.loop(), recent, files, namespaces, query, reader).start());
     return true;
   }
 

@@ -56,7 +56,7 @@ final class CheckpointFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.FOURTH})
+  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.SIXTH})
   void writtenFilesMatchTheGoldenFiles(int level) throws Exception {
     world.level = level;
     write();
@@ -69,7 +69,7 @@ final class CheckpointFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.FOURTH})
+  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.FOURTH, FeatureLevel.SIXTH})
   void goldenFilesAreReadable(int level) throws Exception {
     world.level = level;
     restoreGolden();
@@ -119,7 +119,7 @@ final class CheckpointFormatTest {
     assertThat(StoreWorld.rows(open())).isEqualTo(rows);
   }
 
-  /** The version of the manifest is that of the feature level. */
+  /** Those of level 4 have the filters of the releases up to 0.5.1, which hold no prefixes. */
   private Path goldenDirectory() {
     return Path.of("src/test/resources/checkpoint-" + world.level);
   }

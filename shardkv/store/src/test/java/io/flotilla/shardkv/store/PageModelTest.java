@@ -118,6 +118,8 @@ final class PageModelTest {
     assertThat(rows).isGreaterThan(5 * answers);
     assertThat(later).as("answered after a change").isGreaterThan(300);
     assertThat(omitted).isGreaterThan(1_000);
+    assertThat(world.simulation.meter().counted("flotilla_store_filtered_shards_total"))
+        .isGreaterThan(50);
     store.close();
   }
 
@@ -131,6 +133,10 @@ final class PageModelTest {
   }
 
   private static KeyRange range(SplittableRandom random) {
+    if (random.nextBoolean()) {
+      ByteString key = key(random.nextInt(KEYS));
+      return KeyRange.ofPrefix(key.substring(0, 1 + random.nextInt(key.size())));
+    }
     return KeyRange.ofPrefix(ByteString.EMPTY)
         .after(key(random.nextInt(KEYS)))
         .below(key(random.nextInt(KEYS)));
@@ -178,11 +184,13 @@ final class PageModelTest {
     return NAMESPACES.get(number % NAMESPACES.size());
   }
 
+  /** Its longer prefix is in only two of the namespaces, so that filters have something to say. */
   private static ByteString key(int number) {
-    return ByteString.copyFrom(new byte[] {(byte) (number >> 4), (byte) (number & 15)});
+    return ByteString.copyFrom(
+        new byte[] {(byte) (number >> 4), '/', (byte) (number & 14), ':', (byte) (number & 1)});
   }
 
   private static int numberOf(ByteString key) {
-    return (key.byteAt(0) & 0xff) << 4 | key.byteAt(1);
+    return (key.byteAt(0) & 0xff) << 4 | key.byteAt(2) | key.byteAt(4);
   }
 }

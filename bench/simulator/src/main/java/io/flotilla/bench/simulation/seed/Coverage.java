@@ -55,7 +55,8 @@ final class Coverage implements Judge, Truth.Listener {
     SNAPSHOT_RESUMED,
     SNAPSHOT_LENT,
     PAGE_MENDED,
-    PUT_WITH_A_HINT;
+    PUT_WITH_A_HINT,
+    SHARD_RULED_OUT_BY_FILTERS;
 
     /** The name in reports. */
     String label() {
@@ -92,6 +93,8 @@ final class Coverage implements Judge, Truth.Listener {
         Place.SNAPSHOT_RESUMED,
         Math.min(1, meter.counted("flotilla_store_snapshot_skipped_bytes_total")));
     counts.put(Place.PAGE_MENDED, meter.counted("flotilla_shard_checkpoints_mended_total"));
+    counts.put(
+        Place.SHARD_RULED_OUT_BY_FILTERS, meter.counted("flotilla_store_filtered_shards_total"));
     return counts;
   }
 

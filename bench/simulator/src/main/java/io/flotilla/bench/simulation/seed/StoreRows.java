@@ -256,8 +256,12 @@ final class StoreRows implements KvStore.LiveRows {
   }
 
   private KeyRange anyRange() {
+    ByteString key = anyKey().key();
+    if (random.nextInt(3) == 0) {
+      return KeyRange.ofPrefix(key.substring(0, 1 + random.nextInt(key.size())));
+    }
     KeyRange all = KeyRange.ofPrefix(ByteString.EMPTY);
-    KeyRange range = random.nextBoolean() ? all : all.after(anyKey().key());
+    KeyRange range = random.nextBoolean() ? all : all.after(key);
     return random.nextBoolean() ? range : range.below(anyKey().key());
   }
 
@@ -265,12 +269,13 @@ final class StoreRows implements KvStore.LiveRows {
     return key(random.nextInt(keys), random.nextInt(5) == 0 ? RowKind.SESSION : RowKind.DATA);
   }
 
+  /** Pairs of neighbours in the order of keys, which share prefixes that filters know. */
   private static RowKey key(int number, RowKind kind) {
-    byte[] bytes = {(byte) (number >> 1), (byte) 0};
+    byte[] bytes = {(byte) (number >> 3), '/', (byte) (number & 6), ':', 0};
     return new RowKey(
         NAMESPACES.get(number % NAMESPACES.size()),
         kind,
-        ByteString.copyFrom(bytes, 0, 1 + number % 2));
+        ByteString.copyFrom(bytes, 0, 4 + number % 2));
   }
 
   private final class AskedRow implements KvStore.RowReader {

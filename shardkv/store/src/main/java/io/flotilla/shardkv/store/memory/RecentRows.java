@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.memory;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -232,6 +233,28 @@ public final class RecentRows implements TableMemory.Holder {
               key -> knowsAbove(newer, namespace, kind, key)));
     }
     return new MergedWalk(walks, direction);
+  }
+
+  /**
+   * Those of {@code namespaces} in which a {@link #walk} may find data rows with one of the {@link
+   * KeyPrefixes}, or with an empty prefix. It rules out only namespaces that are in {@link #order}.
+   */
+  public List<Namespace> having(List<Namespace> namespaces, ByteString prefix) {
+    if (prefix.isEmpty()) {
+      return namespaces;
+    }
+    int hash = PrefixSet.hash(prefix.toByteArray(), prefix.size());
+    List<Namespace> having = new ArrayList<>();
+    for (Namespace namespace : namespaces) {
+      boolean mayHave = active.table(namespace, RowKind.DATA).mayHavePrefix(hash);
+      for (Overlay changes : frozen) {
+        mayHave |= changes.table(namespace, RowKind.DATA).mayHavePrefix(hash);
+      }
+      if (mayHave) {
+        having.add(namespace);
+      }
+    }
+    return having;
   }
 
   /** Sorts at most {@code max} keys for {@link #walk}. Returns the number processed. */

@@ -66,6 +66,12 @@ final class BlockRecords implements Records {
   }
 
   @Override
+  public boolean mayHavePrefix(byte[] tableKey) {
+    Optional<KeyFilter> known = filter;
+    return known.isEmpty() || known.get().mayHavePrefix(tableKey);
+  }
+
+  @Override
   public void loadFilter(boolean isOldest) throws StoreDamage {
     if (state.get() != State.ON_DISK || !cache.reserveFilter(filterBytes, isOldest)) {
       return;

@@ -2,16 +2,17 @@ package io.flotilla.shardkv.store.table;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+import io.flotilla.shardkv.store.row.KeyPrefixes;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A Bloom filter over a table's keys. It takes fingerprints, so that a lookup in several tables
- * hashes the key once. Immutable.
+ * A Bloom filter over a table's keys, and over the {@link KeyPrefixes} of its data keys. It takes
+ * fingerprints, so that a lookup in several tables hashes the key once. Immutable once it is built.
  *
  * <p>Its bytes are those of Guava's {@code BloomFilter} of longs. That class allocates a hasher for
- * each key and sets each bit atomically, which takes a seventh of a checkpoint.
+ * each key and sets each bit atomically, which takes a seventh of a checkpoint. A filter with
+ * prefixes has one more byte, which earlier releases ignore.
  */
 public final class KeyFilter {
   /** Costs ten bits per key. */
@@ -22,6 +23,9 @@ public final class KeyFilter {
    */
   static final double FALSE_POSITIVES = 0.002;
 
+  /** Costs ten bits per prefix, for 0.8 % of errors. Each error costs a scan one block. */
+  private static final int PREFIX_PROBES = 7;
+
   /** Guava's number for double hashing with both halves of MurmurHash3. */
   private static final byte STRATEGY = 1;
 
@@ -31,13 +35,30 @@ public final class KeyFilter {
   private final int probes;
   private final long[] words;
 
-  private KeyFilter(int probes, long[] words) {
+  /** How many prefixes of each key it holds at most. */
+  private final int depth;
+
+  private KeyFilter(int probes, long[] words, int depth) {
     this.probes = probes;
     this.words = words;
+    this.depth = depth;
+  }
+
+  /** An empty filter. The prefixes get bits of their own, so that keys see no more errors. */
+  static KeyFilter sized(int keys, double falsePositives, int prefixes, int depth) {
+    int probes = (int) Math.round(-Math.log(falsePositives) / Math.log(2));
+    long bits =
+        (long) (-Math.max(1, keys) * Math.log(falsePositives) / (Math.log(2) * Math.log(2)))
+            + (long) (prefixes * PREFIX_PROBES / Math.log(2));
+    return new KeyFilter(probes, new long[(int) ((bits + Long.SIZE - 1) / Long.SIZE)], depth);
   }
 
   public static long fingerprint(byte[] tableKey) {
-    return FINGERPRINT.hashBytes(tableKey).asLong();
+    return fingerprint(tableKey, tableKey.length);
+  }
+
+  static long fingerprint(byte[] tableKey, int length) {
+    return FINGERPRINT.hashBytes(tableKey, 0, length).asLong();
   }
 
   /** Empty if the bytes are malformed. */
@@ -54,28 +75,40 @@ public final class KeyFilter {
     }
     long[] words = new long[count];
     in.asLongBuffer().get(words);
-    return Optional.of(new KeyFilter(probes, words));
+    boolean hasPrefixes = in.remaining() % Long.BYTES == 1;
+    return Optional.of(new KeyFilter(probes, words, hasPrefixes ? bytes[bytes.length - 1] : 0));
   }
 
   byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + words.length * Long.BYTES);
+    int wordsEnd = HEAD_BYTES + words.length * Long.BYTES;
+    ByteBuffer out = ByteBuffer.allocate(depth > 0 ? wordsEnd + 1 : wordsEnd);
     out.put(STRATEGY).put((byte) probes).putInt(words.length).asLongBuffer().put(words);
-    return out.array();
+    return (depth > 0 ? out.put(wordsEnd, (byte) depth) : out).array();
   }
 
   /** Whether the table may have the key. */
   boolean mayContain(long fingerprint) {
-    return probe(fingerprint, false);
+    return probe(fingerprint, probes, false);
+  }
+
+  /** Whether the table may have a data key that starts with {@code tableKey}. */
+  boolean mayHavePrefix(byte[] tableKey) {
+    int end = KeyPrefixes.end(tableKey, TableKey.PREFIX_BYTES, depth);
+    return end == TableKey.PREFIX_BYTES || probe(fingerprint(tableKey, end), PREFIX_PROBES, false);
+  }
+
+  void add(long fingerprint, boolean isPrefix) {
+    probe(fingerprint, isPrefix ? PREFIX_PROBES : probes, true);
   }
 
   /** Sets the bits of a key, or tests them. The hash is the 128-bit MurmurHash3 of eight bytes. */
-  private boolean probe(long fingerprint, boolean isAdded) {
+  private boolean probe(long fingerprint, int count, boolean isAdded) {
     long block =
         (Long.rotateLeft(fingerprint * 0x87c37b91114253d5L, 31) * 0x4cf5ad432745937fL) ^ Long.BYTES;
     long second = avalanche(block + 2 * Long.BYTES);
     long hash = avalanche(block + Long.BYTES) + second;
     long stride = hash + second;
-    for (int i = 0; i < probes; i++) {
+    for (int i = 0; i < count; i++) {
       long bit = ((hash + i * stride) & Long.MAX_VALUE) % ((long) words.length * Long.SIZE);
       int word = (int) (bit / Long.SIZE);
       if (isAdded) {
@@ -91,32 +124,5 @@ public final class KeyFilter {
     long x = (word ^ (word >>> 33)) * 0xff51afd7ed558ccdL;
     x = (x ^ (x >>> 33)) * 0xc4ceb9fe1a85ec53L;
     return x ^ (x >>> 33);
-  }
-
-  /**
-   * Collects fingerprints while a table is written, because the key count is known only at the end.
-   */
-  static final class Builder {
-    private long[] fingerprints = new long[1 << 10];
-    private int size;
-
-    void add(byte[] tableKey) {
-      if (size == fingerprints.length) {
-        fingerprints = Arrays.copyOf(fingerprints, size * 2);
-      }
-      fingerprints[size++] = fingerprint(tableKey);
-    }
-
-    KeyFilter build(double falsePositives) {
-      int probes = (int) Math.round(-Math.log(falsePositives) / Math.log(2));
-      long bits =
-          (long) (-Math.max(1, size) * Math.log(falsePositives) / (Math.log(2) * Math.log(2)));
-      KeyFilter filter =
-          new KeyFilter(probes, new long[(int) ((bits + Long.SIZE - 1) / Long.SIZE)]);
-      for (int i = 0; i < size; i++) {
-        filter.probe(fingerprints[i], true);
-      }
-      return filter;
-    }
   }
 }

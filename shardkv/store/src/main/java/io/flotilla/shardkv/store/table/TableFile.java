@@ -128,6 +128,11 @@ public final class TableFile {
     return records.mayContain(fingerprint);
   }
 
+  /** Whether the table may have a data key that starts with this one. Reads no files. */
+  public boolean mayHavePrefix(byte[] tableKey) {
+    return records.mayHavePrefix(tableKey);
+  }
+
   /** Brings the filter into memory, if the {@link TableCache} has room for it. */
   public void loadFilter(boolean isOldest) throws StoreDamage {
     records.loadFilter(isOldest);

@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
  * namespace, kind and key; the epoch's sign bit is flipped for that. Stateless.
  */
 public final class TableKey {
-  private static final int PREFIX_BYTES = 4 + 8 + 1;
+  /** The bytes before the client's part. */
+  static final int PREFIX_BYTES = 4 + 8 + 1;
 
   private TableKey() {}
 
@@ -57,6 +58,10 @@ public final class TableKey {
 
   public static RowKind kindOf(byte[] tableKey) {
     return RowKind.ofCode(tableKey[PREFIX_BYTES - 1]);
+  }
+
+  static boolean isOfData(byte[] tableKey) {
+    return tableKey.length >= PREFIX_BYTES && tableKey[PREFIX_BYTES - 1] == RowKind.DATA.code();
   }
 
   private static void writePrefix(byte[] bytes, Namespace namespace, byte kind) {

@@ -25,8 +25,10 @@ public final class TableWriter implements AutoCloseable {
   /** A table that compresses very well ends early, which bounds its filter and its sweep. */
   private static final int UNPACKED_TIMES_MAX = 4;
 
-  /** Each key takes eight bytes of heap until the table's filter is built. */
-  private static final int KEYS_MAX = 1 << 19;
+  /**
+   * Each key takes 8 bytes of heap until the table's filter is built, and its prefixes up to 16.
+   */
+  static final int KEYS_MAX = 1 << 19;
 
   private final String directory;
   private final long number;
@@ -39,7 +41,7 @@ public final class TableWriter implements AutoCloseable {
   private long storedBytes;
   private long unpackedBytes;
   private final ValuesSink values;
-  private final KeyFilter.Builder keys = new KeyFilter.Builder();
+  private final FilterBuilder keys;
   private long size;
 
   public TableWriter(Disk disk, String directory, long number, TableFormat format, TableCache cache)
@@ -49,6 +51,7 @@ public final class TableWriter implements AutoCloseable {
     this.values = new ValuesSink(disk, directory, number, format);
     this.cache = cache;
     boolean hasBlocks = format != TableFormat.PAIRS;
+    this.keys = new FilterBuilder(hasBlocks && cache.hasRoomForPrefixes());
     this.table = AppendFile.create(disk, directory + "/" + FileEntry.tableName(number));
     this.volume = new TableVolume(table, hasBlocks);
     this.sink =

@@ -9,7 +9,7 @@
  * │ ├ BlockRecords, Block, Packing        compressed blocks, verified when they are read
  * │ ├ PairRecords                         one pair for each row
  * │ └ IntactRecords                       either, without what cannot be read
- * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
+ * ├ TableSearch, KeyFilter                find a pair; rule out absent keys and prefixes
  * ├ Stretch                               divides a run of blocks by the index
  * ├ TableCache                            bounds the filters on the heap
  * ├ ColdReads                             knows whether lookups wait for the disk
@@ -18,6 +18,7 @@
  * └ MappedFile, BadSectors                turn failed reads into signs of damage
  * DamagedTables                           opens tables as far as they can be read
  * TableWriter, TableFormat                write a table
+ * ├ FilterBuilder                         gathers its keys and their prefixes
  * ├ BlockSink, ValuesSink                 gather its blocks; its large values
  * └ TableVolume, AppendFile               files while they are written
  * </pre>
