@@ -28,11 +28,16 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
   record FiledRow(Namespace namespace, ByteString key, StoredRow row) {}
 
   /**
-   * Reads from the start of {@code range} until it has {@code pages} pages plus one row, or reaches
-   * the limits of one read.
+   * Reads from the start of {@code range} until it has {@code pages} pages plus one row, has looked
+   * at {@code keysMax} keys, or holds too many bytes.
    */
   static FiledPage read(
-      Checkpoint files, List<Namespace> namespaces, PageQuery query, KeyRange range, int pages)
+      Checkpoint files,
+      List<Namespace> namespaces,
+      PageQuery query,
+      KeyRange range,
+      int pages,
+      int keysMax)
       throws StoreDamage {
     Direction direction = query.direction();
     NamespacesWalk walk = new NamespacesWalk(range, direction);
@@ -46,7 +51,7 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
       boolean isEnough =
           rows.size() > (long) pages * query.rowsMax()
               || (rows.size() > 1 && bytes / pages > query.bytesMax());
-      if (isEnough || keys >= KEYS_MAX || heldBytes >= HELD_BYTES_MAX) {
+      if (isEnough || keys >= keysMax || heldBytes >= HELD_BYTES_MAX) {
         return new FiledPage(rows, Optional.of(direction.rest(range, walk.key())));
       }
       if (walk.row().isPresent() && !range.omits(walk.key())) {

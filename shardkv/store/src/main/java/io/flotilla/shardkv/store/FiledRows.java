@@ -139,7 +139,7 @@ final class FiledRows {
    * larger blocks, and unpacking those would leave the read loop's core idle.
    */
   Slot peek(RowKey row) {
-    if (!seams.cache().isWarm() || newest.entryBytes() > SMALL_ENTRY_BYTES) {
+    if (!isQuick()) {
       return newest.mayContain(row.namespace(), row.kind(), row.key())
           ? Slot.UNKNOWN
           : Slot.REMOVED;
@@ -154,6 +154,20 @@ final class FiledRows {
       // The read loop finds it too, and reports it in a step of its own.
       return Slot.UNKNOWN;
     }
+  }
+
+  /** Runs a short read at once, as {@link #peek} does; empty if the read loop must do it. */
+  <T> Optional<T> glance(FileReads.Look<T> look) {
+    try {
+      return isQuick() ? Optional.of(look.look()) : Optional.empty();
+    } catch (StoreDamage damage) {
+      // The read loop finds it too, and reports it in a step of its own.
+      return Optional.empty();
+    }
+  }
+
+  private boolean isQuick() {
+    return seams.cache().isWarm() && newest.entryBytes() <= SMALL_ENTRY_BYTES;
   }
 
   /**

@@ -28,6 +28,11 @@ final class PageRun {
   /** The growth factor of successive file reads. */
   private static final int GROWTH = 4;
 
+  /** The most that the group's loop reads from the files itself. */
+  private static final int GLANCED_SHARDS_MAX = 4;
+
+  private static final int GLANCED_KEYS_MAX = 16;
+
   /** In-memory keys sorted per loop turn. */
   private static final int ORDERED_MAX = 1_024;
 
@@ -69,8 +74,17 @@ final class PageRun {
     filed.clear();
     inFiles = files.having(namespaces, prefix);
     unread = inFiles.isEmpty() ? Optional.empty() : Optional.of(query.range());
-    readOn();
+    glance().ifPresentOrElse(this::take, this::readOn);
     return inFiles;
+  }
+
+  /** A few rows of a few shards cost less than the way to the read loop and back. */
+  private Optional<FiledPage> glance() {
+    if (inFiles.isEmpty() || inFiles.size() > GLANCED_SHARDS_MAX) {
+      return Optional.empty();
+    }
+    return files.glance(
+        () -> FiledPage.read(view, inFiles, query, query.range(), 1, GLANCED_KEYS_MAX));
   }
 
   private void readOn() {
@@ -84,15 +98,19 @@ final class PageRun {
     int pages = pagesToRead;
     pagesToRead = Math.min(FiledPage.KEYS_MAX, GROWTH * pages);
     files.look(
-        () -> FiledPage.read(from, wanted, query, range, pages),
+        () -> FiledPage.read(from, wanted, query, range, pages, FiledPage.KEYS_MAX),
         new Heard<FiledPage>() {
           @Override
           public void found(FiledPage page) {
-            filed.addAll(page.rows());
-            unread = page.unread();
-            decide();
+            take(page);
           }
         });
+  }
+
+  private void take(FiledPage page) {
+    filed.addAll(page.rows());
+    unread = page.unread();
+    decide();
   }
 
   private void decide() {

@@ -141,7 +141,7 @@ final class RangeHeads {
     FileReads.Look<FiledPage> nextSlice() {
       KeyRange rest = unread.orElseThrow();
       PageQuery query = new PageQuery(rest, max - found.size() + hidden, Integer.MAX_VALUE, 0);
-      return () -> FiledPage.read(view, List.of(namespace), query, rest, 1);
+      return () -> FiledPage.read(view, List.of(namespace), query, rest, 1, FiledPage.KEYS_MAX);
     }
 
     void take(FiledPage slice) {

@@ -106,6 +106,25 @@ final class PrefixScanTest {
     assertThat(ManifestFile.inForce(world.disk(), "s").read().layers()).hasSize(2);
   }
 
+  @Test
+  void onlyAFewRowsOfAFewShardsInWarmFilesAreReadAtOnce() throws Exception {
+    SortedFileStore store = reopened(StoreSizes.DEFAULT);
+    KeyRange few = range("user/%d/", 7);
+    assertThat(ask(store, SHARDS, query(few, Direction.FORWARD))).as("cold").isEmpty();
+    for (int scans = 0; scans < 20; scans++) {
+      page(store, range("user/", 0), Direction.FORWARD);
+    }
+
+    assertThat(ask(store, SHARDS, query(few, Direction.FORWARD))).hasSize(ORDERS);
+    KeyRange many = range("user/", 0);
+    assertThat(ask(store, SHARDS, query(many, Direction.FORWARD))).isEmpty();
+    List<PageRow> ofOneShard =
+        ask(store, SHARDS.subList(0, 1), new PageQuery(many, 40, 1 << 20, 0));
+    assertThat(ofOneShard).isEmpty();
+    world.settle();
+    assertThat(ofOneShard).hasSize(40).doesNotHaveDuplicates();
+  }
+
   /** The rows of the users in one layer, and another row of each shard in a second one. */
   private SortedFileStore reopened(StoreSizes writtenWith) throws Exception {
     SortedFileStore store = SortedFileStore.open(world.seams(writtenWith), "s");
@@ -126,10 +145,17 @@ final class PrefixScanTest {
   }
 
   private List<PageRow> page(KvStore store, KeyRange range, Direction direction) {
+    List<PageRow> found = ask(store, SHARDS, query(range, direction));
+    world.simulation.runFor(10_000_000);
+    return found;
+  }
+
+  /** The list gets the rows when they come. */
+  private static List<PageRow> ask(KvStore store, List<Namespace> shards, PageQuery query) {
     List<PageRow> found = new ArrayList<>();
     store.page(
-        SHARDS,
-        query(range, direction),
+        shards,
+        query,
         new KvStore.PageReader() {
           @Override
           public void found(List<PageRow> rows, boolean hasMore) {
@@ -141,7 +167,6 @@ final class PrefixScanTest {
             throw new AssertionError("the store is whole");
           }
         });
-    world.simulation.runFor(10_000_000);
     return found;
   }
 
