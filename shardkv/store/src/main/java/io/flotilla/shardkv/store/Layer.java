@@ -106,6 +106,7 @@ final class Layer {
     byte[] next = at + 1 < tables.size() ? tables.get(at + 1).firstKey() : TableKey.aboveAll();
     boolean goesOn =
         Arrays.equals(next, 0, Math.min(next.length, prefix.length), prefix, 0, prefix.length);
+    // The prefix's first key may be the first of the next table.
     return goesOn || (at >= 0 && tables.get(at).mayHavePrefix(prefix));
   }
 

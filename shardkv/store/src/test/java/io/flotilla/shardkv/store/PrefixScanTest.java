@@ -90,6 +90,20 @@ final class PrefixScanTest {
   }
 
   @Test
+  void aPrefixThatBeginsWithATableIsFound() throws Exception {
+    SortedFileStore store = StoreScript.open(world, "s");
+    for (int user = 0; user < SCANS; user++) {
+      store.put(
+          SHARDS.get(0), RowKind.DATA, key("user/%d/name", user), Row.of(world.noise(2_000), 1));
+    }
+    world.checkpoint(store, 1, "");
+    assertThat(ManifestFile.inForce(world.disk(), "s").read().tables()).hasSizeGreaterThan(2);
+    for (int user = 0; user < SCANS; user++) {
+      assertThat(page(store, range("user/%d/", user), Direction.FORWARD)).hasSize(1);
+    }
+  }
+
+  @Test
   void aRemovalInANewerLayerStillHidesItsRow() throws Exception {
     SortedFileStore store = reopened(StoreSizes.DEFAULT);
     store.remove(shardOf(7, 0), RowKind.DATA, key("user/%d/order:0", 7));
