@@ -10,6 +10,9 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -82,6 +85,24 @@ final class KeyFilterTest {
       assertThat(count(user -> filter.mayHavePrefix(key(user + part)))).isEqualTo(KEYS);
     }
     assertThat(count(user -> filter.mayHavePrefix(key("x" + user + tail)))).isLessThan(KEYS / 100);
+  }
+
+  @Test
+  void noPrefixOfARandomKeyIsRuledOut() {
+    SplittableRandom random = new SplittableRandom(1);
+    List<String> keys = new ArrayList<>();
+    while (keys.size() < KEYS) {
+      StringBuilder key = new StringBuilder();
+      random.ints(12, 0, 6).forEach(at -> key.append("\0./:ab".charAt(at)));
+      keys.add(key.toString());
+    }
+    KeyFilter filter = filterOf(keys::get);
+
+    for (int length = 0; length <= 12; length++) {
+      int end = length;
+      assertThat(count(at -> filter.mayHavePrefix(key(keys.get(at).substring(0, end)))))
+          .isEqualTo(KEYS);
+    }
   }
 
   /** The filter as a reader gets it. */
