@@ -242,7 +242,8 @@ final class Driver {
     return scale < 1 ? Math.min(load.keys(), SHORTENED_KEYS_MAX) : load.keys();
   }
 
-  private Turn run(Store store, Load load, double ramp, double seconds)
+  /** One turn after a ramp of so many seconds, whose calls are not counted. */
+  Turn run(Store store, Load load, double ramp, double seconds)
       throws IOException, InterruptedException {
     LoadConfig config =
         new LoadConfig(

@@ -35,6 +35,10 @@ record Load(Workload workload, int outstanding, int keys, int valueBytes, double
     return new Load(workload, outstanding, otherKeys, otherValueBytes, rate);
   }
 
+  Load at(double otherRate) {
+    return new Load(workload, outstanding, keys, valueBytes, otherRate);
+  }
+
   @Override
   public String toString() {
     return Text.line("%s, %,d outstanding", workload.word(), outstanding);

@@ -26,6 +26,7 @@ enum Part {
   STANDBY,
   MOVES,
   SIZES,
+  NEIGHBOURS,
   BULK,
   EVENTS,
   SCALE_OUT,
@@ -57,6 +58,7 @@ enum Part {
       case STANDBY -> StandbyPart.measure(lab, section);
       case MOVES -> EventParts.moves(lab, section);
       case SIZES -> SizesPart.measure(lab, section);
+      case NEIGHBOURS -> NeighboursPart.measure(lab, section);
       case BULK -> BulkPart.measure(lab, section);
       case EVENTS -> EventParts.nodes(lab, section);
       case SCALE_OUT -> ScaleOutPart.measure(lab, section);
@@ -71,7 +73,7 @@ enum Part {
     return switch (this) {
       case MILLIONS -> List.of(Peers.ETCD, Footprint.FINCORE);
       case PEERS -> List.of(Peers.ETCD, Peers.REDIS);
-      case TRANSACTIONS, CLIENTS -> List.of(Peers.ETCD);
+      case TRANSACTIONS, CLIENTS, NEIGHBOURS -> List.of(Peers.ETCD);
       case REDIS -> List.of(Peers.REDIS);
       default -> List.of();
     };

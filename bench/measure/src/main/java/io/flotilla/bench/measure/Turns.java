@@ -53,7 +53,7 @@ record Turns(List<Turn> all) {
         failed());
   }
 
-  private double mean(ToDoubleFunction<Turn> figure) {
+  double mean(ToDoubleFunction<Turn> figure) {
     return all.stream().mapToDouble(figure).average().orElse(Double.NaN);
   }
 

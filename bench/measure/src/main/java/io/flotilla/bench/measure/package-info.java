@@ -5,6 +5,7 @@
  * <pre>
  * Measure, Options, Part            the command; its options; its parts and their order
  * ├ StartPart, PeersPart, ...       one measurement each; a name in the plural has several alike
+ * │ └ WornStore, UserOrders         the queues and the prefixes of the part neighbours
  * └ Lab                             what a part works with
  *   ├ Site, Linux, Footprint        owns processes and files; reads /proc; a store's memory
  *   ├ ControlGroup                  limits the memory or the CPU of a server
@@ -16,8 +17,9 @@
  * Store                             running servers and their clients
  * ├ Servers, Setup, Release         Flotilla as it is shipped; what differs; its command
  * ├ Peers, IsolatedClient           etcd, Redis and RheaKV; a client from bench/measure/peers
+ * ├ PrefixReader                    a client that scans instead of getting
  * └ RedisLoad, RedisCall            connections that speak the Redis protocol; their commands
- * Section, Table, Text              the results of a part as Markdown
+ * Section, Table, Contrasts, Text   the results of a part as Markdown
  * Manual                            writes them between the markers of the pages
  * </pre>
  */

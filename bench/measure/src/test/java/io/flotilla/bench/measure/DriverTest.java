@@ -30,6 +30,11 @@ final class DriverTest {
   }
 
   @Test
+  void aPacedLoadOnlyCountsItsFailedCalls() throws Exception {
+    assertThat(driver.run(store("a", call -> call == 1), GETS.at(1_000), 0.2).failed()).isOne();
+  }
+
+  @Test
   void aStoreThatFailsLosesOnlyItsOwnFigures() throws Exception {
     List<Store> stores = List.of(store("a", call -> true), store("b", call -> false));
 
