@@ -14,10 +14,14 @@ import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardTime;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +32,9 @@ import java.util.stream.IntStream;
 public final class Reaper {
   private static final int ROWS_PER_ENTRY = 128;
   private static final int SHARDS_PER_ENTRY = 256;
+
+  /** One read has at most so many keys removed at a time, each by an entry of its own. */
+  private static final int HURRIED_MAX = 1_024;
 
   /** Clients' commands run alone during this pause between two entries. */
   private static final long PAUSE_MILLIS = 4;
@@ -44,6 +51,7 @@ public final class Reaper {
   private final ReapTurns turns;
   private final Meter meter;
   private final ArrayDeque<Integer> pass = new ArrayDeque<>();
+  private final Set<Part.Key> hurried = new LinkedHashSet<>();
   private final Alarm timer;
   private long passTime;
   private long reapedUpTo;
@@ -106,6 +114,39 @@ public final class Reaper {
     }
     wake();
     return false;
+  }
+
+  /**
+   * Proposes to remove the first of some due keys ahead of the pass, and runs {@code onRemoved}
+   * after each.
+   *
+   * @return whether those proposals have ended; never, if the copy of a shard holds one back
+   */
+  public BooleanSupplier hurry(List<Part.Key> due, Now now, Runnable onRemoved) {
+    List<Part.Key> keys = due.stream().limit(HURRIED_MAX).toList();
+    if (keys.stream().anyMatch(key -> wouldOutrunCopy(key.shard()))) {
+      return () -> false;
+    }
+    for (Part.Key key : keys) {
+      if (hurried.add(key)) {
+        KvCommand reap = new KvCommand.ReapKey(now.earliest(), key.shard(), key.bytes());
+        raft.propose(
+            KvCommandCodec.encode(clock.dated(now, reap)),
+            result -> {
+              hurried.remove(key);
+              if (isRemoval(result)) {
+                onRemoved.run();
+              }
+            });
+      }
+    }
+    return () -> keys.stream().noneMatch(hurried::contains);
+  }
+
+  /** Whether the key of a {@link KvCommand.ReapKey} is no longer due. */
+  public static boolean isRemoval(ProposeResult<KvResult> result) {
+    return result instanceof ProposeResult.Applied<KvResult> applied
+        && applied.result().equals(new KvResult.Reaped(1));
   }
 
   private void applied(KvCommand.Mutate operation) {

@@ -132,7 +132,7 @@ final class Prefetch {
           .forEach(row -> rows.add(new RowKey(namespace, RowKind.DATA, row.key())));
     }
     if (command instanceof KvCommand.ReapKey reap) {
-      rows.add(new RowKey(states.namespace(reap.shard()), RowKind.DATA, reap.key()));
+      replaced.add(new RowKey(states.namespace(reap.shard()), RowKind.DATA, reap.key()));
     }
     RowWalks.of(command, states).ifPresent(this::walk);
   }

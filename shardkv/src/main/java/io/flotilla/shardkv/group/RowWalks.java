@@ -66,10 +66,12 @@ final class RowWalks {
     long max = reaps.stream().mapToLong(KvCommand.Reap::rowsMax).sum();
     return files -> {
       long left = Math.min(max, Limits.REAP_ROWS_MAX);
+      // Files may still show what the last reap has removed of a deadline that it did not finish.
+      long gone = left;
       for (int shard : shards) {
         Namespace namespace = states.namespace(shard);
-        RowCursor index =
-            ExpiryIndex.from(files, namespace, states.get(shard).tally().time().nextDue());
+        long from = states.get(shard).tally().time().nextDue();
+        RowCursor index = ExpiryIndex.from(files, namespace, from);
         while (left-- > 0 && index.next()) {
           ExpiryIndex.Due due = ExpiryIndex.Due.at(index);
           if (due.time() > now) {
@@ -81,6 +83,7 @@ final class RowWalks {
                   : ExpiryIndex.keysOf(files, namespace, due.lease());
           keys.forEach(key -> found.add(new RowKey(namespace, RowKind.DATA, key)));
           left -= Math.max(0, keys.size() - 1);
+          left += due.time() == from && gone-- > 0 ? 1 : 0;
         }
       }
     };

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.rules;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
-import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -131,8 +130,8 @@ final class ReapRules {
 
   /** Removes a key if it is due; false if a lock prevents that. */
   boolean reapKey(int shard, ByteString key) throws StoreDamage {
-    Optional<Row> row = keys.get(shard, key);
-    Lifetime lifetime = Lifetime.of(row);
+    Optional<RowHead> row = keys.head(shard, key);
+    Lifetime lifetime = row.map(RowHead::lifetime).orElse(Lifetime.FOREVER);
     if (lifetime.lease() != 0) {
       return reapLease(shard, lifetime.lease());
     }
@@ -143,7 +142,7 @@ final class ReapRules {
     if (locks.isLocked(key)) {
       return false;
     }
-    keys.expire(shard, key, row.orElseThrow().head());
+    keys.expire(shard, key, row.orElseThrow());
     return true;
   }
 

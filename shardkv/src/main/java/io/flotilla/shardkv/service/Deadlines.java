@@ -7,7 +7,9 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The deadlines that one call has met. Used within one step of the loop. */
@@ -15,8 +17,11 @@ final class Deadlines {
   /** What ends at a deadline: a key, or a lease with all its keys. */
   private record Owner(int shard, ByteString key, long lease) {}
 
+  /** A deadline, and one key that ends then. */
+  private record Met(long deadline, ByteString key) {}
+
   private final KvMachine machine;
-  private final LinkedHashMap<Owner, Long> found = new LinkedHashMap<>();
+  private final LinkedHashMap<Owner, Met> found = new LinkedHashMap<>();
 
   Deadlines(KvMachine machine) {
     this.machine = machine;
@@ -45,7 +50,8 @@ final class Deadlines {
     long lease = lifetime.lease();
     long deadline = lease == 0 ? lifetime.expiresAt() : machine.reads().leaseDeadline(shard, lease);
     if (deadline != 0) {
-      found.put(new Owner(shard, lease == 0 ? key : ByteString.EMPTY, lease), deadline);
+      found.put(
+          new Owner(shard, lease == 0 ? key : ByteString.EMPTY, lease), new Met(deadline, key));
     }
     return deadline;
   }
@@ -54,24 +60,25 @@ final class Deadlines {
     return found.isEmpty();
   }
 
-  /** Whether a key must be removed before the call is answered. */
-  boolean anyDue(long millis) throws StoreDamage {
-    return anyPast(millis, false);
+  /** The keys that must be removed before the call is answered, one for each lease. */
+  List<Part.Key> due(long millis) throws StoreDamage {
+    return past(millis, false);
   }
 
   /** Whether a key has outlived its deadline because of a lock. */
   boolean anyHeldBack(long millis) throws StoreDamage {
-    return anyPast(millis, true);
+    return !past(millis, true).isEmpty();
   }
 
-  private boolean anyPast(long millis, boolean isHeld) throws StoreDamage {
-    for (Map.Entry<Owner, Long> each : found.entrySet()) {
+  private List<Part.Key> past(long millis, boolean isHeld) throws StoreDamage {
+    List<Part.Key> keys = new ArrayList<>();
+    for (Map.Entry<Owner, Met> each : found.entrySet()) {
       Owner owner = each.getKey();
-      if (each.getValue() <= millis
+      if (each.getValue().deadline() <= millis
           && machine.isHeld(owner.shard(), owner.key(), owner.lease()) == isHeld) {
-        return true;
+        keys.add(new Part.Key(owner.shard(), each.getValue().key()));
       }
     }
-    return false;
+    return keys;
   }
 }

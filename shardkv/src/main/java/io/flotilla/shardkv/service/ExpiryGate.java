@@ -31,6 +31,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanResponse;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -269,7 +270,7 @@ final class ExpiryGate {
       return;
     }
     // SAFETY gets-see-no-due-key: the reaper may be behind
-    if (deadlines.anyDue(atArrival(operation, now.get()))) {
+    if (!deadlines.due(atArrival(operation, now.get())).isEmpty()) {
       KvCommand reap =
           dated(group, now.get(), new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key));
       group.raft().propose(KvCommandCodec.encode(reap), result -> reaped(group, operation, result));
@@ -279,8 +280,7 @@ final class ExpiryGate {
   }
 
   private void reaped(OpenGroup group, PendingOperation operation, ProposeResult<KvResult> result) {
-    if (result instanceof ProposeResult.Applied<KvResult> applied
-        && applied.result().equals(new KvResult.Reaped(1))) {
+    if (Reaper.isRemoval(result)) {
       admission.admit(operation, true);
     } else {
       await(group, operation, () -> true);
@@ -308,18 +308,27 @@ final class ExpiryGate {
   }
 
   /**
-   * Whether no key was due when the call arrived. Otherwise it waits for the reaper and is admitted
-   * again.
+   * Whether no key was due when the call arrived. Otherwise it waits for the removal of those keys
+   * and is admitted again.
    */
   private boolean isCurrent(OpenGroup group, PendingOperation operation, Deadlines deadlines)
       throws StoreDamage {
-    Optional<Long> arrival = timeFor(group, operation).map(now -> atArrival(operation, now));
-    // SAFETY scans-see-no-due-key: the reaper may be behind
-    if (arrival.isPresent() && deadlines.anyDue(arrival.get())) {
-      await(group, operation, () -> isReaped(group, arrival.get()));
+    Optional<Now> now = timeFor(group, operation);
+    if (now.isEmpty()) {
       return false;
     }
-    return arrival.isPresent();
+    long arrival = atArrival(operation, now.get());
+    List<Part.Key> due = deadlines.due(arrival);
+    // SAFETY scans-see-no-due-key: the reaper may be behind
+    if (!due.isEmpty()) {
+      BooleanSupplier areGone =
+          reaper(group.raft().id().gid())
+              .map(it -> it.hurry(due, now.get(), () -> waits.changed(WaitQueue.ANYWHERE)))
+              .orElse(() -> true);
+      // More keys of its range may be due, so the whole pass goes on without pauses too.
+      await(group, operation, () -> isReaped(group, arrival) || areGone.getAsBoolean());
+    }
+    return due.isEmpty();
   }
 
   /**

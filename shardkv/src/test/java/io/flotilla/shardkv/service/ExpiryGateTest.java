@@ -191,6 +191,43 @@ final class ExpiryGateTest {
   }
 
   @Test
+  void scanAndCountWaitOnlyForTheirOwnDueKeys() {
+    int backlog = 5_000;
+    for (int i = 0; i < backlog; i++) {
+      Change put = new Change.PutWith(new Now(millis, millis), Term.ofTtl(59_000), KEY);
+      group.apply(new KvCommand.Mutate(0, OpId.NONE, ByteString.copyFromUtf8("other" + i), put));
+    }
+    millis += 61_000;
+    List<Outcome> outcomes = new ArrayList<>();
+    for (boolean isCount : List.of(false, true)) {
+      ScanRequest.Builder scan =
+          ScanRequest.newBuilder().addShards(0).setLimit(9).setPrefix(KEY).setCountOnly(isCount);
+      operations.execute(
+          Operation.newBuilder().setScan(scan).setGroup(1).setShardCount(1).build(),
+          loop.nanoTime() + 1_000 * MILLI,
+          outcomes::add);
+    }
+    group.grantReads();
+    simulation.runFor(MILLI);
+    assertThat(group.uncommitted())
+        .map(entry -> KvCommandCodec.decode(entry).orElseThrow())
+        .filteredOn(KvCommand.ReapKey.class::isInstance)
+        .as("the two calls share one removal")
+        .hasSize(1);
+
+    for (int round = 0; round < 3; round++) {
+      group.commit();
+      group.grantReads();
+      simulation.runFor(MILLI);
+    }
+
+    assertThat(outcomes)
+        .hasSize(2)
+        .allMatch(outcome -> outcome.hasScan() && outcome.getScan().getRowsCount() == 0);
+    assertThat(group.machine().shard(0).tally().rows()).isGreaterThan(backlog - 500);
+  }
+
+  @Test
   void badLifetimesAreNeverProposed() {
     int before = group.proposals;
     assertThat(

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Direction;
@@ -16,6 +17,7 @@ import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.KeyFilter;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
+import io.flotilla.shardkv.store.walk.GapWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
@@ -202,11 +204,21 @@ final class Checkpoint {
     return new MergedWalk(walks(layers, namespace, kind, fromInclusive, Direction.FORWARD));
   }
 
+  /** The same with jumps over {@link KeyGaps}. */
+  LayerWalk walk(RangeSet<RowKey> gaps, RowKey from) {
+    return new GapWalk(
+        gaps, from, Direction.FORWARD, key -> walk(from.namespace(), from.kind(), key));
+  }
+
   /** Walks the data entries of a range. After those, it may show only some of the others. */
-  LayerWalk walk(Namespace namespace, KeyRange range, Direction direction) throws StoreDamage {
+  LayerWalk walk(RangeSet<RowKey> gaps, Namespace namespace, KeyRange range, Direction direction)
+      throws StoreDamage {
     List<Layer> needed = layersFor(namespace, range);
-    return new MergedWalk(
-        walks(needed, namespace, RowKind.DATA, direction.start(range), direction), direction);
+    return new GapWalk(
+        gaps,
+        new RowKey(namespace, RowKind.DATA, direction.start(range)),
+        direction,
+        key -> new MergedWalk(walks(needed, namespace, RowKind.DATA, key, direction), direction));
   }
 
   /** One walk for each layer that is visible for the namespace, starting at a key. */

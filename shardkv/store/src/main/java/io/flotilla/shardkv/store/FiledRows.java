@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.collect.RangeSet;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
@@ -13,9 +14,9 @@ import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
+import io.flotilla.shardkv.store.walk.WalkCursor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** The on-disk part of a store: the newest checkpoint and the reads of it. On the group's loop. */
 final class FiledRows {
@@ -244,7 +246,7 @@ final class FiledRows {
   }
 
   /** See {@link KvStore#readAhead}. */
-  boolean readAhead(KvStore.AheadReader reader, Runnable then) {
+  boolean readAhead(RangeSet<RowKey> gaps, KvStore.AheadReader reader, Runnable then) {
     Checkpoint view = newest;
     if (view.layers().isEmpty()) {
       then.run();
@@ -256,7 +258,9 @@ final class FiledRows {
     reads.read(
         1,
         () -> {
-          reader.read(view::scan);
+          reader.read(
+              (namespace, kind, from) ->
+                  new WalkCursor(view.walk(gaps, new RowKey(namespace, kind, from))));
           return view;
         },
         new FileReads.Heard<>() {
@@ -271,11 +275,6 @@ final class FiledRows {
           }
         });
     return true;
-  }
-
-  /** Walks the entries of all layers. */
-  LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
-    return newest.walk(namespace, kind, fromInclusive);
   }
 
   /** Those of {@code namespaces} that may have data keys with the prefix in {@link #newest}. */
@@ -342,8 +341,8 @@ final class FiledRows {
     return new CheckpointSource(directory.path(), pinned, this::report, pin(pinned));
   }
 
-  PinnedRows pin() {
-    return new PinnedCheckpoint(newest, this::newest, this::report, pin(newest));
+  PinnedRows pin(LongConsumer onMarkers) {
+    return new PinnedCheckpoint(newest, this::newest, this::report, onMarkers, pin(newest));
   }
 
   /** See {@link CheckpointDirectory#regained}. On the file loop. */

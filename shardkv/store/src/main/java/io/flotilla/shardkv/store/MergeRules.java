@@ -116,12 +116,18 @@ final class MergeRules {
         };
   }
 
+  /** The size of a merge that takes as long as so many walks and passed entries. */
+  static long waste(long extraWalks, long passedEntries) {
+    return extraWalks * WALK_BYTES + size(passedEntries, 0);
+  }
+
   /**
-   * Whether scans have spent as much on further layers as it costs to merge them all. Waiting for
-   * that costs at most twice the best choice, whether the scans then go on or not.
+   * Whether reads have lost as much on further layers and removed keys as it costs to merge all
+   * layers. Waiting for that costs at most twice the best choice, whether the reads then go on or
+   * not.
    */
-  static boolean isWorthOneLayer(long extraWalks, long size, StoreSizes sizes) {
-    return extraWalks * WALK_BYTES > size + sizes.fileBytes() / SMALLEST_MERGE_SHARE;
+  static boolean isWorthOneLayer(long waste, long size, StoreSizes sizes) {
+    return waste > size + sizes.fileBytes() / SMALLEST_MERGE_SHARE;
   }
 
   /** Whether a sweep replaces a table. */

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.store.FiledPage.FiledRow;
@@ -8,6 +9,7 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
@@ -33,12 +35,10 @@ final class PageRun {
 
   private static final int GLANCED_KEYS_MAX = 16;
 
-  /** In-memory keys sorted per loop turn. */
-  private static final int ORDERED_MAX = 1_024;
-
   private final EventLoop loop;
   private final RecentRows recent;
   private final FiledRows files;
+  private final KeyGaps gaps;
   private final List<Namespace> namespaces;
   private final PageQuery query;
   private final KvStore.PageReader reader;
@@ -50,18 +50,22 @@ final class PageRun {
   private final List<FiledRow> filed = new ArrayList<>();
   private Optional<KeyRange> unread = Optional.empty();
   private Checkpoint view = Checkpoint.NONE;
+  private KeyGaps.Finder finder;
   private int pagesToRead = 1;
 
   PageRun(
       EventLoop loop,
       RecentRows recent,
       FiledRows files,
+      KeyGaps gaps,
       List<Namespace> namespaces,
       PageQuery query,
       KvStore.PageReader reader) {
     this.loop = loop;
     this.recent = recent;
     this.files = files;
+    this.gaps = gaps;
+    this.finder = gaps.new Finder(RowKind.DATA);
     this.namespaces = List.copyOf(namespaces);
     this.query = query;
     this.reader = reader;
@@ -71,6 +75,7 @@ final class PageRun {
   /** Returns the namespaces that it looks for in the files. */
   List<Namespace> start() {
     view = files.newest();
+    finder = gaps.new Finder(RowKind.DATA);
     filed.clear();
     inFiles = files.having(namespaces, prefix);
     unread = inFiles.isEmpty() ? Optional.empty() : Optional.of(query.range());
@@ -84,7 +89,8 @@ final class PageRun {
       return Optional.empty();
     }
     return files.glance(
-        () -> FiledPage.read(view, inFiles, query, query.range(), 1, GLANCED_KEYS_MAX));
+        () ->
+            FiledPage.read(view, gaps.known(), inFiles, query, query.range(), 1, GLANCED_KEYS_MAX));
   }
 
   private void readOn() {
@@ -94,11 +100,12 @@ final class PageRun {
     }
     Checkpoint from = view;
     List<Namespace> wanted = inFiles;
+    RangeSet<RowKey> known = gaps.known();
     KeyRange range = unread.get();
     int pages = pagesToRead;
     pagesToRead = Math.min(FiledPage.KEYS_MAX, GROWTH * pages);
     files.look(
-        () -> FiledPage.read(from, wanted, query, range, pages, FiledPage.KEYS_MAX),
+        () -> FiledPage.read(from, known, wanted, query, range, pages, FiledPage.KEYS_MAX),
         new Heard<FiledPage>() {
           @Override
           public void found(FiledPage page) {
@@ -108,7 +115,7 @@ final class PageRun {
   }
 
   private void take(FiledPage page) {
-    filed.addAll(page.rows());
+    filed.addAll(finder.shown(page, query.range()));
     unread = page.unread();
     decide();
   }
@@ -135,7 +142,7 @@ final class PageRun {
 
   /** Sorts some in-memory keys. Returns whether all are sorted. */
   private boolean isOrdered() {
-    int left = ORDERED_MAX;
+    int left = RecentRows.ORDERED_MAX;
     for (Namespace namespace : namespaces) {
       left -= recent.order(namespace, RowKind.DATA, left);
     }

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.collect.ImmutableRangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Direction;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Reads a checkpoint that the creator has retained. */
@@ -22,16 +24,22 @@ final class PinnedCheckpoint implements PinnedRows {
   private final Checkpoint checkpoint;
   private final Supplier<Checkpoint> newest;
   private final Consumer<StoreDamage> onDamage;
+  private final LongConsumer onMarkers;
   private final Runnable unpin;
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
 
-  /** {@code onDamage} runs on the reading thread, and {@code unpin} once on the closing one. */
+  /**
+   * {@code onDamage} runs on the reading thread, and so does {@code onMarkers}, which learns how
+   * many a page has passed. {@code unpin} runs once on the closing one.
+   */
   PinnedCheckpoint(
       Checkpoint checkpoint,
       Supplier<Checkpoint> newest,
       Consumer<StoreDamage> onDamage,
+      LongConsumer onMarkers,
       Runnable unpin) {
     this.onDamage = onDamage;
+    this.onMarkers = onMarkers;
     this.newest = newest;
     this.checkpoint = checkpoint;
     this.unpin = unpin;
@@ -87,12 +95,16 @@ final class PinnedCheckpoint implements PinnedRows {
 
     NamespacesWalk walk = new NamespacesWalk(query.range(), direction);
     for (Namespace namespace : namespaces) {
-      walk.add(namespace, checkpoint.walk(namespace, query.range(), direction));
+      walk.add(
+          namespace, checkpoint.walk(ImmutableRangeSet.of(), namespace, query.range(), direction));
     }
     PageCut page = new PageCut(query);
+    long markers = 0;
     while (!walk.atEnd() && (walk.row().isEmpty() || page.take(walk.key(), walk.row().get()))) {
+      markers += walk.row().isEmpty() ? 1 + walk.shadowed() : 0;
       walk.advance();
     }
+    onMarkers.accept(markers);
     return new Page(page.rows(), !walk.atEnd());
   }
 

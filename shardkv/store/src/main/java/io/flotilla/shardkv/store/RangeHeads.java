@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
@@ -9,6 +10,7 @@ import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.WalkCursor;
@@ -28,8 +30,6 @@ import java.util.Optional;
  * preparation. Owned by the loop.
  */
 final class RangeHeads {
-  /** In-memory keys sorted per loop turn. */
-  private static final int ORDERED_MAX = 1_024;
 
   /** Older searches are dropped above this size, and each one after this time. */
   private static final long KEPT_BYTES_MAX = 2 << 20;
@@ -46,13 +46,15 @@ final class RangeHeads {
   private final EventLoop loop;
   private final RecentRows recent;
   private final FiledRows files;
+  private final KeyGaps gaps;
   private final Map<Start, Kept> kept = new LinkedHashMap<>();
   private long keptBytes;
 
-  RangeHeads(EventLoop loop, RecentRows recent, FiledRows files) {
+  RangeHeads(EventLoop loop, RecentRows recent, FiledRows files, KeyGaps gaps) {
     this.loop = loop;
     this.recent = recent;
     this.files = files;
+    this.gaps = gaps;
   }
 
   /** See {@link KvStore#heads}. */
@@ -102,6 +104,7 @@ final class RangeHeads {
    */
   private final class Search {
     private final Checkpoint view = files.newest();
+    private final KeyGaps.Finder finder = gaps.new Finder(RowKind.DATA);
     private final Namespace namespace;
     private final KeyRange range;
     private final int max;
@@ -141,11 +144,15 @@ final class RangeHeads {
     FileReads.Look<FiledPage> nextSlice() {
       KeyRange rest = unread.orElseThrow();
       PageQuery query = new PageQuery(rest, max - found.size() + hidden, Integer.MAX_VALUE, 0);
-      return () -> FiledPage.read(view, List.of(namespace), query, rest, 1, FiledPage.KEYS_MAX);
+      RangeSet<RowKey> known = gaps.known();
+      return () ->
+          FiledPage.read(view, known, List.of(namespace), query, rest, 1, FiledPage.KEYS_MAX);
     }
 
     void take(FiledPage slice) {
-      for (FiledRow each : slice.rows()) {
+      List<FiledRow> rows = finder.shown(slice, range);
+      hidden += slice.entries().size() - rows.size();
+      for (FiledRow each : rows) {
         each.row().head().ifPresent(head -> add(new KeyHead(each.key(), head)));
       }
       unread = slice.unread();
@@ -168,7 +175,8 @@ final class RangeHeads {
         prepare(namespace, range, max, then);
       } else if (!isDone()) {
         read(then);
-      } else if (recent.order(namespace, RowKind.DATA, ORDERED_MAX) == ORDERED_MAX) {
+      } else if (recent.order(namespace, RowKind.DATA, RecentRows.ORDERED_MAX)
+          == RecentRows.ORDERED_MAX) {
         loop.execute(() -> goOn(then));
       } else {
         keep(this);

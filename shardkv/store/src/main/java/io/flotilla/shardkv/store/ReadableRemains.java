@@ -67,7 +67,8 @@ public final class ReadableRemains {
             layers.stream().map(Gaps::layer).toList());
     seams.mapped().pin(directory);
     Runnable unpin = () -> seams.fileLoop().execute(() -> seams.mapped().unpin(directory));
-    PinnedRows rows = new PinnedCheckpoint(checkpoint, () -> checkpoint, damage -> {}, unpin);
+    PinnedRows rows =
+        new PinnedCheckpoint(checkpoint, () -> checkpoint, damage -> {}, markers -> {}, unpin);
     return Optional.of(new ReadableRemains(rows, layers, opener.missingFile(), promised));
   }
 

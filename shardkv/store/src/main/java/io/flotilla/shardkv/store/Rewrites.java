@@ -28,8 +28,8 @@ final class Rewrites {
   /** The number of oldest layers that a running sweep has reserved. */
   private int swept;
 
-  /** The walks that scans would have been spared since the store last had one layer. */
-  private long extraWalks;
+  /** The {@link MergeRules#waste} of reads since the store last had one layer. */
+  private long waste;
 
   Rewrites(StoreSeams seams, CheckpointDirectory directory, FiledRows files) {
     this.seams = seams;
@@ -71,9 +71,10 @@ final class Rewrites {
     boolean hasOldTables =
         format() != TableFormat.PAIRS
             && !manifest.tables().stream().allMatch(TableEntry::hasBlocks);
-    boolean takesAll = merges.isEmpty() && (hasOldTables || isWorthOneLayer());
+    boolean takesAll = merges.isEmpty() && (hasOldTables || (free > 1 && isWorn()));
     if (takesAll) {
-      extraWalks = 0;
+      seams.meter().count("flotilla_store_read_merges_total", hasOldTables ? 0 : 1);
+      waste = 0;
     }
     Optional<MergeRules.Run> due =
         takesAll
@@ -87,19 +88,14 @@ final class Rewrites {
         });
   }
 
-  /** Counts a scan of these namespaces, and returns whether the layers should be merged for it. */
-  boolean scanned(List<Namespace> namespaces) {
-    if (files.newest().layers().size() <= 1) {
-      extraWalks = 0;
-      return false;
-    }
-    namespaces.forEach(namespace -> extraWalks += files.newest().extraWalks(namespace));
-    return isWorthOneLayer() && !isMerging();
+  /** Counts the {@link MergeRules#waste} of a read. */
+  void wasted(long more) {
+    waste += more;
   }
 
-  private boolean isWorthOneLayer() {
-    return files.newest().layers().size() > 1
-        && MergeRules.isWorthOneLayer(extraWalks, files.newest().size(), seams.sizes());
+  /** Whether reads have paid for a merge of all layers, and none is running. */
+  boolean isWorn() {
+    return !isMerging() && MergeRules.isWorthOneLayer(waste, files.newest().size(), seams.sizes());
   }
 
   /** Starts a {@link Sweeper}. No checkpoint, merge or sweep may be running. */
@@ -276,6 +272,9 @@ final class Rewrites {
     }
 
     void end(Optional<DiskException> failure) {
+      if (files.newest().layers().size() <= 1) {
+        waste = 0;
+      }
       if (failure.isPresent()) {
         seams.meter().count(metric + "_failures_total", 1);
       } else {

@@ -24,7 +24,6 @@ import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.walk.HidingWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
@@ -52,6 +51,7 @@ public final class SortedFileStore implements KvStore {
   private final FiledRows files;
   private final RecentRows.FiledHeads filedHeads;
   private final Upkeep upkeep;
+  private final KeyGaps gaps;
   private final RangeHeads ranges;
   private final LostMark mark;
   private final Optional<LogPosition> lost;
@@ -69,7 +69,8 @@ public final class SortedFileStore implements KvStore {
     this.files = new FiledRows(seams, path, lost.isPresent(), compacted);
     this.filedHeads = files::head;
     this.upkeep = new Upkeep(seams, recent, files);
-    this.ranges = new RangeHeads(seams.loop(), recent, files);
+    this.gaps = upkeep.gaps();
+    this.ranges = new RangeHeads(seams.loop(), recent, files, gaps);
     this.recovered = files.header();
     this.recoveredMeta = files.meta();
   }
@@ -303,11 +304,9 @@ public final class SortedFileStore implements KvStore {
     if (recent.hidesFiles(namespace)) {
       return new WalkCursor(changed);
     }
-    LayerWalk filed = files.walk(namespace, kind, fromInclusive);
+    LayerWalk filed = files.newest().walk(gaps.known(), new RowKey(namespace, kind, fromInclusive));
     return new WalkCursor(
-        new MergedWalk(
-            List.of(
-                changed, new HidingWalk(filed, key -> recent.hidesFiles(namespace, kind, key)))));
+        new MergedWalk(List.of(changed, gaps.new Finder(kind).shown(namespace, filed))));
   }
 
   @Override
@@ -322,7 +321,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public boolean readAhead(AheadReader reader, Runnable then) {
-    return files.readAhead(reader, then);
+    return files.readAhead(gaps.known(), reader, then);
   }
 
   @Override
@@ -330,7 +329,8 @@ public final class SortedFileStore implements KvStore {
     if (files.isFull()) {
       return false;
     }
-    upkeep.scanned(new PageRun(seams.loop(), recent, files, namespaces, query, reader).start());
+    upkeep.scanned(
+        new PageRun(seams.loop(), recent, files, gaps, namespaces, query, reader).start());
     return true;
   }
 
@@ -394,7 +394,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public PinnedRows pin() {
-    return files.pin();
+    return files.pin(entries -> seams.loop().execute(() -> upkeep.skipped(entries, entries)));
   }
 
   @Override

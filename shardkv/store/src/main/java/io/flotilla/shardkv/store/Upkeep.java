@@ -24,6 +24,7 @@ final class Upkeep {
   private final StoreSeams seams;
   private final RecentRows recent;
   private final FiledRows files;
+  private final KeyGaps gaps;
 
   /** The checkpoints that have begun, oldest first. Their rows are frozen. */
   private final ArrayDeque<Begun> begun = new ArrayDeque<>();
@@ -37,6 +38,9 @@ final class Upkeep {
   /** The session rows that were removed since the last checkpoint began. */
   private long removedSessions;
 
+  /** Whether any row was removed since then. */
+  private boolean hasRemovals;
+
   /** Starts the sweep that waits for the end of a checkpoint or merge. */
   private Optional<Runnable> wantedSweep = Optional.empty();
 
@@ -46,16 +50,37 @@ final class Upkeep {
     this.seams = seams;
     this.recent = recent;
     this.files = files;
+    this.gaps = new KeyGaps(recent, files, seams.meter(), this);
+  }
+
+  KeyGaps gaps() {
+    return gaps;
   }
 
   /** A row was removed. */
   void removed(RowKind kind) {
+    hasRemovals = true;
     removedSessions += kind == RowKind.SESSION ? 1 : 0;
   }
 
   /** A scan begins a walk of each namespace in each layer. */
   void scanned(List<Namespace> namespaces) {
-    if (files.rewrites().scanned(namespaces) && !isCheckpointing) {
+    wasted(namespaces.stream().mapToLong(files.newest()::extraWalks).sum(), 0);
+  }
+
+  /** A read has passed entries that show no row. Some belong to keys that are removed. */
+  void skipped(long entries, long ofRemovedKeys) {
+    seams.meter().count("flotilla_store_skipped_rows_total", entries);
+    // A key that has a row costs one entry of each layer at most, as the start of a walk does.
+    wasted(0, ofRemovedKeys);
+  }
+
+  private void wasted(long extraWalks, long passedEntries) {
+    files.rewrites().wasted(MergeRules.waste(extraWalks, passedEntries));
+    if (!isCheckpointing
+        && !files.isClosed()
+        && files.newest().layers().size() > 1
+        && files.rewrites().isWorn()) {
       files.rewrites().maybeMerge(this::merged);
     }
   }
@@ -68,6 +93,8 @@ final class Upkeep {
   /** A snapshot has replaced the checkpoint. */
   void restored() {
     restores++;
+    // SAFETY snapshots-end-gaps: the new files may have rows in them
+    gaps.forget();
     goneBytes = 0;
   }
 
@@ -78,12 +105,15 @@ final class Upkeep {
   /**
    * Also requests a checkpoint just to free space, because a group whose shards have moved away may
    * never write again. A busy group waits until a whole file can be freed; otherwise each small
-   * departing shard would cause all others to be rewritten.
+   * departing shard would cause all others to be rewritten. A quiet group also writes the removals
+   * that slow its reads, because a merge can drop only those in files.
    */
   boolean wantsCheckpoint(boolean isQuiet) {
     long worthIt = isQuiet ? 1 : seams.sizes().fileBytes();
     return !isCheckpointing
-        && (goneBytes >= worthIt || seams.memory().isCheckpointDue(recent.activeBytes()));
+        && (goneBytes >= worthIt
+            || (isQuiet && hasRemovals && files.rewrites().isWorn())
+            || seams.memory().isCheckpointDue(recent.activeBytes()));
   }
 
   /** What is in the files and is neither live data nor known overhead counts as dead. */
@@ -121,6 +151,7 @@ final class Upkeep {
   void checkpoint(Heading heading, CheckpointDone done) {
     Check.that(!files.isClosed(), "a checkpoint after close");
     removedSessions = 0;
+    hasRemovals = false;
     recent.freeze();
     begun.add(new Begun(heading, restores, done));
     writeNext();
@@ -173,6 +204,8 @@ final class Upkeep {
     if (failure.isPresent()) {
       recent.notWritten();
     } else {
+      // SAFETY checkpoints-shorten-gaps: walks would jump over the rows that leave memory
+      gaps.written();
       recent.written();
       files.rewrites().maybeMerge(this::merged);
     }

@@ -30,6 +30,7 @@
  * │ ├ ArrivedFiles, SnapshotOrigin         keep its files for the next one
  * │ ├ Parities                             side files that mend a damaged page
  * │ └ Scrubber                             rereads files to find damage
+ * ├ KeyGaps                                runs of removed keys, which walks jump over
  * ├ RangeHeads                             finds the first keys of a range for a rule
  * ├ SampleRun, SamplePlan                  read a sample of a range
  * └ PageRun, PageCut, FiledPage            read one page of a scan

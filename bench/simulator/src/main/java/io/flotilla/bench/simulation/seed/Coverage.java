@@ -55,6 +55,8 @@ final class Coverage implements Judge, Truth.Listener {
     SNAPSHOT_RESUMED,
     SNAPSHOT_LENT,
     PAGE_MENDED,
+    RUN_OF_REMOVED_KEYS_REMEMBERED,
+    MERGE_FOR_READS,
     PUT_WITH_A_HINT,
     SHARD_RULED_OUT_BY_FILTERS;
 
@@ -87,6 +89,8 @@ final class Coverage implements Judge, Truth.Listener {
     counts.put(
         Place.CRASH_BETWEEN_CHECKPOINT_AND_MARK,
         meter.counted("flotilla_raft_checkpoints_unmarked_total"));
+    counts.put(Place.RUN_OF_REMOVED_KEYS_REMEMBERED, meter.counted("flotilla_store_gaps_total"));
+    counts.put(Place.MERGE_FOR_READS, meter.counted("flotilla_store_read_merges_total"));
     counts.put(Place.TORN_LAST_BATCH, meter.counted("flotilla_wal_torn_tails_total"));
     counts.put(Place.LEASE_RENEWED_BY_READS, meter.counted("flotilla_raft_leases_renewed_total"));
     counts.put(

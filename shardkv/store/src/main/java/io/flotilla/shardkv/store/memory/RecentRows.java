@@ -35,6 +35,9 @@ import java.util.TreeSet;
  * see {@link Overlay} for what the file loop may do with a frozen overlay.
  */
 public final class RecentRows implements TableMemory.Holder {
+  /** So many keys may be sorted in one turn of the loop. */
+  public static final int ORDERED_MAX = 1_024;
+
   private final TableMemory memory;
   private Overlay active;
 
@@ -145,6 +148,17 @@ public final class RecentRows implements TableMemory.Holder {
     return frozen.get(frozen.size() - 1);
   }
 
+  /**
+   * The first key from {@code from} on for which the {@link #oldestFrozen} changes may have a row.
+   * That is {@code from} itself if finding out would sort too many keys.
+   */
+  public Optional<RowKey> firstFrozen(RowKey from) {
+    if (oldestFrozen().order(from.namespace(), from.kind(), ORDERED_MAX) == ORDERED_MAX) {
+      return Optional.of(from);
+    }
+    return oldestFrozen().table(from.namespace(), from.kind()).ceiling(from.key()).map(from::at);
+  }
+
   /** The oldest frozen rows are durable and become cache. */
   public void written() {
     older.free();
@@ -230,7 +244,8 @@ public final class RecentRows implements TableMemory.Holder {
       walks.add(
           new HidingWalk(
               frozen.get(i).walk(namespace, kind, start, direction),
-              key -> knowsAbove(newer, namespace, kind, key)));
+              key -> knowsAbove(newer, namespace, kind, key),
+              () -> {}));
     }
     return new MergedWalk(walks, direction);
   }

@@ -165,6 +165,12 @@ final class RowTable {
     return looked;
   }
 
+  /** A copy of the first sorted key from {@code key} on. */
+  Optional<ByteString> ceiling(ByteString key) {
+    return Optional.ofNullable(ordered.ceiling(key))
+        .map(found -> ByteString.copyFrom(found.toByteArray()));
+  }
+
   /** Whether the table was scanned, or is expected to be. */
   boolean isWalked() {
     return isWalked;

@@ -12,6 +12,11 @@ public record RowKey(Namespace namespace, RowKind kind, ByteString key)
           .thenComparing(RowKey::kind)
           .thenComparing(RowKey::key, KeyOrder.UNSIGNED);
 
+  /** Another key of the same namespace and kind. */
+  public RowKey at(ByteString other) {
+    return new RowKey(namespace, kind, other);
+  }
+
   @Override
   public int compareTo(RowKey other) {
     return ORDER.compare(this, other);

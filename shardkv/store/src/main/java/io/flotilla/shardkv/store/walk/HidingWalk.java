@@ -9,8 +9,11 @@ import java.util.function.Predicate;
 public final class HidingWalk implements LayerWalk {
   private final LayerWalk older;
   private final Predicate<ByteString> isHidden;
+  private final Runnable afterStep;
 
-  public HidingWalk(LayerWalk older, Predicate<ByteString> isHidden) {
+  /** {@code afterStep} runs at the end of each {@link #advance}. */
+  public HidingWalk(LayerWalk older, Predicate<ByteString> isHidden, Runnable afterStep) {
+    this.afterStep = afterStep;
     this.older = older;
     this.isHidden = isHidden;
   }
@@ -35,5 +38,6 @@ public final class HidingWalk implements LayerWalk {
     do {
       older.advance();
     } while (!older.atEnd() && isHidden.test(older.key()));
+    afterStep.run();
   }
 }

@@ -19,5 +19,10 @@ public interface LayerWalk {
     return row.isPresent() ? Slot.of(row.get().whole()) : Slot.REMOVED;
   }
 
+  /** How many entries of older layers the current one overrides. */
+  default int shadowed() {
+    return 0;
+  }
+
   void advance() throws StoreDamage;
 }

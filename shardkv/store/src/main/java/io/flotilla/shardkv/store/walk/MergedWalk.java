@@ -11,6 +11,7 @@ public final class MergedWalk implements LayerWalk {
   private final List<LayerWalk> newestFirst;
   private final Direction direction;
   private boolean isStarted;
+  private int shadowed;
   private Optional<LayerWalk> current = Optional.empty();
 
   public MergedWalk(List<LayerWalk> newestFirst) {
@@ -38,6 +39,11 @@ public final class MergedWalk implements LayerWalk {
   }
 
   @Override
+  public int shadowed() {
+    return shadowed;
+  }
+
+  @Override
   public void advance() throws StoreDamage {
     if (current.isPresent() || !isStarted) {
       Optional<ByteString> over = current.map(LayerWalk::key);
@@ -55,9 +61,14 @@ public final class MergedWalk implements LayerWalk {
   private Optional<LayerWalk> first() {
     Optional<LayerWalk> first = Optional.empty();
     for (LayerWalk layer : newestFirst) {
-      if (!layer.atEnd()
-          && (first.isEmpty() || direction.compare(layer.key(), first.get().key()) < 0)) {
-        first = Optional.of(layer);
+      if (!layer.atEnd()) {
+        int order = first.isEmpty() ? -1 : direction.compare(layer.key(), first.get().key());
+        if (order < 0) {
+          first = Optional.of(layer);
+          shadowed = 0;
+        } else if (order == 0) {
+          shadowed++;
+        }
       }
     }
     return first;

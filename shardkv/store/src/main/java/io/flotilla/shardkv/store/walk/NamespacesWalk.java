@@ -48,6 +48,11 @@ public final class NamespacesWalk {
     return parts.element().walk.row();
   }
 
+  /** See {@link LayerWalk#shadowed}. */
+  public int shadowed() {
+    return parts.element().walk.shadowed();
+  }
+
   public void advance() throws StoreDamage {
     step(parts.remove());
   }
