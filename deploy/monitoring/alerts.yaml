@@ -116,6 +116,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets no users from the controller"
           description: It serves its stored users only while a majority of the nodes confirms them.
+      - alert: FlotillaUserNearQuota
+        expr: max by (job) (flotilla_users_quota_used_ratio) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A user has taken more than 90% of its quota
+          description: Above it, the user can add no data. flotilla ctl user quotas names the user.
       - alert: FlotillaFrequentElections
         expr: increase(flotilla_raft_elections_won_total[10m]) > 3 * (flotilla_raft_replicas > 0)
         for: 5m

@@ -292,6 +292,22 @@ tests:
             exp_annotations:
               summary: a gets no users from the controller
               description: It serves its stored users only while a majority of the nodes confirms them.
+  - name: FlotillaUserNearQuota
+    interval: 1m
+    input_series:
+      - series: 'flotilla_users_quota_used_ratio{job="flotilla",instance="a"}'
+        values: 0.9x19 0.95x30
+      - series: 'flotilla_users_quota_used_ratio{job="flotilla",instance="b"}'
+        values: 0.9x19 0.95x30
+    alert_rule_test:
+      - {alertname: FlotillaUserNearQuota, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaUserNearQuota
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: A user has taken more than 90% of its quota
+              description: Above it, the user can add no data. flotilla ctl user quotas names the user.
   - name: FlotillaFrequentElections
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.WallClock;
@@ -10,8 +11,12 @@ import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.usage.StoredBytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
 
 /** The role of a node that holds data: everything in {@code shardkv}, put together. */
 public final class DataRole implements NodeRole {
@@ -66,6 +71,11 @@ public final class DataRole implements NodeRole {
   @Override
   public void stop() {
     node.ifPresent(DataNode::stop);
+  }
+
+  /** See {@link StoredBytes#below}. It is empty until the role has started. */
+  public Map<Integer, Map<ByteString, Long>> bytesBelow(SortedSet<ByteString> prefixes) {
+    return node.map(running -> running.stored().below(prefixes)).orElseGet(TreeMap::new);
   }
 
   /** The running node, once started; for invariants and status. */

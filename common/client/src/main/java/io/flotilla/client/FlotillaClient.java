@@ -13,6 +13,7 @@ import io.flotilla.client.delivery.BufferedWatch;
 import io.flotilla.client.feed.BufferedFeed;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.ResourceFuture;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Requests;
@@ -241,6 +242,15 @@ public final class FlotillaClient implements KeyValueStore {
   public CompletableFuture<TransactionResult> transactIf(
       Transaction transaction, Supplier<CompletableFuture<Boolean>> check) {
     return core.transactions.transact(options, transaction.request(), run -> run.checkWith(check));
+  }
+
+  /**
+   * A variant by which a node makes the calls of a user above its quota. Those that add data fail
+   * with NO_SPACE and this reason.
+   */
+  @Internal
+  public FlotillaClient overQuota(String reason) {
+    return new FlotillaClient(core, options.within(new CallTrace("", reason)));
   }
 
   /** The group that owns {@code key} as far as this client knows; 0 if none. */

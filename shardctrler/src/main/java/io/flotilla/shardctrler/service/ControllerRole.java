@@ -117,6 +117,11 @@ public final class ControllerRole implements NodeRole {
     return held.flatMap(HeldController::state);
   }
 
+  /** The users who may add no data, as far as this node knows. */
+  public List<String> usersAboveQuota() {
+    return users.map(local -> local.quotas().usersAbove()).orElse(List.of());
+  }
+
   /** Whether the controller is led from here, as far as this node knows. */
   public boolean leads() {
     return held.map(HeldController::leads).orElse(false);

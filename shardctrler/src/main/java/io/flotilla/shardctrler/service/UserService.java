@@ -9,6 +9,7 @@ import io.flotilla.internal.v1.SyncUsersResponse;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
+import io.flotilla.shardctrler.users.QuotaLedger;
 import io.flotilla.shardctrler.users.UserRules;
 import io.flotilla.shardctrler.users.UserTable;
 import io.flotilla.shardctrler.users.Witnesses;
@@ -36,6 +37,7 @@ final class UserService {
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
   private final LevelService levels;
+  private final QuotaLedger quotas;
 
   /** The version of the users on each node's disk, from its polls. */
   private final TreeMap<Integer, Long> stored = new TreeMap<>();
@@ -64,13 +66,16 @@ final class UserService {
     this.state = state;
     this.log = log;
     this.levels = levels;
+    this.quotas = new QuotaLedger(loop.nanoTime());
     this.relistNanos = loop.nanoTime();
   }
 
   void change(UserChange change, Reply<ChangeResponse> reply) {
     long nowNanos = loop.nanoTime();
     Runnable then = () -> change(change, waitOf(change, nowNanos, reply.call()), reply);
-    if (UserRules.needsFourthLevel(change)) {
+    if (change.hasQuota()) {
+      levels.require(FeatureLevel.SIXTH, "quotas need", reply, then);
+    } else if (UserRules.needsFourthLevel(change)) {
       levels.require(
           FeatureLevel.FOURTH,
           "the backup right, more rounds, restoring users and changing one's own password need",
@@ -82,7 +87,11 @@ final class UserService {
   }
 
   void list(ListUsersRequest request, Reply<UserList> reply) {
-    log.read(reply, () -> reply.answer(state.get().users().listing()));
+    log.read(
+        reply,
+        () ->
+            reply.answer(
+                state.get().users().listing().toBuilder().putAllUses(quotas.uses()).build()));
   }
 
   void export(ListUsersRequest request, Reply<UserList> reply) {
@@ -104,6 +113,7 @@ final class UserService {
     if (users.version() != request.getKnown()) {
       response.setUsers(users.encode());
     }
+    quotas.exchange(request, response, users, state.get().map(), loop.nanoTime());
     if (hasWitnesses() && loop.nanoTime() - relistNanos >= 0) {
       relistNanos = loop.nanoTime() + RELIST_NANOS;
       listed = Witnesses.of(state.get().nodes().values());

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardctrler.users.RemovedNames;
+import io.flotilla.shardctrler.users.UserQuotaRules;
 import io.flotilla.shardctrler.users.UserRules;
 import io.flotilla.shardctrler.users.UserTable;
 import io.flotilla.v1.UserChange;
@@ -15,7 +16,11 @@ final class UserCommands {
     UserTable users =
         state.users().atLeast(Seats.firstNumber(Seats.INCARNATION + state.rebuilds()));
     try {
-      UserChange change = command.change();
+      // Replicas of release 0.5 know no quotas, and all replicas must hold the same users.
+      UserChange change =
+          state.featureLevel() >= FeatureLevel.SIXTH
+              ? command.change()
+              : UserQuotaRules.withoutQuotas(command.change());
       UserTable changed =
           command.isFourth()
               ? UserRules.apply(users, change)
@@ -23,7 +28,10 @@ final class UserCommands {
       boolean keepsNames = state.featureLevel() >= FeatureLevel.FIFTH;
       state.users = keepsNames ? RemovedNames.apply(users, change, changed) : changed;
       return new CtrlResult.Changed(
-          state.users().version(), warnings(state.users(), change, keepsNames));
+          state.users().version(),
+          change.equals(command.change())
+              ? warnings(state.users(), change, keepsNames)
+              : List.of("the users have lost their quotas, which need feature level 6"));
     } catch (UserRules.Refused refused) {
       return new CtrlResult.Refused(String.valueOf(refused.getMessage()));
     }
@@ -44,6 +52,8 @@ final class UserCommands {
               + " are refused; use a password, a token or another name, or remove the user and add it"
               + " with --allow-certificates, which lets the old ones in too");
     }
-    return List.of();
+    return change.hasQuota() || change.hasGrant()
+        ? UserQuotaRules.overlaps(users, name)
+        : List.of();
   }
 }

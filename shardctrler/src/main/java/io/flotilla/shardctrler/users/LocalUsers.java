@@ -20,6 +20,7 @@ public final class LocalUsers {
 
   private final EventLoop loop;
   private final long staleAfterNanos;
+  private final LocalQuotas quotas;
   private UserTable table = UserTable.EMPTY;
   private OptionalLong confirmedNanos = OptionalLong.empty();
   private Runnable onChange = () -> {};
@@ -27,11 +28,16 @@ public final class LocalUsers {
   public LocalUsers(EventLoop loop, UsersConfig config) {
     this.loop = loop;
     this.staleAfterNanos = config.staleAfterNanos();
+    this.quotas = new LocalQuotas(loop);
   }
 
   /** The newest table that this node knows. It may be stale. */
   public UserTable table() {
     return table;
+  }
+
+  public LocalQuotas quotas() {
+    return quotas;
   }
 
   /** Sets the listener for newer tables. */
@@ -49,6 +55,7 @@ public final class LocalUsers {
   /** Starts from a table of unknown age. */
   void restore(UserTable stored) {
     table = stored;
+    quotas.follow(table);
     confirmedNanos = OptionalLong.empty();
   }
 
@@ -66,6 +73,7 @@ public final class LocalUsers {
   void learn(UserTable other) {
     if (other.version() > table.version()) {
       table = other;
+      quotas.follow(table);
       onChange.run();
     }
   }

@@ -159,7 +159,17 @@ public final class Login implements Access, BackupAccess {
 
   @Override
   public Optional<RpcFailure> charge(int requests) {
-    return rates.charge(number(), requests);
+    Optional<RpcFailure> refusal = rates.charge(number(), requests);
+    if (refusal.isEmpty()) {
+      refusal = users.quotas().charge(number(), requests);
+      refusal.ifPresent(any -> meter.count("flotilla_users_requests_limited_total", 1));
+    }
+    return refusal;
+  }
+
+  @Override
+  public Optional<String> overQuota() {
+    return users.quotas().overQuota(number());
   }
 
   private static String shown(ByteString prefix) {

@@ -47,7 +47,7 @@ public final class UserRules {
   /** Whether {@code change} may end a login or a right that holds in {@code table}. */
   public static boolean mayTakeAway(UserTable table, UserChange change) {
     return switch (change.getChangeCase()) {
-      case ADD, TOKEN, RESTORE -> false;
+      case ADD, TOKEN, RESTORE, QUOTA -> false;
       case MAY_BACK_UP -> !change.getMayBackUp();
       case GRANT ->
           table.find(change.getName()).stream()
@@ -149,6 +149,7 @@ public final class UserRules {
     for (UserToken token : old.getTokensList()) {
       addToken(table, user, token);
     }
+    UserQuotaRules.set(user, old.getQuota());
     return user;
   }
 
@@ -201,6 +202,7 @@ public final class UserRules {
               dropTokens(user, token -> token.getId().equals(change.getRevokeToken())),
               user.getName() + " has no token with this id");
       case MAY_BACK_UP -> user.setMayBackUp(change.getMayBackUp());
+      case QUOTA -> UserQuotaRules.set(user, change.getQuota());
       case REMOVE, RESTORE, CHANGE_NOT_SET -> throw new Refused("the request names no change");
     }
     return user.build();

@@ -24,6 +24,8 @@ import java.util.function.Consumer;
  * file shows a restarted node that users exist, and is the source for a rebuilt controller.
  *
  * <p>While the controller is silent, a majority of the {@link Witnesses} confirms the users.
+ *
+ * <p>The polls also carry the reports of {@link LocalQuotas}, and bring back their sums.
  */
 public final class UserSync {
   private static final long POLL_NANOS = 250_000_000L;
@@ -123,6 +125,7 @@ public final class UserSync {
     node.seams().meter().gauge("flotilla_users_unconfirmed", isUnconfirmed() ? 1 : 0);
     node.seams().meter().gauge("flotilla_users_stale", users.checkCurrent().isPresent() ? 1 : 0);
     node.seams().meter().gauge("flotilla_users_known", users.table().list().getUsersCount());
+    users.quotas().export(node.seams().meter());
   }
 
   private boolean isUnconfirmed() {
@@ -146,15 +149,18 @@ public final class UserSync {
     }
     long asked = loop.nanoTime();
     UserTable known = users.table();
+    SyncUsersRequest.Builder poll = request().toBuilder();
+    users.quotas().report(poll);
     controller.ask(
         InternalApi.Node.SYNC_USERS,
-        request(),
+        poll.build(),
         TIMEOUT_NANOS,
         response -> {
           if (response.hasWitnesses()) {
             witnesses = new Witnesses(response.getWitnesses());
           }
           confirmed(response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked);
+          users.quotas().take(response);
         },
         failure -> {});
   }

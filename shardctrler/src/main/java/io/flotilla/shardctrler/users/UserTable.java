@@ -8,6 +8,7 @@ import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -81,6 +82,10 @@ public final class UserTable {
 
   UserList list() {
     return list;
+  }
+
+  List<UserRecord> withQuotas() {
+    return list.getUsersList().stream().filter(UserRecord::hasQuota).toList();
   }
 
   /** The user of this name. */

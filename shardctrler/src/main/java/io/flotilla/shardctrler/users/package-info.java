@@ -9,6 +9,9 @@
  *       Witnesses}.
  *   <li>Checks: {@code Authenticator} turns credentials into a {@code Login}. {@code
  *       PasswordChecks} slows wrong passwords, and {@code RequestRates} limits requests.
+ *   <li>Quotas: {@code UserQuotaRules} says what one covers. Each node's {@code LocalQuotas}
+ *       reports what the users take, and holds them to the sums of the controller's {@code
+ *       QuotaLedger}.
  * </ul>
  */
 package io.flotilla.shardctrler.users;

@@ -3,18 +3,24 @@ package io.flotilla.shardctrler.service;
 import static io.flotilla.shardctrler.service.SimControllers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.FinishUpgradeRequest;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.ListUsersRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserList;
+import io.flotilla.v1.UserQuota;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +69,39 @@ final class FeatureLevelTest {
     upgrade(cluster.servers);
     assertThat(finish()).isEmpty();
     assertThat(cluster.ask(1, PublicApi.Users.CHANGE, right, SECOND).failure()).isEmpty();
+  }
+
+  @Test
+  void quotasWaitForTheSixthLevel() throws InvalidProtocolBufferException {
+    UserQuota quota = UserQuota.newBuilder().setBytes(1).build();
+    UserChange.Builder restore = UserChange.newBuilder();
+    restore
+        .getRestoreBuilder()
+        .addUsersBuilder()
+        .setName("ada")
+        .setQuota(quota)
+        .addGrantsBuilder()
+        .setRole(Grant.Role.ADMIN);
+    UserChange set = UserChange.newBuilder().setName("ada").setQuota(quota).build();
+    cluster.servers.forEach(server -> server.install(FeatureLevel.FIFTH));
+    cluster.simulation.runFor(40 * SECOND);
+
+    ByteString restored =
+        cluster.ask(1, PublicApi.Users.CHANGE, restore.build(), SECOND).answer().orElseThrow();
+    assertThat(ChangeResponse.parseFrom(restored).getWarnings(0)).contains("lost their quotas");
+    ByteString listed =
+        cluster
+            .ask(1, PublicApi.Users.LIST, ListUsersRequest.getDefaultInstance(), SECOND)
+            .answer()
+            .orElseThrow();
+    assertThat(UserList.parseFrom(listed).getUsers(0).hasQuota()).isFalse();
+    assertThat(
+            cluster.ask(1, PublicApi.Users.CHANGE, set, SECOND).failure().orElseThrow().message())
+        .contains("feature level 6");
+
+    upgrade(cluster.servers);
+    assertThat(finish()).isEmpty();
+    assertThat(cluster.ask(1, PublicApi.Users.CHANGE, set, SECOND).failure()).isEmpty();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.flotilla.v1.Grant;
 import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
+import io.flotilla.v1.UserQuota;
 import io.flotilla.v1.UserRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,6 +51,7 @@ final class UserRestoreTest {
             restore(),
             restore(ada),
             restore(withoutHashes),
+            restore(root.toBuilder().setQuota(UserQuota.newBuilder().setBytes(-1)).build()),
             restore(root, user("root", Grant.Role.ADMIN, 3)),
             restore(root, user("ada", Grant.Role.READ, 1)),
             restore(root, user("no name", Grant.Role.READ, 3)))) {
@@ -71,6 +73,7 @@ final class UserRestoreTest {
         .setName(name)
         .setNumber(1)
         .setMayBackUp(true)
+        .setQuota(UserQuota.newBuilder().setBytes(secret))
         .addGrants(Grant.newBuilder().setRole(role))
         .setPassword(
             PasswordHash.newBuilder()

@@ -34,6 +34,7 @@ import io.flotilla.shardkv.service.endpoint.KvService;
 import io.flotilla.shardkv.settle.Settler;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.usage.StoredBytes;
 import io.flotilla.shardkv.usage.UsageService;
 import io.flotilla.shardkv.view.PinService;
 import io.flotilla.shardkv.view.PlainViews;
@@ -64,6 +65,8 @@ public final class DataNode {
   private final ViewPins pins;
   private final TimeCheck time;
   private final JournalRecorder recorder;
+  private final UsageService usage;
+  private final StoredBytes stored;
   private final Supplier<FlotillaClient> localClients;
 
   private DataNode(
@@ -92,6 +95,8 @@ public final class DataNode {
             node.level()::value,
             clocks,
             shortages(node.host().space(), stores));
+    this.usage = new UsageService(scope, seams.random(), operations);
+    this.stored = new StoredBytes(operations, usage);
     this.time = new TimeCheck(seams.meter(), steady, operations);
     this.watch = MapWatch.at(clientSeams, clientConfig, cluster);
     scope.onClose(watch::close);
@@ -151,7 +156,7 @@ public final class DataNode {
     recorder.bind(server);
     new DigestService(operations).bind(server);
     server.bind(Keys.TOP, operations.stats().hotKeys()::serve);
-    server.bind(Keys.USAGE, new UsageService(scope, seams.random(), operations)::serve);
+    server.bind(Keys.USAGE, usage::serve);
     new PlainViews(node, scope, clientSeams, watch, operations).bind(server);
     new PinService(node, operations, pins).bind(server);
     new BackupService(node, operations, pins).bind(server);
@@ -214,6 +219,11 @@ public final class DataNode {
   /** What this node knows of drastic operations. */
   public JournalRecorder recorder() {
     return recorder;
+  }
+
+  /** What the users with quotas store here. */
+  public StoredBytes stored() {
+    return stored;
   }
 
   /** What is wrong with the time here. */

@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.service;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
 import io.flotilla.base.Meter;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.rules.OpId;
@@ -11,12 +13,11 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.ReservedStepRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Refuses writes that add data while a disk of their group is above its quota, and all writes while
- * the logs of a majority cannot grow. Owned by the loop.
+ * Refuses writes that add data while their user or a disk of their group is above its quota, and
+ * all writes while the logs of a majority cannot grow. Owned by the loop.
  *
  * <p>A write with an id may be a retry. It is refused only if no earlier attempt has taken effect
  * or waits in the log. The check writes nothing, so refused calls cannot fill the disk.
@@ -26,8 +27,15 @@ final class SpaceGate {
   private final Admission admission;
   private final Meter meter;
 
-  /** By shard, counts the writes that add data, from their proposal until its result. */
-  private int[] proposed = new int[0];
+  /** The writes that add data, from their proposal until its result. */
+  private final Multiset<WriteId> proposed = LinkedHashMultiset.create();
+
+  private record WriteId(int shard, long session, long seq) {
+    static WriteId of(Operation request) {
+      return new WriteId(
+          request.getShard(), request.getOp().getSession(), request.getOp().getSeq());
+    }
+  }
 
   SpaceGate(Shortages shortages, Admission admission, Meter meter) {
     this.shortages = shortages;
@@ -41,7 +49,7 @@ final class SpaceGate {
       return true;
     }
     Operation request = operation.request();
-    Optional<String> shortage = addsData(request) ? shortages.of(group.raft()) : Optional.empty();
+    Optional<String> shortage = addsData(request) ? shortageOf(group, request) : Optional.empty();
     if (shortage.isEmpty()) {
       Optional<String> fullLog = shortages.ofLog(group.raft());
       if (fullLog.isEmpty()) {
@@ -51,7 +59,7 @@ final class SpaceGate {
     } else if (request.getOp().getSession() == 0) {
       refuse(operation, shortage.get());
       // SAFETY no-space-waits-for-the-log: an earlier attempt of this write may still commit
-    } else if (hasProposed(request.getShard())) {
+    } else if (proposed.contains(WriteId.of(request))) {
       operation.complete(Refusals.busy(shortage.get()));
     } else {
       // An earlier attempt may have been committed by another leader.
@@ -63,22 +71,21 @@ final class SpaceGate {
   /** The write was proposed. */
   void began(Operation request) {
     if (addsData(request)) {
-      if (request.getShard() >= proposed.length) {
-        proposed = Arrays.copyOf(proposed, request.getShardCount());
-      }
-      proposed[request.getShard()]++;
+      proposed.add(WriteId.of(request));
     }
   }
 
   /** The proposal has its result. */
   void ended(Operation request) {
     if (addsData(request)) {
-      proposed[request.getShard()]--;
+      proposed.remove(WriteId.of(request));
     }
   }
 
-  private boolean hasProposed(int shard) {
-    return shard < proposed.length && proposed[shard] > 0;
+  private Optional<String> shortageOf(OpenGroup group, Operation request) {
+    return request.getOverQuota().isEmpty()
+        ? shortages.of(group.raft())
+        : Optional.of(request.getOverQuota());
   }
 
   private void confirmed(ReadResult read, OpenGroup group, PendingOperation operation, String why) {

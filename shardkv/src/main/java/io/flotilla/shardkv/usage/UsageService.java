@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Counts the shards of a local replica, one after the other. Owned by the loop. */
@@ -62,10 +63,20 @@ public final class UsageService {
       reply.fail(RpcFailure.Code.BUSY, SURVEYS_MAX + " others are counting already");
     } else {
       running++;
-      Count count = new Count(group.get().machine(), request, reply, shards);
+      Consumer<UsageResponse> answer =
+          response -> {
+            running--;
+            reply.answer(response);
+          };
+      Count count = new Count(group.get().machine(), request, shards, answer);
       reply.bytes().onCancelled(() -> loop.execute(() -> count.isCancelled = true));
       count.nextShard();
     }
+  }
+
+  /** Counts for this node itself. */
+  void count(KvMachine machine, UsageRequest request, int shards, Consumer<UsageResponse> then) {
+    new Count(machine, request, shards, then).nextShard();
   }
 
   private long rowsHere() {
@@ -81,17 +92,17 @@ public final class UsageService {
   private final class Count {
     private final KvMachine machine;
     private final UsageRequest request;
-    private final Reply<UsageResponse> reply;
+    private final Consumer<UsageResponse> then;
     private final int shardCount;
     private final long rowsHere = rowsHere();
     private final ArrayDeque<Integer> shards;
     private final PrefixTally tally;
     private boolean isCancelled;
 
-    Count(KvMachine machine, UsageRequest request, Reply<UsageResponse> reply, int shardCount) {
+    Count(KvMachine machine, UsageRequest request, int shardCount, Consumer<UsageResponse> then) {
       this.machine = machine;
       this.request = request;
-      this.reply = reply;
+      this.then = then;
       this.shardCount = shardCount;
       this.shards = new ArrayDeque<>(new TreeSet<>(request.getShardsList()));
       this.tally = new PrefixTally(request);
@@ -99,8 +110,7 @@ public final class UsageService {
 
     void nextShard() {
       if (shards.isEmpty() || isCancelled) {
-        running--;
-        reply.answer(tally.response().build());
+        then.accept(tally.response().build());
       } else {
         int shard = shards.remove();
         loop.execute(() -> sample(shard, blocksOf(shard)));

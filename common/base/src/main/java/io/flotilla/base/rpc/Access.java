@@ -32,6 +32,11 @@ public interface Access {
   /** Counts requests for keys against the user's rate limit. */
   Optional<RpcFailure> charge(int requests);
 
+  /** Why the caller may add no data, if it is a user above its quota of bytes. */
+  default Optional<String> overQuota() {
+    return Optional.empty();
+  }
+
   /** A node, or a caller in plaintext. */
   record Unrestricted(String name) implements Access {
     @Override

@@ -38,7 +38,7 @@ public record RpcFailure(Code code, String message) {
     TOO_OLD,
     /** A watch was to start at a version that does not exist yet. */
     FUTURE_VERSION,
-    /** The write adds data, and a disk is above its quota; no effect. */
+    /** The write adds data, and a disk or the user is above its quota; no effect. */
     NO_SPACE,
     /** The cluster is a standby or is being restored; no effect. */
     RESERVED;

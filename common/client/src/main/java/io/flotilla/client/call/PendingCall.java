@@ -93,7 +93,7 @@ public final class PendingCall extends DueHeap.Entry {
     this.completion = completion;
     this.trace = completion.trace();
     if (trace.isPresent()) {
-      request.setTraceId(trace.get().id);
+      request.setTraceId(trace.get().id).setOverQuota(trace.get().overQuota);
     }
   }
 

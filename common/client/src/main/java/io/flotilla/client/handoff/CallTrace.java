@@ -4,9 +4,13 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the parts of one observed call share. The loop writes it, and any thread reads it. */
+/**
+ * What the parts of one call share, if it is observed or a node makes it for a user. The loop
+ * writes it, and any thread reads it.
+ */
 public final class CallTrace {
   public final String id;
+  public final String overQuota;
   public final AtomicInteger attempts = new AtomicInteger();
   public final AtomicInteger retries = new AtomicInteger();
   public final AtomicInteger redirects = new AtomicInteger();
@@ -19,9 +23,11 @@ public final class CallTrace {
 
   /**
    * @param id for the servers' slow logs; empty for none
+   * @param overQuota why the leaders must refuse the parts that add data; empty if they need not
    */
-  public CallTrace(String id) {
+  public CallTrace(String id, String overQuota) {
     this.id = id;
+    this.overQuota = overQuota;
   }
 
   public void attempted(String address, boolean isRetry) {

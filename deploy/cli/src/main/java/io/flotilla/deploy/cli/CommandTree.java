@@ -384,7 +384,10 @@ public final class CommandTree implements Commands {
           case TOO_OLD -> "; read again with 'scan --watch-token', and watch from that token";
           case FUTURE_VERSION -> "; use a version or token that this cluster has returned";
           case BUSY -> afterEffect + "try again later";
-          case NO_SPACE -> "; delete data, add a node, or free space on that disk";
+          case NO_SPACE ->
+              message.contains("'ctl user quota'")
+                  ? ""
+                  : "; delete data, add a node, or free space on that disk";
           case UNSUPPORTED -> "; " + FeatureLevel.ADVICE;
           case LEASE_EXPIRED -> afterEffect + "grant a new lease";
           case SESSION_EXPIRED -> afterEffect + "try again";

@@ -43,6 +43,8 @@ final class UserCommand extends FlotillaCommand {
         .addSubcommand(new Remove(shell))
         .addSubcommand(new GrantRole(shell))
         .addSubcommand(new Revoke(shell))
+        .addSubcommand(new QuotaCommand(shell))
+        .addSubcommand(new QuotaCommand.Listing(shell))
         .addSubcommand(new BackupRight(shell))
         .addSubcommand(new Password(shell))
         .addSubcommand(new Token(shell));

@@ -26,6 +26,7 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.internal.v1.RelayRequest;
 import io.flotilla.raft.detour.Relay;
@@ -115,6 +116,35 @@ final class UsersTest {
     CommandResult recover = run(ada, "ctl recover");
     assertThat(recover.exit()).isEqualTo(2);
     assertThat(recover.err()).contains("no standby was compared", "role admin");
+  }
+
+  @Test
+  void aQuotaIsShownAndRefusesAPut() {
+    user("add quin").succeeded();
+    user("grant quin write quin/").succeeded();
+    Map<String, String> quin = Map.of("FLOTILLA_TOKEN", user("token quin").succeeded().out());
+    run(quin, "put quin/k 1234").succeeded();
+    user("quota quin").refused("--bytes or --requests");
+    user("quota quin --requests -1").refused("0 or more");
+    user("quota nobody --bytes 1kB").refused("no user nobody");
+    run(quin, "ctl user quota quin --bytes 0").refused("role admin");
+
+    user("quota quin --requests 1000").succeeded();
+    assertThat(user("quota quin --bytes 9").succeeded().err())
+        .contains("about 10 bytes, which is above its quota");
+    while (!run(byCertificate(admin), "ctl health").out().contains("[quin] are above their")) {
+      Await.pause(100);
+    }
+
+    assertThat(user("quotas").out()).containsPattern("quin +10 +9 +\\d+ +1000 +above");
+    // Some nodes hear of the sum a moment later.
+    CommandResult put;
+    do {
+      put = run(quin, "put quin/k 1234");
+    } while (put.exit() == 0);
+    assertThat(put.err()).contains("user quin is above its quota").doesNotContain("disk");
+    user("quota quin --bytes 0 --requests 0").succeeded();
+    run(quin, "put quin/k 1234").succeeded();
   }
 
   @Test

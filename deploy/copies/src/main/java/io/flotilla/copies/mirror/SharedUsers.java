@@ -12,6 +12,7 @@ import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
+import io.flotilla.v1.UserQuota;
 import io.flotilla.v1.UserRecord;
 import io.flotilla.v1.UserToken;
 import java.util.ArrayList;
@@ -161,6 +162,11 @@ public final class SharedUsers {
     }
     if (from.getMayBackUp() != to.getMayBackUp()) {
       changes.add(UserChange.newBuilder().setMayBackUp(to.getMayBackUp()));
+    }
+    if (!from.getQuota().equals(to.getQuota())) {
+      // A change leaves the limits alone that it lacks, so those are given as 0.
+      UserQuota.Builder none = UserQuota.newBuilder().setBytes(0).setRequestsPerSecond(0);
+      changes.add(UserChange.newBuilder().setQuota(none.mergeFrom(to.getQuota())));
     }
     return changes;
   }

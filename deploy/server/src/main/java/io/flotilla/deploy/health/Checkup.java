@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -84,6 +86,7 @@ public final class Checkup implements JsonText {
     sites.forEach(site -> siteCheck.of(site, health).ifPresent(problems::add));
     reports.byNode().values().forEach(this::checkSpace);
     reports.byNode().values().forEach(this::checkEarlierDamage);
+    checkQuotas();
     checkBackups();
     controller.ifPresent(this::check);
     if (controller.isEmpty()) {
@@ -180,6 +183,18 @@ public final class Checkup implements JsonText {
           Urgency.NOTE,
           "node " + node.getNode() + " has found damage since its start, but not in the last hour",
           ClusterHealth.CHECK_DISK);
+    }
+  }
+
+  /** It is only a note, because the cluster and its other users are well. */
+  private void checkQuotas() {
+    SortedSet<String> users = new TreeSet<>();
+    reports.byNode().values().forEach(node -> users.addAll(node.getUsersAboveQuotaList()));
+    if (!users.isEmpty()) {
+      add(
+          Urgency.NOTE,
+          "the users " + users + " are above their quotas, and can add no data",
+          "flotilla ctl user quotas");
     }
   }
 

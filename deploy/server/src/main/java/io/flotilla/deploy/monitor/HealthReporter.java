@@ -42,6 +42,7 @@ record HealthReporter(
             .addAllLinksDown(host.linksDown())
             .setDiskFull(host.isDiskFull())
             .setNoSpace(host.space().shortage().orElse(""))
+            .addAllUsersAboveQuota(controller.usersAboveQuota())
             .setTopology(topology(knownMapVersion));
     data.map(DataNode::time)
         .ifPresent(

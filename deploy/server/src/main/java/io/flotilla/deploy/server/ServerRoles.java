@@ -39,6 +39,7 @@ final class ServerRoles {
     roles.add(controller);
     Optional<DataRole> data = config.holdsData() ? Optional.of(dataRole(config)) : Optional.empty();
     data.ifPresent(roles::add);
+    data.ifPresent(role -> users.quotas().countWith(role::bytesBelow));
     data.ifPresent(any -> warnOfUnusedHistory(config, monitoring.events()));
     data.flatMap(redis::role).ifPresent(roles::add);
     roles.add(monitoring.watching(controller, data));

@@ -181,7 +181,8 @@ final class BatchConnection implements RpcStream.Listener {
       if (operation.hasDeleteRange() || operation.hasReservedStep()) {
         caller = observer.watch(operation, access, caller);
       }
-      forwarding.execute(new PendingOperation(operation, now, deadline, caller, stats));
+      Operation marked = isChecked ? OperationRights.marked(operation, access) : operation;
+      forwarding.execute(new PendingOperation(marked, now, deadline, caller, stats));
     }
     if (isChecked) {
       access

@@ -103,6 +103,7 @@ public final class KvService {
 
   private void unary(Operation.Builder operation, Reply<?> reply) {
     Caller caller = callerOf(reply, outcome -> reply(fitted(outcome, reply), reply.bytes()));
+    reply.call().access().overQuota().ifPresent(operation::setOverQuota);
     // The transport has counted the request already.
     if (reply.bytes().memory().hasRoom(0)) {
       start(operation, reply.call().remainingNanos(), caller);

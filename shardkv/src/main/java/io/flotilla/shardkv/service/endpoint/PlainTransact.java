@@ -57,8 +57,10 @@ final class PlainTransact {
 
   private void run(TransactRequest request, long nanos, Reply<TransactResponse> reply) {
     running++;
+    FlotillaClient forCaller =
+        reply.call().access().overQuota().map(client::overQuota).orElse(client);
     CompletableFuture<TransactionResult> outcome =
-        client
+        forCaller
             .withDeadline(Duration.ofNanos(nanos))
             .transact(new Transaction(RequestChecks.added(request)));
     reply.bytes().onCancelled(() -> outcome.cancel(false));

@@ -113,7 +113,7 @@ final class UnaryBatches {
         ended(index, Refusals.busy());
       } else {
         router.start(
-            RequestChecks.added(operation),
+            RequestChecks.added(OperationRights.marked(operation, reply.call().access())),
             left,
             Caller.of(outcome -> ended(index, outcome), () -> isCancelled));
       }

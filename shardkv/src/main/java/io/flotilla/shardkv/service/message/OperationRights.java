@@ -35,6 +35,15 @@ public final class OperationRights {
     return checkSession(session, access).or(() -> access.charge(1));
   }
 
+  /**
+   * Notes in an operation that its caller is above its quota. Only the leader may refuse it for
+   * that, because it may be the retry of an executed write.
+   */
+  public static Operation marked(Operation operation, Access access) {
+    Optional<String> reason = access.overQuota();
+    return reason.isEmpty() ? operation : operation.toBuilder().setOverQuota(reason.get()).build();
+  }
+
   private static Optional<RpcFailure> checkSession(long session, Access access) {
     // SAFETY sessions-have-one-user: another user could read recorded answers or suppress writes
     if (session != 0 && access.number() != 0 && OpId.userOf(session) != access.number()) {

@@ -398,6 +398,7 @@ public final class ClusterNode {
             .map(bytes -> new DataRole(config.moves(), config.store(), bytes, new Clock()))
             .orElseGet(() -> new DataRole(config.moves(), config.store(), new Clock()));
     history.ifPresent(data::keepHistory);
+    logins.ifPresent(known -> known.users().quotas().countWith(data::bytesBelow));
     redis = servesRedis ? Optional.of(openRedis(seams, data)) : Optional.empty();
     running =
         Optional.of(RunningNode.start(seams, nodeConfig, controller, data, redis, new Listener()));

@@ -24,6 +24,7 @@ import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.Write;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -44,6 +45,7 @@ final class Users implements Activity {
   private final RandomGenerator random;
   private final UserGate gate = new UserGate(USER);
   private List<ByteString> prefixes = List.of();
+  private Optional<Hoard> hoard = Optional.empty();
   private long unaryDenials;
   private long revokingMillis = NEVER;
   private long revokedMillis = NEVER;
@@ -80,9 +82,12 @@ final class Users implements Activity {
         USER,
         List.of(
             grant(Grant.Role.WRITE, ByteString.copyFromUtf8(Receipts.PREFIX)),
+            grant(Grant.Role.WRITE, Hoard.PREFIX),
             grant(Grant.Role.WRITE, prefixes.get(0)),
             grant(Grant.Role.WRITE, prefixes.get(1)),
             grant(Grant.Role.READ, prefixes.get(2))));
+    hoard = Optional.of(new Hoard(run, random, USER, gate));
+    hoard.get().prepare();
     run.load.addClient(USER, gate::client);
   }
 
@@ -99,6 +104,7 @@ final class Users implements Activity {
   @Override
   public void start(Run run, long nanos) {
     run.simulation.at(random.nextLong(nanos), "right revoked", () -> revoke(run));
+    hoard.orElseThrow().start(nanos);
     Rpc rpc = gate.client(run.simulation.network().rpc(run.simulation.node("plain " + USER)));
     for (long at = 0; at < nanos; at += random.nextLong(400 * MILLI)) {
       run.simulation.at(at, "unary call", () -> callUnary(run, rpc));
@@ -159,6 +165,7 @@ final class Users implements Activity {
 
   @Override
   public void finish(Run run) {
+    hoard.orElseThrow().finish();
     new Trespasses(run, prefixes.get(0), prefixes.get(2), prefixes.get(3)).commit(gate);
   }
 

@@ -27,6 +27,7 @@
  * ├ RedisClients                             clients of the Redis port, on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds
  * ├ Users, UserGate, Trespasses              a client with few rights; its login; what it may not
+ * ├ Hoard                                    that user's quota, which it fills and frees
  * ├ Placement, WrongClock, OldLevel          features of the nodes
  * ├ Quota, Compactions, LargeValues          features of their disks
  * ├ KeySurveys                               asks for hot keys and usage, and judges the answers

@@ -91,25 +91,22 @@ public final class RedisScene {
    * guards the whole store against flushes.
    */
   public String execute(Request request, int database, Access access, CallerMemory memory) {
+    return executeAtOnce(List.of(new Caller(request, access)), database, memory).get(0);
+  }
+
+  /** A connection with one command. */
+  public record Caller(Request request, Access access) {}
+
+  /** The same for several connections to one port, whose commands may share a commit. */
+  public List<String> executeAtOnce(List<Caller> callers, int database, CallerMemory memory) {
     SimNode machine = simulation.node("commands");
     EventLoop loop = machine.loop("commands");
     RandomGenerator random = machine.random("commands");
     ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
-
-    Command command =
-        Stream.concat(DataCommands.table().stream(), Stream.of(DataCommands.INFO_KEYSPACE))
-            .filter(each -> each.name().equals(request.keyword(0)))
-            .findFirst()
-            .orElseThrow();
-    Request placed = Databases.place(command, request, database);
-    Optional<RpcFailure> refusal = command.check(placed, access);
-    if (refusal.isPresent()) {
-      return text(Failures.of(refusal.get()));
-    }
-    CompletableFuture<Reply> reply = new CompletableFuture<>();
     try (FlotillaClient client =
         FlotillaClient.over(seams, ClientConfig.of(List.of(ClusterNode.clientAddress(1))))) {
-      new DataCommands(
+      DataCommands port =
+          new DataCommands(
               loop,
               client,
               Duration.ofSeconds(10),
@@ -120,11 +117,29 @@ public final class RedisScene {
               new HotKeys(loop),
               missing -> {},
               new DataCommands.Options(
-                  true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)))
-          .open(Optional.empty(), memory)
-          .execute(command, placed, access, new OnlyCommand(memory), reply::complete);
-      return text(scene.await(reply));
+                  true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)));
+      List<CompletableFuture<Reply>> replies =
+          callers.stream().map(caller -> start(port, caller, database, memory)).toList();
+      return replies.stream().map(reply -> text(scene.await(reply))).toList();
     }
+  }
+
+  private static CompletableFuture<Reply> start(
+      DataCommands port, Caller caller, int database, CallerMemory memory) {
+    Command command =
+        Stream.concat(DataCommands.table().stream(), Stream.of(DataCommands.INFO_KEYSPACE))
+            .filter(each -> each.name().equals(caller.request().keyword(0)))
+            .findFirst()
+            .orElseThrow();
+    Request placed = Databases.place(command, caller.request(), database);
+    Optional<RpcFailure> refusal = command.check(placed, caller.access());
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedFuture(Failures.of(refusal.get()));
+    }
+    CompletableFuture<Reply> reply = new CompletableFuture<>();
+    port.open(Optional.empty(), memory)
+        .execute(command, placed, caller.access(), new OnlyCommand(memory), reply::complete);
+    return reply;
   }
 
   /** The room of a command that has no earlier replies to wait for. */

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The jobs that share a {@link Commit}, their keys and their memory. Owned by the loop. */
@@ -54,9 +55,19 @@ final class CommitJobs {
     return false;
   }
 
-  /** The store for the calls that start now. */
+  /**
+   * The store for the calls that start now. If the quota of one writer has them refused, {@link
+   * CommitEnd} tries the jobs apart.
+   */
   Store inTime() {
-    return store.until(first().deadlineNanos());
+    Store timed = store.until(first().deadlineNanos());
+    for (Job job : all) {
+      Optional<String> reason = job.isRead() ? Optional.empty() : job.access().overQuota();
+      if (reason.isPresent()) {
+        return timed.overQuota(reason.get());
+      }
+    }
+    return timed;
   }
 
   boolean isTooLate() {

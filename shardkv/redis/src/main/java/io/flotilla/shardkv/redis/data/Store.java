@@ -57,9 +57,18 @@ record Store(
   /** A variant for the calls that start now and must end by the deadline. */
   Store until(long deadlineNanos) {
     Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - loop.nanoTime()));
+    return with(client.withDeadline(left));
+  }
+
+  /** A variant whose calls are refused for this reason if they add data. */
+  Store overQuota(String reason) {
+    return with(client.overQuota(reason));
+  }
+
+  private Store with(FlotillaClient variant) {
     return new Store(
         loop,
-        client.withDeadline(left),
+        variant,
         timeoutNanos,
         shardCount,
         level,

@@ -17,6 +17,7 @@ import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
+import io.flotilla.v1.UserQuota;
 import io.flotilla.v1.UserRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +74,17 @@ final class SharedUsersTest {
 
     assertThat(users()).containsExactly(namesake, ROOT);
     assertThat(scene.await(admin.exportUsers()).getRemovedNamesList()).containsExactly("gone");
+  }
+
+  @Test
+  void quotasFollowThePrimary() {
+    UserRecord ada = reader("ada").toBuilder().setQuota(UserQuota.newBuilder().setBytes(7)).build();
+    UserRecord bob = ada.toBuilder().setName("bob").build();
+    have(ROOT, ada.toBuilder().setQuota(UserQuota.newBuilder().setRequestsPerSecond(9)).build());
+
+    adopt(List.of("ada"), ada, bob, ROOT);
+
+    assertThat(users()).containsExactly(ada, bob, ROOT);
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserQuota;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -171,6 +172,12 @@ final class ReplicatedUsersTest {
     begin(1);
     add("root");
     add("ada");
+    UserQuota quota = UserQuota.newBuilder().setBytes(7).build();
+    scene.await(
+        scene
+            .operator()
+            .admin()
+            .changeUser(UserChange.newBuilder().setName("root").setQuota(quota).build()));
     scene.simulation().network().isolate(scene.node(3));
     remove("ada");
     scene.nodes(1, 2).forEach(node -> node.crash(true));
@@ -182,6 +189,8 @@ final class ReplicatedUsersTest {
     assertThat(verdicts("ada")).containsOnly("UNAUTHENTICATED");
     add("bob");
     assertThat(verdicts("bob")).containsOnly("allowed");
+    assertThat(scene.await(scene.operator().admin().users()).getUsers(1).getQuota())
+        .isEqualTo(quota);
   }
 
   @Test
