@@ -144,6 +144,13 @@ groups:
         annotations:
           summary: A node, a group or a shard is getting too large
           description: Run flotilla ctl status, and follow its warnings.
+      - alert: FlotillaNodeSlow
+        expr: flotilla_node_slow > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is much slower than its peers: {{ $labels.part }}"
+          description: Other nodes lead its groups. Check its disk, or its network and processor, or drain it.
       - alert: FlotillaDiskSlow
         expr: flotilla_wal_write_delay_seconds > 0.25
         for: 2m

@@ -354,6 +354,20 @@ tests:
             exp_annotations:
               summary: A node, a group or a shard is getting too large
               description: Run flotilla ctl status, and follow its warnings.
+  - name: FlotillaNodeSlow
+    interval: 1m
+    input_series:
+      - series: 'flotilla_node_slow{job="flotilla",instance="a",part="LINK"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaNodeSlow, eval_time: 21m, exp_alerts: []}
+      - alertname: FlotillaNodeSlow
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a, part: LINK}
+            exp_annotations:
+              summary: "a is much slower than its peers: LINK"
+              description: Other nodes lead its groups. Check its disk, or its network and processor, or drain it.
   - name: FlotillaDiskSlow
     interval: 1m
     input_series:

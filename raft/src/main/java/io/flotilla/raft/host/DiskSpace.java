@@ -11,7 +11,6 @@ import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.transport.DiskReport;
 import io.flotilla.raft.transport.PeerLinks;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -243,14 +242,8 @@ public final class DiskSpace {
   /** Quiescent leaders hand over too: they could not write the checkpoint for a backup. */
   private void handOver(GroupRunner<?> replica) {
     GroupStatus status = replica.status();
-    List<Integer> roomier =
-        status.isLeader()
-            ? disksOf(status.membership()).roomier(node, replica.successors())
-            : List.of();
-    if (!roomier.isEmpty()) {
-      // Spreads the groups over the nodes.
-      int turn = Math.floorMod(replica.id().gid(), roomier.size());
-      replica.group().transferLeader(roomier.get(turn), result -> {});
+    if (status.isLeader()) {
+      replica.handOver(disksOf(status.membership()).roomier(node, replica.successors()), () -> {});
     }
   }
 

@@ -20,13 +20,6 @@ final class GracefulShutdown {
   }
 
   private static void transferLeadership(GroupRunner<?> replica, Runnable ended) {
-    List<Integer> successors = replica.successors();
-    if (successors.isEmpty()) {
-      ended.run();
-    } else {
-      // Spreads the groups over the nodes.
-      int turn = Math.floorMod(replica.id().gid(), successors.size());
-      replica.group().transferLeader(successors.get(turn), result -> ended.run());
-    }
+    replica.handOver(replica.successors(), ended);
   }
 }

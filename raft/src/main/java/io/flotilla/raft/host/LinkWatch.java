@@ -74,7 +74,11 @@ final class LinkWatch implements LinkObserver {
   }
 
   private LinksResponse status() {
-    return LinksResponse.newBuilder().addAllDown(down).build();
+    LinksResponse.Builder status = LinksResponse.newBuilder().addAllDown(down);
+    node.host()
+        .slowness()
+        .ifPresent(found -> status.setSlow(found.part().of(node.identity().node())));
+    return status.build();
   }
 
   private void round() {

@@ -4,6 +4,8 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.Outbound;
+import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.transport.PeerLinks;
@@ -44,6 +46,7 @@ final class Promises {
   /** Durable promises, to be sent in the next turn. */
   private final List<Promise> due = new ArrayList<>();
 
+  /** Bytes of entries that wait for the disk, of all replicas. */
   private long waitingBytes;
 
   Promises(Wal wal, EventLoop loop, PeerLinks links, TurnQueue turns, WriteDelay delay) {
@@ -54,9 +57,14 @@ final class Promises {
     this.delay = delay;
   }
 
-  /** Bytes of entries that wait for the disk, of all replicas. */
-  long waitingBytes() {
-    return waitingBytes;
+  /**
+   * Remote leaders keep sending while this disk is full, and the log fails until a restart if its
+   * queue overflows. So entries are dropped from half that limit on; the leader resends them.
+   */
+  boolean hasCapacityFor(Message message) {
+    return !(message instanceof AppendEntries append)
+        || append.entries().isEmpty()
+        || waitingBytes < wal.maxWaitingBytes() / 2;
   }
 
   /**

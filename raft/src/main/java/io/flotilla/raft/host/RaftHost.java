@@ -11,11 +11,11 @@ import io.flotilla.raft.Notes;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.raft.Slowness;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.message.Message;
-import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.replica.GroupRecovery;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LeaderPlacement;
@@ -61,6 +61,7 @@ public final class RaftHost {
   private final LogBudget budget;
   private final DiskSpace space;
   private final SpaceKeeper keeper;
+  private final SlownessWatch slow;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
 
   /** The same replicas for the lookup of each message, where a tree costs many cache misses. */
@@ -108,6 +109,7 @@ public final class RaftHost {
     this.space =
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
     this.keeper = new SpaceKeeper(seams.loop(), wal, runners.values());
+    this.slow = new SlownessWatch(settings, seams.loop(), this, wal, delay, links);
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
     this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
@@ -176,7 +178,8 @@ public final class RaftHost {
         snapshotLoops,
         seams.meter(),
         new Lease(config.leaseNanos(), seams.loop()::nanoTime),
-        new LeaderPlacement(spec.home(), delay, links, space::disksOf, config.heartbeatNanos() / 2),
+        new LeaderPlacement(
+            spec.home(), slow::isSlow, links, space::disksOf, config.heartbeatNanos() / 2),
         new StallGuard(
             config,
             config.heartbeatNanos() / 2,
@@ -317,6 +320,11 @@ public final class RaftHost {
     return delay.millis();
   }
 
+  /** What is much slower here than on the peers; empty if this node is well. */
+  public Optional<Slowness> slowness() {
+    return slow.slowness();
+  }
+
   /** Groups that have a log here but are not open yet. */
   public List<GroupId> unopened() {
     return closed.groups();
@@ -451,19 +459,9 @@ public final class RaftHost {
       // A message for an earlier replica on this node must not reach the current one.
       if (runner == null || runner.replica() != to) {
         missing.calledFor(group, to);
-      } else if (hasCapacityFor(message)) {
+      } else if (promises.hasCapacityFor(message)) {
         runner.step(from, message);
       }
-    }
-
-    /**
-     * Remote leaders keep sending while this disk is full, and the log fails until a restart if its
-     * queue overflows. So entries are dropped from half that limit on; the leader resends them.
-     */
-    private boolean hasCapacityFor(Message message) {
-      return !(message instanceof AppendEntries append)
-          || append.entries().isEmpty()
-          || promises.waitingBytes() < wal.maxWaitingBytes() / 2;
     }
   }
 
@@ -473,6 +471,7 @@ public final class RaftHost {
     if (space.tick()) {
       peers().forEach(links::pulse);
     }
+    slow.tick(runners.values());
     quiescent.tick(nowNanos);
     seams.meter().gauge("flotilla_raft_groups_asleep", quiescent.count());
     if (!turns.isTurnComing()) {

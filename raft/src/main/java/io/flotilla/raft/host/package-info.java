@@ -21,6 +21,8 @@
  * ├ TickWheel, QuiescentReplicas  ticks; which replicas need none
  * ├ DiskSpace                     reports a full disk; hands leaderships over
  * │ └ DiskQuota, QuotaRules       when a disk is above its quota
+ * ├ SlownessWatch                 compares disk and link with the peers; hands leaderships over
+ * │ └ SlownessVerdict             when a node is slow, and when it is well again
  * ├ TurnQueue                     replicas with work for the next turn
  * ├ LoopTurn                      the order of send, persist and apply
  * │ └ Promises                    holds votes and acknowledgements until the fsync

@@ -50,6 +50,7 @@ public final class GroupRunner<R>
   private final RetainedLog retained;
   private final TurnRecords records;
   private final StallGuard stalls;
+  private final LeaderPlacement placement;
   private long reportedLogBytes;
   private long reportedAppliedBytes;
   private boolean isSuspect;
@@ -81,6 +82,7 @@ public final class GroupRunner<R>
     this.onWork = onWork;
     this.meter = ports.meter();
     this.stalls = ports.stalls();
+    this.placement = ports.placement();
     Proposals<R> proposals = new Proposals<>();
     this.applier = new Applier<>(machine, proposals, machine.recovered().position(), this::wake);
     this.checkpoints =
@@ -260,6 +262,24 @@ public final class GroupRunner<R>
   /** Nodes that could lead in its place without delay; none if it does not lead. */
   public List<Integer> successors() {
     return core.successors();
+  }
+
+  /**
+   * Hands the group to the best of {@code nodes}, if there is any, and then calls {@code ended}.
+   */
+  public void handOver(List<Integer> nodes, Runnable ended) {
+    placement
+        .best(id.gid(), nodes)
+        .ifPresentOrElse(node -> handle.transferLeader(node, result -> ended.run()), ended);
+  }
+
+  /** Hands the group to a voter that is not slow, if this replica leads and there is one. */
+  public void handToHealthier() {
+    if (core.isLeader()) {
+      placement
+          .healthier(id.gid(), core)
+          .ifPresent(node -> handle.transferLeader(node, result -> {}));
+    }
   }
 
   /** See {@link RaftCore#awaitsSnapshot}. */

@@ -1,57 +1,59 @@
 package io.flotilla.raft.replica;
 
+import io.flotilla.raft.Slowness;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses a better leader, if there is one: away from a slow disk, or back to the group's home
- * node. Pure.
- *
- * <p>Nodes may share a disk, and load itself makes a disk slow. So the successor must be clearly
- * faster, and every leader stays for a minimum time.
+ * Chooses the voter that a leader hands its group to. Every transfer that a node begins by itself
+ * takes its target from here. Pure.
  */
 final class LeaderChoice {
-  /** A log that takes longer than this, on average, is slow. */
-  static final int SLOW_MILLIS = 250;
-
-  /** The successor's disk must be this many times faster. */
-  static final int TIMES_BETTER = 4;
-
-  /** Minimum time as leader before a transfer away from a slow disk. */
-  static final long STAY_MILLIS = 10_000;
-
   /** Minimum time as leader before a transfer to the home node. */
   static final long RETURN_HOME_MILLIS = 30_000;
+
+  /** No group returns home to a busy disk, even if all disks are alike. */
+  private static final int HOME_DELAY_MILLIS_MAX = WriteDelay.SLOW_MILLIS / 4;
+
+  /** Better leaders come first. */
+  private static final Comparator<Candidate> RANK = Comparator.comparing(Candidate::isSlow);
 
   private LeaderChoice() {}
 
   /**
    * A live voter that keeps up with the log.
    *
+   * @param isSlow whether it has reported a {@link Slowness}
    * @param delayMillis see {@link WriteDelay}
    */
-  record Candidate(int node, int delayMillis) {}
+  record Candidate(int node, boolean isSlow, int delayMillis) {}
+
+  /** One of the best candidates, for a leader that must go. {@code gid} spreads the groups. */
+  static Optional<Integer> best(int gid, List<Candidate> candidates) {
+    List<Candidate> best =
+        candidates.stream()
+            .filter(one -> candidates.stream().allMatch(other -> RANK.compare(one, other) <= 0))
+            .toList();
+    return best.isEmpty()
+        ? Optional.empty()
+        : Optional.of(best.get(Math.floorMod(gid, best.size())).node());
+  }
+
+  /** The successor of a slow leader; empty if all candidates are slow too. */
+  static Optional<Integer> healthier(int gid, List<Candidate> candidates) {
+    return best(gid, candidates.stream().filter(other -> !other.isSlow()).toList());
+  }
 
   /**
-   * The node that should lead instead; empty to keep the leader.
+   * The group's home node, if the group should return there.
    *
-   * @param ownDelayMillis the leader's write delay
-   * @param ledMillis how long it has been the leader
-   * @param home the preferred leader's node
+   * @param ledMillis how long the present leader has led
    */
-  static Optional<Integer> successor(
-      int ownDelayMillis, long ledMillis, int home, List<Candidate> candidates) {
-    if (ownDelayMillis >= SLOW_MILLIS) {
-      return candidates.stream()
-          .filter(other -> ledMillis >= STAY_MILLIS)
-          .filter(other -> (long) other.delayMillis() * TIMES_BETTER <= ownDelayMillis)
-          .min(Comparator.comparingInt(Candidate::delayMillis))
-          .map(Candidate::node);
-    }
+  static Optional<Integer> home(long ledMillis, int home, List<Candidate> candidates) {
     return candidates.stream()
-        .filter(other -> ledMillis >= RETURN_HOME_MILLIS)
-        .filter(other -> other.node() == home && other.delayMillis() < SLOW_MILLIS / TIMES_BETTER)
+        .filter(other -> ledMillis >= RETURN_HOME_MILLIS && other.node() == home)
+        .filter(other -> !other.isSlow() && other.delayMillis() < HOME_DELAY_MILLIS_MAX)
         .findFirst()
         .map(Candidate::node);
   }

@@ -4,10 +4,12 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.transport.PeerLinks;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
-/** Tracks how long a replica has led, and checks for a better leader. Owned by the loop. */
+/** Gives {@link LeaderChoice} the facts of one replica. Owned by the loop. */
 public final class LeaderPlacement {
   private static final long MILLI = 1_000_000;
 
@@ -15,7 +17,7 @@ public final class LeaderPlacement {
   private static final int TICKS_BETWEEN = 20;
 
   private final int home;
-  private final WriteDelay own;
+  private final IntPredicate isSlow;
   private final PeerLinks links;
   private final Function<Membership, GroupDisks> disks;
   private final long tickNanos;
@@ -27,18 +29,18 @@ public final class LeaderPlacement {
    * The placement of one replica.
    *
    * @param home the preferred leader's node, 0 for none
-   * @param own this node's write delay
+   * @param isSlow whether a peer is slow
    * @param links provide the peers' write delays
    * @param disks provides how full the members' disks are
    */
   public LeaderPlacement(
       int home,
-      WriteDelay own,
+      IntPredicate isSlow,
       PeerLinks links,
       Function<Membership, GroupDisks> disks,
       long tickNanos) {
     this.home = home;
-    this.own = own;
+    this.isSlow = isSlow;
     this.links = links;
     this.disks = disks;
     this.tickNanos = tickNanos;
@@ -49,7 +51,7 @@ public final class LeaderPlacement {
     termAskedFor = led;
   }
 
-  /** Counts a tick; returns the target if a transfer is due. */
+  /** Counts a tick; returns the home node if a transfer there is due. */
   Optional<Integer> tick(RaftCore core) {
     GroupStatus status = core.status();
     if (!status.isLeader() || status.term() != term) {
@@ -61,15 +63,34 @@ public final class LeaderPlacement {
       return Optional.empty();
     }
     Optional<Integer> successor =
-        LeaderChoice.successor(
-            own.millis(),
-            ticksLed * tickNanos / MILLI,
-            term == termAskedFor ? 0 : home,
-            disks.apply(status.membership()).fitToLead(status.leader(), core.successors()).stream()
-                .map(node -> new LeaderChoice.Candidate(node, links.writeDelayMillisOf(node)))
-                .toList());
+        LeaderChoice.home(
+            ticksLed * tickNanos / MILLI, term == termAskedFor ? 0 : home, fitToLead(core));
     // A failed transfer blocks writes briefly, so the next one waits the full time again.
     ticksLed = successor.isPresent() ? 0 : ticksLed;
     return successor;
+  }
+
+  /** See {@link LeaderChoice#best}. */
+  Optional<Integer> best(int gid, List<Integer> nodes) {
+    return LeaderChoice.best(gid, candidates(nodes));
+  }
+
+  /** See {@link LeaderChoice#healthier}. */
+  Optional<Integer> healthier(int gid, RaftCore core) {
+    return LeaderChoice.healthier(gid, fitToLead(core));
+  }
+
+  private List<LeaderChoice.Candidate> fitToLead(RaftCore core) {
+    GroupStatus status = core.status();
+    return candidates(
+        disks.apply(status.membership()).fitToLead(status.leader(), core.successors()));
+  }
+
+  private List<LeaderChoice.Candidate> candidates(List<Integer> nodes) {
+    return nodes.stream()
+        .map(
+            node ->
+                new LeaderChoice.Candidate(node, isSlow.test(node), links.writeDelayMillisOf(node)))
+        .toList();
   }
 }

@@ -90,7 +90,7 @@ public final class StallGuard {
   private boolean mayElectAnother(GroupStatus status) {
     List<Integer> voters = List.copyOf(status.membership().electorate());
     return voters.size() > 1
-        && voters.stream().allMatch(voter -> delayOf(voter) < LeaderChoice.SLOW_MILLIS);
+        && voters.stream().allMatch(voter -> delayOf(voter) < WriteDelay.SLOW_MILLIS);
   }
 
   private int delayOf(int replica) {

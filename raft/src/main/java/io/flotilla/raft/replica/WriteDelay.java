@@ -7,6 +7,9 @@ import java.util.ArrayDeque;
  * age, so a full disk appears slower and slower. Owned by the loop.
  */
 public final class WriteDelay {
+  /** A log whose writes wait this long is slow. */
+  public static final int SLOW_MILLIS = 250;
+
   /** Ticks over which the average reaches back. */
   private static final int TICKS = 64;
 
@@ -16,6 +19,7 @@ public final class WriteDelay {
   private final ArrayDeque<Long> underWay = new ArrayDeque<>();
   private long longestNanos;
   private long averageNanos;
+  private long lastNanos;
 
   /** A write begins. */
   public void begun(long nowNanos) {
@@ -24,7 +28,8 @@ public final class WriteDelay {
 
   /** The oldest write is durable. */
   public void ended(long nowNanos) {
-    longestNanos = Math.max(longestNanos, nowNanos - underWay.remove());
+    lastNanos = nowNanos - underWay.remove();
+    longestNanos = Math.max(longestNanos, lastNanos);
   }
 
   /** Adds one tick's sample to the average. */
@@ -32,6 +37,16 @@ public final class WriteDelay {
     long oldestNanos = underWay.isEmpty() ? 0 : nowNanos - underWay.element();
     averageNanos += (Math.max(longestNanos, oldestNanos) - averageNanos) / TICKS;
     longestNanos = 0;
+  }
+
+  /** Whether no write is under way. */
+  public boolean isIdle() {
+    return underWay.isEmpty();
+  }
+
+  /** The wait of the last write. Unlike the average, it does not fall while the log is idle. */
+  public int lastMillis() {
+    return (int) Math.min(lastNanos / MILLI, MILLIS_MAX);
   }
 
   /** The current average, capped at one minute. */

@@ -19,7 +19,7 @@
  * └ ReplicaPorts                      the node's services for a replica
  *   ├ LogBudget                       bounds the log of all replicas together
  *   ├ StallGuard                      reports and deposes a leader without progress
- *   └ LeaderPlacement, LeaderChoice   when and where leadership should move
+ *   └ LeaderPlacement, LeaderChoice   where leadership should move
  *     ├ GroupDisks                    what the members' disks allow
  *     └ WriteDelay                    the write latency of the node's log
  * </pre>

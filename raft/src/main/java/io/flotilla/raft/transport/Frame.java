@@ -2,6 +2,7 @@ package io.flotilla.raft.transport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import io.flotilla.internal.v1.SpeedReport;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.core.message.Message;
 import java.io.IOException;
@@ -17,9 +18,15 @@ import java.util.Optional;
  * @param stamps the history of both data directories
  * @param disk how full the sender's disk is
  * @param notes see {@link PeerNotes}
+ * @param speed see {@link PeerSpeeds}
  */
 public record Frame(
-    FrameHeader header, List<Item> items, Stamps stamps, DiskReport disk, List<ByteString> notes) {
+    FrameHeader header,
+    List<Item> items,
+    Stamps stamps,
+    DiskReport disk,
+    List<ByteString> notes,
+    Optional<SpeedReport> speed) {
   /** First bytes of every frame: a name and the format's version. */
   static final int MAGIC = 0x464c5435; // "FLT5"
 
@@ -27,7 +34,7 @@ public record Frame(
 
   /** A frame without stamps. */
   public Frame(FrameHeader header, List<Item> items) {
-    this(header, items, Stamps.NONE, DiskReport.ROOM, List.of());
+    this(header, items, Stamps.NONE, DiskReport.ROOM, List.of(), Optional.empty());
   }
 
   /**
@@ -81,6 +88,7 @@ public record Frame(
       Stamps stamps = Stamps.NONE;
       DiskReport disk = DiskReport.ROOM;
       List<ByteString> notes = new ArrayList<>(0);
+      Optional<SpeedReport> speed = Optional.empty();
       while (!in.isAtEnd()) {
         GroupId group = new GroupId(in.readInt32(), in.readInt64());
         Item item = new Item(group, in.readInt32(), in.readInt32(), MessageCodec.read(in));
@@ -88,11 +96,12 @@ public record Frame(
           stamps = stamps.with(item);
           disk = DiskReport.of(item).orElse(disk);
           PeerNotes.of(item).ifPresent(notes::add);
+          speed = speed.isPresent() ? speed : PeerSpeeds.parse(item);
         } else {
           items.add(item);
         }
       }
-      return Optional.of(new Frame(header, items, stamps, disk, notes));
+      return Optional.of(new Frame(header, items, stamps, disk, notes, speed));
     } catch (IOException malformed) {
       return Optional.empty();
     }

@@ -5,6 +5,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.SpeedReport;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ReplicaNumber;
@@ -50,6 +51,7 @@ public final class PeerLinks {
   private IntPredicate isRefused = node -> false;
   private String whyRefused = "";
   private Optional<PeerNotes> notes = Optional.empty();
+  private Optional<PeerSpeeds> speeds = Optional.empty();
 
   /** The highest life number received from a peer's store. */
   private record Life(long store, long number) {}
@@ -116,6 +118,12 @@ public final class PeerLinks {
   public PeerNotes carryNotes(EventLoop loop) {
     notes = Optional.of(new PeerNotes(loop, this));
     return notes.get();
+  }
+
+  /** Begins to exchange reports of speed, which count for {@code freshNanos}. Called once. */
+  public PeerSpeeds carrySpeeds(EventLoop loop, long freshNanos) {
+    speeds = Optional.of(new PeerSpeeds(loop, freshNanos));
+    return speeds.get();
   }
 
   /** Sets the observer of link events. */
@@ -219,6 +227,7 @@ public final class PeerLinks {
     EnumSet<LinkProbe> due = probes.remove(to);
     if (due != null) {
       due.forEach(probe -> probe.addTo(frame));
+      speeds.ifPresent(carrier -> carrier.addTo(to, frame));
     }
     disk.addTo(frame);
     notes.ifPresent(waiting -> waiting.addTo(to, frame));
@@ -253,6 +262,8 @@ public final class PeerLinks {
     observer.onFrame(header.from(), !now.equals(before));
     writeDelays.put(header.from(), header.writeDelayMillis());
     learn(header.from(), frame.orElseThrow().disk());
+    Optional<SpeedReport> speed = frame.orElseThrow().speed();
+    speed.ifPresent(report -> speeds.ifPresent(all -> all.received(header.from(), report)));
     for (Frame.Item item : frame.orElseThrow().items()) {
       if (ReplicaNumber.node(item.from()) == header.from()) {
         receiver.onMessage(item.group(), item.from(), item.to(), item.message());

@@ -56,6 +56,7 @@ public final class Wal {
 
   private boolean flushQueued;
   private boolean isIdleAwaited;
+  private boolean isSyncWanted;
   private boolean isFull;
   private boolean latched;
 
@@ -120,6 +121,17 @@ public final class Wal {
   public void append(List<WalRecord> records, EventLoop replyTo, Runnable onDurable) {
     List<WalRecord> copy = List.copyOf(records);
     logLoop.execute(() -> enqueue(copy, replyTo, onDurable));
+  }
+
+  /**
+   * Like an empty {@link #append}, but it always writes and syncs, so it shows the disk's speed.
+   */
+  public void probe(EventLoop replyTo, Runnable onDurable) {
+    logLoop.execute(
+        () -> {
+          isSyncWanted = true;
+          enqueue(List.of(), replyTo, onDurable);
+        });
   }
 
   /**
@@ -245,6 +257,8 @@ public final class Wal {
 
   private void flush() {
     flushQueued = false;
+    boolean isProbed = isSyncWanted;
+    isSyncWanted = false;
     if (latched) {
       return;
     }
@@ -259,6 +273,8 @@ public final class Wal {
       }
       if (!batch.isEmpty()) {
         write();
+      } else if (isProbed) {
+        writeProbe();
       }
       appendsDurable();
       serveReads();
@@ -343,6 +359,13 @@ public final class Wal {
     meter.count("flotilla_wal_batches_total", 1);
     meter.count("flotilla_wal_bytes_total", length);
     meter.observe("flotilla_wal_sync_seconds", (logLoop.nanoTime() - begin) / 1e9);
+  }
+
+  /** The cleaner gets its credit, or probes alone would let an idle log grow without end. */
+  private void writeProbe() throws DiskException {
+    tail.claimSpace(BatchHeader.ALIGN);
+    tail.confirm();
+    cleaner.earn(BatchHeader.ALIGN);
   }
 
   /** Housekeeping that need not delay acknowledgements: claims space and deletes old segments. */

@@ -1,49 +1,43 @@
 package io.flotilla.raft.replica;
 
 import static io.flotilla.raft.replica.LeaderChoice.RETURN_HOME_MILLIS;
-import static io.flotilla.raft.replica.LeaderChoice.SLOW_MILLIS;
-import static io.flotilla.raft.replica.LeaderChoice.STAY_MILLIS;
-import static io.flotilla.raft.replica.LeaderChoice.successor;
+import static io.flotilla.raft.replica.LeaderChoice.best;
+import static io.flotilla.raft.replica.LeaderChoice.healthier;
+import static io.flotilla.raft.replica.LeaderChoice.home;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.replica.LeaderChoice.Candidate;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When and where a leader transfers leadership automatically. */
+/** Where a leader sends its group. */
 class LeaderChoiceTest {
-  private static final int SELF = 1;
-  private static final long LONG = 10 * RETURN_HOME_MILLIS;
+  private static final Candidate WELL = new Candidate(2, false, 0);
+  private static final Candidate BUSY = new Candidate(3, false, WriteDelay.SLOW_MILLIS / 2);
+  private static final Candidate SLOW = new Candidate(4, true, 0);
+  private static final List<Candidate> ALL = List.of(SLOW, WELL, BUSY);
 
   @Test
-  void leaderOnASlowDiskChoosesTheFastestPeer() {
-    List<Candidate> others = List.of(new Candidate(2, SLOW_MILLIS / 8), new Candidate(3, 0));
-    assertThat(successor(SLOW_MILLIS, LONG, SELF, others)).contains(3);
-    assertThat(successor(SLOW_MILLIS - 1, LONG, SELF, others)).isEmpty();
+  void groupsAreSpreadOverTheNodesThatAreWell() {
+    assertThat(IntStream.range(0, 4).mapToObj(gid -> best(gid, ALL).orElseThrow()))
+        .containsExactly(2, 3, 2, 3);
   }
 
-  @Test // all on one disk, or all full
-  void leaderStaysUnlessAPeerIsClearlyFaster() {
-    int slow = 100 * SLOW_MILLIS;
-    List<Candidate> others = List.of(new Candidate(2, slow / 2), new Candidate(3, slow));
-    assertThat(successor(slow, LONG, SELF, others)).isEmpty();
-    assertThat(successor(slow, LONG, SELF, List.of())).isEmpty();
-  }
-
-  @Test // otherwise leadership would keep moving if the load itself slows each disk
-  void newLeaderStays() {
-    List<Candidate> others = List.of(new Candidate(2, 0));
-    assertThat(successor(SLOW_MILLIS, STAY_MILLIS - 1, SELF, others)).isEmpty();
-    assertThat(successor(SLOW_MILLIS, STAY_MILLIS, SELF, others)).contains(2);
+  @Test
+  void onlyALeaderThatMustGoChoosesASlowNode() {
+    assertThat(best(1, List.of(SLOW))).contains(4);
+    assertThat(best(1, List.of())).isEmpty();
+    assertThat(healthier(1, List.of(SLOW))).isEmpty();
+    assertThat(healthier(0, ALL)).contains(2);
   }
 
   @Test
   void leadershipReturnsToAHealthyHomeNode() {
-    List<Candidate> others = List.of(new Candidate(2, 0), new Candidate(3, SLOW_MILLIS / 2));
-    assertThat(successor(0, RETURN_HOME_MILLIS, 2, others)).contains(2);
-    assertThat(successor(0, RETURN_HOME_MILLIS - 1, 2, others)).isEmpty();
-    assertThat(successor(0, RETURN_HOME_MILLIS, 3, others)).as("its disk is slow").isEmpty();
-    assertThat(successor(0, RETURN_HOME_MILLIS, 4, others)).as("it is away").isEmpty();
-    assertThat(successor(0, RETURN_HOME_MILLIS, SELF, others)).as("it is there").isEmpty();
+    assertThat(home(RETURN_HOME_MILLIS, 2, ALL)).contains(2);
+    assertThat(home(RETURN_HOME_MILLIS - 1, 2, ALL)).isEmpty();
+    assertThat(home(RETURN_HOME_MILLIS, 3, ALL)).as("its disk is busy").isEmpty();
+    assertThat(home(RETURN_HOME_MILLIS, 4, ALL)).as("it is slow").isEmpty();
+    assertThat(home(RETURN_HOME_MILLIS, 5, ALL)).as("it is away").isEmpty();
   }
 }

@@ -27,13 +27,13 @@ class WriteDelayTest {
     delay.begun(now);
     tick(40);
     int afterTwoSeconds = delay.millis();
-    assertThat(afterTwoSeconds).isGreaterThan(LeaderChoice.SLOW_MILLIS);
+    assertThat(afterTwoSeconds).isGreaterThan(WriteDelay.SLOW_MILLIS);
     tick(100);
     assertThat(delay.millis()).isGreaterThan(4 * afterTwoSeconds);
 
     delay.ended(now);
     tick(600);
-    assertThat(delay.millis()).isLessThan(LeaderChoice.SLOW_MILLIS);
+    assertThat(delay.millis()).isLessThan(WriteDelay.SLOW_MILLIS);
   }
 
   /** Writes one after the other. */

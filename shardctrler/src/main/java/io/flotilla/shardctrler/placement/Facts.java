@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.placement;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.shardctrler.planner.ClusterFacts;
@@ -108,7 +109,8 @@ final class Facts {
         state.replacements().drained().contains(id),
         health(address),
         free == ProfileService.UNMEASURED ? AMPLE_BYTES : Math.min(free, AMPLE_BYTES),
-        history.map(known -> known.backoff(id)).orElse(""));
+        history.map(known -> known.backoff(id)).orElse(""),
+        reports.links().getOrDefault(id, LinksResponse.getDefaultInstance()).getSlow());
   }
 
   private Health health(NodeAddress node) {

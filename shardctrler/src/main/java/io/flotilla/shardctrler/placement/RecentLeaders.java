@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * Keeps leader balancing from working against the groups, which move their leaders off a node that
- * shuts down or has a slow disk. It also keeps the times for {@link WarmUp}. Owned by the loop.
+ * shuts down or is slow. It also keeps the times for {@link WarmUp}. Owned by the loop.
  */
 final class RecentLeaders {
   private static final long SECOND = 1_000_000_000L;

@@ -26,7 +26,7 @@ final class LeaderBalance {
     this.layout = layout;
     this.nodes = new LinkedHashSet<>(facts.dataNodes());
     // Such a node would hand its leaderships back.
-    nodes.removeIf(layout::isAboveQuota);
+    nodes.removeIf(node -> layout.isAboveQuota(node) || facts.node(node).isSlow());
     facts.dataGroups().stream()
         .filter(group -> layout.nodesOf(group).contains(group.leader()))
         .forEach(group -> ledBy(group.leader()).add(group));

@@ -8,6 +8,7 @@ import io.flotilla.shardctrler.state.FailureDomain;
  * @param process the first node of its process
  * @param freeBytes below the quota of its disk; 0 if it is above
  * @param backoff why it gets nothing for now; empty if no step to it has failed recently
+ * @param slowPart names its slow disk or link; empty if it is well
  */
 public record NodeFacts(
     int id,
@@ -17,7 +18,8 @@ public record NodeFacts(
     boolean isDrained,
     Health health,
     long freeBytes,
-    String backoff) {
+    String backoff,
+    String slowPart) {
   /** One shared process outweighs the hosts and zones of all other replicas. */
   private static final int PROCESS_WEIGHT = 1_000;
 
@@ -38,6 +40,10 @@ public record NodeFacts(
 
   boolean responds() {
     return health == Health.UP || health == Health.STARTING;
+  }
+
+  boolean isSlow() {
+    return !slowPart.isEmpty();
   }
 
   /** Whether it may be given replicas and leaders. */

@@ -26,6 +26,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
     FEW_GROUPS,
     SHARED_DOMAIN,
     LOW_DISK,
+    REPLICA_BYTES,
     REPLICA_COUNT,
     LEADER_COUNT,
     LEADER_LOAD
@@ -36,7 +37,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
     return switch (cause) {
       case FEW_GROUPS -> Action.CREATE_GROUP;
       case FEW_REPLICAS -> Action.ADD_REPLICA;
-      case LOST_NODE, DRAIN, AT_QUOTA, SHARED_DOMAIN, LOW_DISK, REPLICA_COUNT ->
+      case LOST_NODE, DRAIN, AT_QUOTA, SHARED_DOMAIN, LOW_DISK, REPLICA_BYTES, REPLICA_COUNT ->
           Action.MOVE_REPLICA;
       case LEADER_COUNT, LEADER_LOAD -> Action.MOVE_LEADER;
     };
@@ -58,6 +59,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
       case SHARED_DOMAIN -> source + " shares a host or zone with another replica";
       case AT_QUOTA -> "the disk of " + source + " has reached its quota";
       case LOW_DISK -> source + " is low on disk space";
+      case REPLICA_BYTES -> source + " holds more data";
       case REPLICA_COUNT -> source + " holds more replicas";
       case LEADER_COUNT -> source + " leads more groups";
       case LEADER_LOAD -> "the load of the two nodes differs";

@@ -15,6 +15,7 @@ final class PlannedPlacement {
   private static final int STEPS_MAX = 64;
 
   private final ClusterFacts facts;
+  private final ByteBalance bytes;
   private final TreeMap<Integer, List<Integer>> members = new TreeMap<>();
   private final TreeMap<Integer, Usage> usage = new TreeMap<>();
   private final List<PlacementStep> steps = new ArrayList<>();
@@ -29,6 +30,7 @@ final class PlannedPlacement {
 
   PlannedPlacement(ClusterFacts facts) {
     this.facts = facts;
+    this.bytes = new ByteBalance(facts);
     for (GroupFacts group : facts.groups()) {
       members.put(group.gid(), new ArrayList<>(group.nodes()));
       group.nodes().forEach(node -> usageOf(node).groups.put(group.gid(), group));
@@ -58,6 +60,10 @@ final class PlannedPlacement {
 
   int replicasOn(int node) {
     return usageOf(node).replicas;
+  }
+
+  ByteBalance bytes() {
+    return bytes;
   }
 
   long freeBytes(int node) {
@@ -175,6 +181,7 @@ final class PlannedPlacement {
   private void count(GroupFacts group, int node, int replicas) {
     usageOf(node).replicas += replicas;
     usageOf(node).bytes += replicas * group.bytes();
+    bytes.count(group, node, replicas);
   }
 
   private void copy(GroupFacts group, int from, int to) {

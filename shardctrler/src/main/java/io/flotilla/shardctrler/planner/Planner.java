@@ -7,8 +7,8 @@ import java.util.List;
  *
  * <p>Each step improves one of these measures and worsens none before it, so plans cannot cycle:
  * replicas on lost and drained nodes, missing replicas, nodes at their quota, missing groups,
- * shared hosts, shared zones, replicas on full disks, uneven replica counts, uneven leader counts,
- * uneven load.
+ * shared hosts, shared zones, replicas on full disks, uneven bytes, uneven replica counts, uneven
+ * leader counts, uneven load.
  */
 public final class Planner {
   private Planner() {}

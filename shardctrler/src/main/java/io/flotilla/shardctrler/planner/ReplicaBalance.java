@@ -5,16 +5,23 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
-/** Spreads replicas over processes, hosts and zones, then away from full disks, then by count. */
+/**
+ * Spreads replicas over processes, hosts and zones, then away from full disks, then by bytes, and
+ * then by count.
+ */
 final class ReplicaBalance {
   private final ClusterFacts facts;
   private final PlannedPlacement layout;
+  private final ByteBalance bytes;
   private final List<GroupFacts> movable;
 
   ReplicaBalance(ClusterFacts facts, PlannedPlacement layout) {
     this.facts = facts;
     this.layout = layout;
+    this.bytes = layout.bytes();
     this.movable = facts.groups().stream().filter(group -> !group.isManual()).toList();
   }
 
@@ -22,7 +29,7 @@ final class ReplicaBalance {
     movable.forEach(this::separate);
     boolean hasMoved = true;
     while (hasMoved && !layout.isFull()) {
-      hasMoved = moveOne();
+      hasMoved = moveForSpace() || moveForBytes() || moveForCount();
     }
   }
 
@@ -41,21 +48,53 @@ final class ReplicaBalance {
     }
   }
 
-  private boolean moveOne() {
-    List<Integer> targets =
-        facts.dataNodes().stream().sorted(layout.preference(List.of(), 0)).toList();
+  private boolean moveForSpace() {
+    List<Integer> low =
+        fullestFirst(facts.nodes().keySet().stream().filter(layout::isLowOnDisk).toList());
+    return moveOne(
+        Cause.LOW_DISK, low, emptiestFirst(), (from, to) -> choose(from, to, group -> true));
+  }
+
+  private boolean moveForBytes() {
+    Comparator<Integer> lightestFirst = Comparator.comparingLong(bytes::weightOn);
+    return moveOne(
+        Cause.REPLICA_BYTES,
+        facts.nodes().keySet().stream()
+            .filter(bytes::isOverloaded)
+            .sorted(lightestFirst.reversed())
+            .toList(),
+        facts.dataNodes().stream().sorted(lightestFirst).toList(),
+        (from, to) -> choose(from, to, group -> bytes.helps(group, from, to)));
+  }
+
+  private boolean moveForCount() {
+    List<Integer> targets = emptiestFirst();
     int fewest = targets.stream().mapToInt(layout::replicasOn).min().orElse(0);
-    for (int from : fullestFirst(facts.nodes().keySet())) {
-      boolean isLow = layout.isLowOnDisk(from);
-      if (!isLow && layout.replicasOn(from) - fewest <= 1) {
-        continue;
-      }
+    // A difference of one would only change sides.
+    return moveOne(
+        Cause.REPLICA_COUNT,
+        fullestFirst(
+            facts.nodes().keySet().stream()
+                .filter(node -> layout.replicasOn(node) - fewest > 1)
+                .toList()),
+        targets,
+        (from, to) ->
+            layout.replicasOn(from) - layout.replicasOn(to) > 1
+                ? choose(from, to, group -> bytes.allows(group, from, to))
+                : Optional.empty());
+  }
+
+  /** Plans the move of the first pair of nodes for which {@code choice} finds a group. */
+  private boolean moveOne(
+      Cause cause,
+      List<Integer> sources,
+      List<Integer> targets,
+      BiFunction<Integer, Integer, Optional<GroupFacts>> choice) {
+    for (int from : sources) {
       for (int to : targets) {
-        // A difference of one would only change sides.
-        boolean isUneven = layout.replicasOn(from) - layout.replicasOn(to) > 1;
-        Optional<GroupFacts> group = isLow || isUneven ? choose(from, to) : Optional.empty();
+        Optional<GroupFacts> group = choice.apply(from, to);
         if (group.isPresent()) {
-          layout.move(isLow ? Cause.LOW_DISK : Cause.REPLICA_COUNT, group.get(), from, to);
+          layout.move(cause, group.get(), from, to);
           return true;
         }
       }
@@ -64,14 +103,19 @@ final class ReplicaBalance {
   }
 
   /** Prefers a group that has no other step, and a follower: clients do not notice its move. */
-  private Optional<GroupFacts> choose(int from, int to) {
+  private Optional<GroupFacts> choose(int from, int to, Predicate<GroupFacts> isWanted) {
     return layout.groupsOn(from).stream()
-        .filter(group -> !group.isController() && !group.isManual() && canMove(group, from, to))
+        .filter(group -> !group.isController() && !group.isManual())
+        .filter(group -> isWanted.test(group) && canMove(group, from, to))
         .min(
             Comparator.<GroupFacts, Boolean>comparing(
                     group ->
                         group.change().isPresent() || !group.nodes().equals(layout.nodesOf(group)))
                 .thenComparing(group -> group.leader() == from));
+  }
+
+  private List<Integer> emptiestFirst() {
+    return facts.dataNodes().stream().sorted(layout.preference(List.of(), 0)).toList();
   }
 
   private boolean canMove(GroupFacts group, int from, int to) {

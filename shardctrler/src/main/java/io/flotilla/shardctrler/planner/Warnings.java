@@ -82,6 +82,10 @@ public final class Warnings {
           id, id, id);
     } else if (node.responds() && layout.isLowOnDisk(id)) {
       add("node %d is low on disk space; free some or add a node", id);
+    } else if (node.isSlow()) {
+      add(
+          "%s is slow, so other nodes lead its groups; check it, or run 'ctl drain %d'",
+          node.slowPart(), id);
     } else if (!node.backoff().isEmpty()) {
       add("node %d %s; check its disk and its advertise.peer", id, node.backoff());
     }
@@ -171,12 +175,19 @@ public final class Warnings {
     if (!nodes.isEmpty()) {
       int least = nodes.get(0);
       int most = nodes.get(nodes.size() - 1);
-      if (layout.replicasOn(most) - layout.replicasOn(least) > 1) {
+      if (layout.replicasOn(most) - layout.replicasOn(least) > 1 && !isEvenInBytes(most, least)) {
         add(
             "replica counts are uneven: node %d holds %d and node %d holds %d; %s",
             most, layout.replicasOn(most), least, layout.replicasOn(least), balanceAdvice());
       }
     }
+  }
+
+  /** A node with large replicas holds fewer of them on purpose. */
+  private boolean isEvenInBytes(int most, int least) {
+    return layout.groupsOn(most).stream()
+        .filter(group -> !group.isController() && !layout.nodesOf(group).contains(least))
+        .noneMatch(group -> layout.bytes().allows(group, most, least));
   }
 
   private String balanceAdvice() {

@@ -29,6 +29,7 @@ final class ModelCluster {
     FailureDomain domain;
     Health health = Health.UP;
     boolean isDrained;
+    String slowPart = "";
     long diskBytes = 1_000_000;
 
     boolean responds() {
@@ -41,6 +42,10 @@ final class ModelCluster {
     Optional<GroupFacts.Change> change = Optional.empty();
     int leader;
     long operations;
+
+    /** Beyond {@link #groupBytes}. */
+    long moreBytes;
+
     boolean isManual;
   }
 
@@ -96,6 +101,13 @@ final class ModelCluster {
     return groups.values().stream().filter(group -> group.nodes.contains(node)).count();
   }
 
+  long bytesOn(int node) {
+    return groups.values().stream()
+        .filter(group -> group.nodes.contains(node))
+        .mapToLong(group -> groupBytes + group.moreBytes)
+        .sum();
+  }
+
   long leadersOn(int node) {
     return groups.values().stream().filter(group -> group.leader == node).count();
   }
@@ -115,7 +127,8 @@ final class ModelCluster {
                     each.isDrained,
                     each.health,
                     Math.max(0, each.diskBytes - 2 * GROUP_BYTES * replicasOn(id)),
-                    "")));
+                    "",
+                    each.slowPart)));
     List<GroupFacts> all = new ArrayList<>();
     groups.forEach(
         (gid, group) -> {
@@ -132,8 +145,8 @@ final class ModelCluster {
                   live,
                   group.leader,
                   group.change,
-                  groupBytes,
-                  2 * groupBytes,
+                  groupBytes + group.moreBytes,
+                  2 * groupBytes + group.moreBytes,
                   group.operations,
                   group.isManual,
                   false));

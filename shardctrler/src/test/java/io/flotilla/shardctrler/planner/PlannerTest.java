@@ -189,6 +189,22 @@ final class PlannerTest {
   }
 
   @Test
+  void aSlowNodeIsNamedAndGetsNoLeadershipUntilItIsWell() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.machines.get(3).slowPart = "the disk of node 3";
+    cluster.groups.values().stream()
+        .filter(group -> group.leader == 3)
+        .forEach(group -> group.leader = 1);
+
+    cluster.converge();
+    assertThat(List.of(cluster.leadersOn(1), cluster.leadersOn(2))).containsExactly(6L, 6L);
+    assertThat(warnings(cluster)).startsWith("the disk of node 3 is slow");
+
+    cluster.machines.get(3).slowPart = "";
+    assertThat(cluster.converge()).hasSize(4).allMatch(step -> step.target() == 3);
+  }
+
+  @Test
   void weakPlacementsAndDoubtfulZonesAreReported() {
     assertThat(warnings(ModelCluster.of(3))).isEmpty();
     assertThat(warnings(ModelCluster.of(2))).contains("2 replicas survive no failure; add a node");

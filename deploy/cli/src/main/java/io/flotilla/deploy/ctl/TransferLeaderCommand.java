@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "transfer-leader",
     header = "Make a node the leader of a group.",
     description =
-        "Make NODE lead group GID until it fails, its disk is slow, or another is chosen; 0 is the"
+        "Make NODE lead group GID until it fails, is slow, or another is chosen; 0 is the"
             + " controller's group.")
 final class TransferLeaderCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "GID")

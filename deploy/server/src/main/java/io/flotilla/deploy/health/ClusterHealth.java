@@ -8,6 +8,7 @@ import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.Slowness.Part;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -268,11 +269,20 @@ public final class ClusterHealth implements JsonText {
       warnings.add(node + ": " + line);
       remedies.add(new Problem(Urgency.WARNING, node + ": " + line, RENEW));
     }
+    addSlowness(report);
+  }
+
+  private void addSlowness(NodeHealth report) {
+    int node = report.getNode();
+    String drain = ", or: flotilla ctl drain " + node;
     if (report.getDiskSlow()) {
+      add(Urgency.WARNING, Part.DISK.of(node) + " is slow", "check the disk" + drain);
+    }
+    if (report.getLinkSlow()) {
       add(
           Urgency.WARNING,
-          "the disk of " + node + " is slow",
-          "check the disk, or: flotilla ctl drain " + report.getNode());
+          Part.LINK.of(node) + " is slow",
+          "check its network and its processor, give a distant node its own node.zone" + drain);
     }
   }
 

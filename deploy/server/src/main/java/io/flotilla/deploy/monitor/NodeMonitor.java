@@ -9,6 +9,7 @@ import io.flotilla.deploy.events.GroupEvents;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.Slowness;
 import io.flotilla.raft.host.CatchUp;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.RaftHost;
@@ -45,6 +46,7 @@ public final class NodeMonitor {
   private final ControllerEvents controllerEvents;
   private final QuorumWatch quorums;
   private final DiskWatch disk;
+  private final SlownessEvents slowness;
   private final ClusterWatch cluster;
   private final MissingVotes votes;
   private final ProcessFacts process;
@@ -81,6 +83,7 @@ public final class NodeMonitor {
     this.controllerEvents = new ControllerEvents(log);
     this.quorums = new QuorumWatch(id, log, meter);
     this.disk = new DiskWatch(id, log);
+    this.slowness = new SlownessEvents(id, log, meter);
     this.cluster = new ClusterWatch(node, log);
     this.votes = new MissingVotes(node, controller, data);
     this.sampledNanos = loop.nanoTime();
@@ -115,7 +118,8 @@ public final class NodeMonitor {
     damages.sample(loop.nanoTime());
     return damages
         .addTo(reporter.report(knownMapVersion))
-        .setDiskSlow(disk.isSlow())
+        .setDiskSlow(slowness.isSlow(Slowness.Part.DISK))
+        .setLinkSlow(slowness.isSlow(Slowness.Part.LINK))
         .addAllWarnings(process.expiryWarning().stream().toList());
   }
 
@@ -164,7 +168,8 @@ public final class NodeMonitor {
     Map<GroupId, GroupStatus> groups = host.statuses();
     groupEvents.retain(groups.keySet());
     quorums.sample(now, groups, host.linksDown());
-    disk.sample(host.isDiskFull(), host.writeDelayMillis());
+    disk.sample(host.isDiskFull());
+    slowness.sample(host.slowness());
     failures.sample(now);
     damages.sample(now);
     disk.sampleQuota(host.space().shortage());

@@ -2,10 +2,10 @@
  * A node watches itself.
  *
  * <p>{@code NodeMonitor} samples the node once a second for gauges, events and readiness, with
- * {@code QuorumWatch}, {@code DiskWatch}, {@code FailureWatch}, {@code DamageWatch} and {@code
- * MissingVotes}. On the controller's leader, {@code ClusterWatch} adds the health of the cluster,
- * and {@code StandbyWatch} asks the standbys that have stopped reporting. {@code HealthReporter}
- * and {@code BundleFiles} supply the answers of the Monitor service. {@code SlowLog} formats slow
- * operations.
+ * {@code QuorumWatch}, {@code DiskWatch}, {@code SlownessEvents}, {@code FailureWatch}, {@code
+ * DamageWatch} and {@code MissingVotes}. On the controller's leader, {@code ClusterWatch} adds the
+ * health of the cluster, and {@code StandbyWatch} asks the standbys that have stopped reporting.
+ * {@code HealthReporter} and {@code BundleFiles} supply the answers of the Monitor service. {@code
+ * SlowLog} formats slow operations.
  */
 package io.flotilla.deploy.monitor;

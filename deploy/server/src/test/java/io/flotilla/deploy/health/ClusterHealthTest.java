@@ -60,6 +60,16 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void slowNodesAreNamed() {
+    ClusterHealth health =
+        judge(node(1, 1), node(2, 1).setDiskSlow(true), node(3, 1).setLinkSlow(true));
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.problems())
+        .containsExactly("the disk of node 2 is slow", "the link of node 3 is slow");
+  }
+
+  @Test
   void aDeadLinkBetweenFollowersIsNamed() {
     assertThat(judge(node(1, 1), node(2, 1).addLinksDown(3), node(3, 1)).problems())
         .containsExactly("the link from node 2 to node 3 is down");

@@ -2,17 +2,21 @@ package io.flotilla.deploy.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.Meter;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
+import io.flotilla.raft.Slowness;
 import io.flotilla.sim.SimMeter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** How samples of a node become events and readiness. */
@@ -67,18 +71,47 @@ final class WatchesTest {
   @Test
   void eachChangeOfTheDiskIsLoggedOnce() {
     DiskWatch disk = new DiskWatch(1, log);
-    List.of(5, 260, 240, 260, 50).forEach(millis -> disk.sample(false, millis));
-    disk.sample(true, 900);
-    disk.sample(true, 5_000);
-    disk.sample(false, 4_000);
-    disk.sample(false, 5);
+    List.of(false, true, true, false, false).forEach(disk::sample);
 
     assertThat(events)
         .containsExactly(
-            "the disk of node 1 is slow: log writes wait 260 ms",
-            "the disk of node 1 is no longer slow",
             "the disk of node 1 is full: the node takes no writes",
             "the disk of node 1 has free space again");
+  }
+
+  @Test
+  void slownessIsLoggedOnceAndExported() {
+    Map<String, Double> gauges = new TreeMap<>();
+    SlownessEvents slowness = new SlownessEvents(1, log, new Labels(gauges));
+    Optional<Slowness> found = Optional.of(new Slowness(Slowness.Part.LINK, 200, 1));
+    slowness.sample(Optional.empty());
+    slowness.sample(found);
+    slowness.sample(found);
+    assertThat(gauges).containsEntry("LINK", 1.0).containsEntry("DISK", 0.0);
+
+    slowness.sample(Optional.empty());
+    assertThat(gauges).containsEntry("LINK", 0.0);
+    assertThat(events)
+        .containsExactly(
+            "the link of node 1 is slow: round trips wait 200 ms, and 1 ms on its peers",
+            "the link of node 1 is no longer slow");
+  }
+
+  /** Keeps the gauges by their label. */
+  private record Labels(Map<String, Double> gauges) implements Meter {
+    @Override
+    public void gauge(String name, String label, double value) {
+      gauges.put(label, value);
+    }
+
+    @Override
+    public void gauge(String name, double value) {}
+
+    @Override
+    public void count(String name, long increment) {}
+
+    @Override
+    public void observe(String name, double value) {}
   }
 
   private static GroupStatus ledBy(int leader) {

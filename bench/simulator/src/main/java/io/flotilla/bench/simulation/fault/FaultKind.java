@@ -78,6 +78,8 @@ public enum FaultKind {
   STARVED_MAJORITY(false),
   /** The run ends with a {@link LastingFault}. */
   LASTING_FAULT(false),
+  /** The run ends with a {@link SlowNode}. */
+  SLOW_NODE(false),
   /** The run ends with a cluster whose disks are all put back from a copy. */
   DISKS_GO_BACK(false),
   /** The run ends with a cluster whose server rewrites keys. */

@@ -111,7 +111,7 @@ record Placement(RandomGenerator random) implements Activity {
     run.await(enable(run, false));
   }
 
-  private static CompletableFuture<?> enable(Run run, boolean isOn) {
+  static CompletableFuture<?> enable(Run run, boolean isOn) {
     return run.cluster
         .operator()
         .admin()

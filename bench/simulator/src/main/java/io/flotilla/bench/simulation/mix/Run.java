@@ -109,6 +109,14 @@ public final class Run {
     return call.join();
   }
 
+  /** Turns placement on, and waits until it has no step left. */
+  public void placeUntilBalanced() {
+    await(Placement.enable(this, true));
+    awaitSlowly(
+        "placement comes to rest",
+        () -> await(cluster.operator().admin().placement()).getBalanced());
+  }
+
   /**
    * Gives a repaired cluster the time to correct the deadlines that a wrong clock has left, and
    * lets them pass.

@@ -14,6 +14,7 @@ import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.fault.KeptCheckpoints;
 import io.flotilla.bench.simulation.fault.LastingFault;
 import io.flotilla.bench.simulation.fault.Nemesis;
+import io.flotilla.bench.simulation.fault.SlowNode;
 import io.flotilla.bench.simulation.fault.StarvedMajority;
 import io.flotilla.bench.simulation.fault.Timeline;
 import io.flotilla.bench.simulation.judge.Judges;
@@ -37,6 +38,7 @@ import io.flotilla.bench.simulation.workload.ReadsAtFreeze;
 import io.flotilla.bench.simulation.workload.TransactingApi;
 import io.flotilla.bench.simulation.workload.Workload;
 import io.flotilla.client.ReplicaDigest;
+import io.flotilla.raft.Slowness.Part;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,9 @@ public final class SeedRun {
 
   /** Of so many seeds, one also ends with a {@link LostController}. */
   private static final int LOST_CONTROLLER_OF = 4 * ENDINGS;
+
+  /** Of so many seeds, one has a {@link SlowNode} before its ending. */
+  private static final int SLOW_NODE_OF = 2 * ENDINGS;
 
   private static final long OPERATIONS_MIN = 680;
   private static final long OPERATIONS_BESIDE_TRANSACTIONS_MIN = 200;
@@ -212,6 +217,9 @@ public final class SeedRun {
     compareReplicas();
     settleForGood();
     activities.values().forEach(activity -> activity.afterVerdict(run));
+    if (simulation.seed() % SLOW_NODE_OF == 1 && exclusions.has(FaultKind.SLOW_NODE)) {
+      judgeSlowNode();
+    }
     long ending = simulation.seed() % ENDINGS;
     if (ending == 0 && exclusions.has(FaultKind.STARVED_MAJORITY)) {
       new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
@@ -234,6 +242,20 @@ public final class SeedRun {
     if (exclusions.has(FaultKind.SIDE_SCENES)) {
       SideScenes.judge(simulation.seed(), run);
     }
+  }
+
+  /** Leaders would return by placement or, without it, to their home nodes. */
+  private void judgeSlowNode() {
+    RandomGenerator random = simulation.random("slow part");
+    Part part = random.nextBoolean() ? Part.DISK : Part.LINK;
+    boolean isPlaced = random.nextBoolean();
+    if (isPlaced) {
+      run.placeUntilBalanced();
+    }
+    new SlowNode(cluster, part).judge();
+    run.reached("slow node under placement", isPlaced ? 1 : 0);
+    Stream.of(Part.values())
+        .forEach(each -> run.reached(SlowNode.label(each), each == part ? 1 : 0));
   }
 
   /** A delayed request may have begun another change, during which a group may need every node. */
