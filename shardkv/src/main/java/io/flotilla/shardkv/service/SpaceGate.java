@@ -10,6 +10,7 @@ import io.flotilla.shardkv.service.message.OperationTable;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.ReservedStepRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
@@ -23,6 +24,8 @@ import java.util.Optional;
  * or waits in the log. The check writes nothing, so refused calls cannot fill the disk.
  */
 final class SpaceGate {
+  private static final long CLAIM_MILLIS_MAX = 600_000;
+
   private final Shortages shortages;
   private final Admission admission;
   private final Meter meter;
@@ -83,9 +86,16 @@ final class SpaceGate {
   }
 
   private Optional<String> shortageOf(OpenGroup group, Operation request) {
-    return request.getOverQuota().isEmpty()
+    return request.getOverQuota().isEmpty() || isClaim(request.getPutWith())
         ? shortages.of(group.raft())
         : Optional.of(request.getOverQuota());
+  }
+
+  /** The workers of a queue claim each job before they delete it, and claims soon end. */
+  private static boolean isClaim(PutWithRequest put) {
+    return put.getValue().isEmpty()
+        && put.getExpiry().hasTtlMs()
+        && put.getExpiry().getTtlMs() <= CLAIM_MILLIS_MAX;
   }
 
   private void confirmed(ReadResult read, OpenGroup group, PendingOperation operation, String why) {

@@ -19,6 +19,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi.Kv;
@@ -124,6 +125,17 @@ final class UserQuotasTest {
 
     assertThat(bytesOf("ada")).isEqualTo(STORED - 300);
     scene.await(ada.put(key(1), VALUE));
+  }
+
+  @Test
+  void aWorkerAboveTheQuotaCanStillClaimAJob() {
+    limit("ada", 1);
+    ByteString claim = ByteString.copyFromUtf8("a/claim");
+    PutOptions brief = PutOptions.ttl(Duration.ofMinutes(10)).ifAbsent();
+    assertThat(failureOf(ada.put(claim, VALUE, brief))).hasMessageContaining("above its quota");
+    assertThat(failureOf(ada.put(claim, ByteString.EMPTY, PutOptions.ttl(Duration.ofHours(1)))))
+        .hasMessageContaining("above its quota");
+    assertThat(scene.await(ada.put(claim, ByteString.EMPTY, brief)).stored()).isTrue();
   }
 
   @Test
