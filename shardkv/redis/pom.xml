@@ -24,5 +24,10 @@
       <groupId>io.flotilla</groupId>
       <artifactId>flotilla-shardkv</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-sim</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -33,6 +33,7 @@ import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Scans;
+import io.flotilla.shardkv.service.Sender;
 import io.flotilla.shardkv.service.WaitingCall;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -231,7 +232,7 @@ public final class BackupService {
         .await(
             group,
             locks,
-            new WaitingCall(0, now -> deadline <= now, refused),
+            new WaitingCall(Sender.NODE, 0, now -> deadline <= now, refused),
             () -> written(group, reply, pinned -> opened.accept(pinned, false)));
   }
 
@@ -298,9 +299,8 @@ public final class BackupService {
             request.getShard(),
             request.getAfter(),
             group -> readPage(group, request));
-    if (!pages.add(over -> begin(read, reply, over))) {
-      reply.fail(RpcFailure.Code.BUSY, "too many reads of backups wait on this node");
-    }
+    pages.add(
+        WaitingCall.of(reply, node.seams().loop().nanoTime()), over -> begin(read, reply, over));
   }
 
   /** These reads are not paced, because the shards of a lost group wait for them. */

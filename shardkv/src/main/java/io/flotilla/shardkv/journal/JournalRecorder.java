@@ -103,7 +103,7 @@ public final class JournalRecorder implements StepObserver {
   public Caller watch(Operation step, Access access, Caller caller) {
     Consumer<Outcome> seen =
         step.hasDeleteRange() ? deleting(step, access) : reserving(step, access.name());
-    return Caller.of(seen.andThen(caller::answer), caller::isGone);
+    return Caller.of(caller.sender(), seen.andThen(caller::answer), caller::isGone);
   }
 
   private Consumer<Outcome> deleting(Operation step, Access access) {

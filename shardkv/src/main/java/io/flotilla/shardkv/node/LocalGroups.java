@@ -257,7 +257,8 @@ final class LocalGroups {
     RaftGroup<KvResult> raft =
         node.host().open(specOf(group), machine, status -> listener.roleChanged(group.gid()));
     EraOpener eras = new EraOpener(node.level()::value, node.seams().random());
-    OpenGroup opened = new OpenGroup(raft, machine, eras, room);
+    OpenGroup opened =
+        new OpenGroup(raft, machine, eras, room, node.config().raft().maxUnappliedBytes());
     open.put(id, opened);
     listener.opened(opened);
   }

@@ -5,7 +5,8 @@ interface Admission {
   /**
    * Begins at the first gate.
    *
-   * @param mayDelay false if the {@link WriteBrake} must let the call pass this time
+   * @param mayDelay false if the {@link LogGate} and the {@link WriteBrake} must let the call pass
+   *     this time
    */
   void admit(PendingOperation operation, boolean mayDelay);
 }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface Caller {
   /** A caller that can tell whether its client has gone. */
-  static Caller of(Consumer<Outcome> answer, BooleanSupplier isGone) {
+  static Caller of(Sender sender, Consumer<Outcome> answer, BooleanSupplier isGone) {
     return new Caller() {
       @Override
       public void answer(Outcome outcome) {
@@ -19,6 +19,11 @@ public interface Caller {
       public boolean isGone() {
         return isGone.getAsBoolean();
       }
+
+      @Override
+      public Sender sender() {
+        return sender;
+      }
     };
   }
 
@@ -28,5 +33,10 @@ public interface Caller {
   /** Whether the client has stopped waiting, so that a read or a call that waits can be dropped. */
   default boolean isGone() {
     return false;
+  }
+
+  /** Whose turn the call uses where it must wait. */
+  default Sender sender() {
+    return Sender.NODE;
   }
 }

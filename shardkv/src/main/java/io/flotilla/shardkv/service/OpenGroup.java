@@ -9,12 +9,17 @@ import io.flotilla.shardkv.rules.KvResult;
  *
  * @param raft its consensus
  * @param machine its state
+ * @param log shares out the room in its log
  */
-public record OpenGroup(PausableGroup raft, KvMachine machine) {
+public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
   /** Wraps a replica, so that a cut can pause its proposals. */
   public OpenGroup(
-      RaftGroup<KvResult> raft, KvMachine machine, EraOpener opener, WaitingRoom room) {
-    this(new PausableGroup(raft, opener, room), machine);
+      RaftGroup<KvResult> raft,
+      KvMachine machine,
+      EraOpener opener,
+      WaitingRoom room,
+      long logBytesMax) {
+    this(new PausableGroup(raft, opener, room), machine, new LogGate(room, logBytesMax));
   }
 
   /** Whether the local replica considers itself the leader. */

@@ -57,8 +57,7 @@ public final class Operations {
     this.room = new WaitingRoom(loop);
     this.parked = room.queue(Reason.MOVE);
     this.shards = new ShardGate(parked, this::map, this::isLedHere, admission);
-    this.brake =
-        new WriteBrake(loop, room.queue(Reason.BRAKE), shortages.pressure(), meter, admission);
+    this.brake = new WriteBrake(loop, room, shortages.pressure(), meter, admission);
     this.space = new SpaceGate(shortages, admission, meter);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
@@ -247,7 +246,7 @@ public final class Operations {
         reads.readOnLeader(group, operation);
       }
     } else if (shards.pass(group, operation)
-        && (!mayDelay || brake.pass(group, operation))
+        && (!mayDelay || (group.log().pass(operation, admission) && brake.pass(group, operation)))
         && space.pass(group, operation)
         && group.raft().passDrain(operation, admission)) {
       Optional<Now> time = expiry.timeOfWrite(group, operation);

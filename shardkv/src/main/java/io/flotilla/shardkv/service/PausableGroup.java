@@ -9,8 +9,9 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.RoundTiming;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.service.WaitingRoom.Reason;
+import io.flotilla.v1.Outcome;
 import java.util.Optional;
-import java.util.function.LongPredicate;
+import java.util.function.Consumer;
 
 /**
  * A replica whose proposals can wait while a cut is taken. Reads never wait. The pause only makes a
@@ -82,7 +83,10 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   @Override
   public void propose(ByteString command, ProposeCallback<KvResult> callback) {
     if (pause == Pause.ALL) {
-      holdProposal(command, now -> false, callback);
+      holdProposal(
+          new WaitingCall(Sender.NODE, command.size(), now -> false, busy(callback)),
+          command,
+          callback);
     } else {
       opener.propose(raft, command, callback);
     }
@@ -91,20 +95,20 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   /** Proposes a client's write. The result is {@code Busy} if the call is over while it is held. */
   void propose(PendingOperation operation, ByteString command, ProposeCallback<KvResult> callback) {
     if (pause == Pause.ALL) {
-      holdProposal(command, operation::isOver, callback);
+      holdProposal(WaitingCall.of(operation, busy(callback)), command, callback);
     } else {
       opener.propose(raft, command, callback);
     }
   }
 
+  private static Consumer<Outcome> busy(ProposeCallback<KvResult> callback) {
+    return refusal -> callback.onResult(new ProposeResult.Busy<>());
+  }
+
   private void holdProposal(
-      ByteString command, LongPredicate isOver, ProposeCallback<KvResult> callback) {
+      WaitingCall call, ByteString command, ProposeCallback<KvResult> callback) {
     long term = raft.status().term();
-    hold(
-        proposals,
-        new WaitingCall(
-            command.size(), isOver, any -> callback.onResult(new ProposeResult.Busy<>())),
-        () -> proposeIn(term, command, callback));
+    hold(proposals, call, () -> proposeIn(term, command, callback));
   }
 
   /** A command may rest on what its leader knew, so it must not enter the log of a later term. */

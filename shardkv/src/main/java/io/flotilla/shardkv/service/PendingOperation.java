@@ -8,11 +8,16 @@ import java.util.Optional;
 
 /** One call in progress on this node. Owned by the loop. */
 public final class PendingOperation {
+  /** How often a client is told what its call waits for. It believes that for twice as long. */
+  private static final long NOTICE_NANOS = 500_000_000;
+
   private final Operation request;
   private final long arrivedNanos;
   private final long deadlineNanos;
   private final Caller caller;
   private final OperationStats stats;
+  private WaitListener onWait = (call, what) -> {};
+  private long noticeNanos;
   private boolean needsTime;
   private boolean hasHadPriority;
   private boolean wasExecuted;
@@ -39,6 +44,30 @@ public final class PendingOperation {
     this.deadlineNanos = deadlineNanos;
     this.caller = caller;
     this.stats = stats;
+    // A call with little time is told at once.
+    this.noticeNanos = Math.min(arrivedNanos + NOTICE_NANOS, deadlineNanos - NOTICE_NANOS);
+  }
+
+  /** Tells a client what its calls wait for. */
+  public interface WaitListener {
+    void waits(long call, String what);
+  }
+
+  /** Sets the only listener for long waits, and for those that may outlast the deadline. */
+  public void onWait(WaitListener listener) {
+    onWait = listener;
+  }
+
+  void waits(String what, long nowNanos) {
+    if (nowNanos - noticeNanos >= 0) {
+      noticeNanos = nowNanos + NOTICE_NANOS;
+      onWait.waits(request.getCall(), what);
+    }
+  }
+
+  /** Whose turn the call uses. */
+  public Sender sender() {
+    return caller.sender();
   }
 
   public Operation request() {

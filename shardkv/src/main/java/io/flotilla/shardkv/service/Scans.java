@@ -2,7 +2,6 @@ package io.flotilla.shardkv.service;
 
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.Limits;
@@ -28,59 +27,47 @@ public final class Scans {
   /** The rate limit for scans while the node also serves single keys. */
   private static final long SHARED_BYTES_PER_SECOND = 32 << 20;
 
+  /** What a row costs that is counted, but not sent. */
+  private static final int SKIPPED_BYTES = 32;
+
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
   private final EventLoop loop;
   private final Traffic traffic;
   private final IntSupplier level;
-  private final TokenBucket pace = new TokenBucket();
+
   private final TaskLimiter limiter;
 
   public Scans(EventLoop loop, WaitingRoom room, Traffic traffic, IntSupplier level) {
     this.level = level;
     this.traffic = traffic;
     this.loop = loop;
-    this.limiter = room.limiter(RUNNING_MAX, WAITING_MAX);
+    this.limiter = room.limiter("scans and counts", RUNNING_MAX, WAITING_MAX);
   }
 
   /** Answers with a page as of one moment during the call, or with a refusal. */
   void read(OpenGroup group, PendingOperation operation, Consumer<Outcome> answer) {
-    boolean isTaken =
-        add(
-            over ->
-                begin(
-                    group,
-                    operation,
-                    outcome -> {
-                      answer.accept(outcome);
-                      over.accept(outcome);
-                    }));
-    if (!isTaken) {
-      answer.accept(Refusals.busy());
-    }
-  }
-
-  /**
-   * Queues a read, which must pass its response to the given callback once, on the loop.
-   *
-   * @return false if too many wait; the read then never starts
-   */
-  public boolean add(Consumer<Consumer<MessageLite>> read) {
-    return limiter.add(
+    add(
+        WaitingCall.of(operation, answer),
         over ->
-            read.accept(
-                response -> {
-                  charge(response);
-                  over.run();
+            begin(
+                group,
+                operation,
+                outcome -> {
+                  answer.accept(outcome);
+                  over.accept(outcome);
                 }));
   }
 
-  private void charge(MessageLite page) {
-    if (traffic.isActive()) {
-      long now = loop.nanoTime();
-      pace.take(now, page.getSerializedSize(), SHARED_BYTES_PER_SECOND);
-      if (pace.debtNanos(now) > 0) {
-        limiter.pause(pace.debtNanos(now));
-      }
-    }
+  /** Starts a read in its turn, or refuses the call. The read passes its response on, once. */
+  public void add(WaitingCall call, Consumer<Consumer<MessageLite>> read) {
+    limiter.add(call, slot -> read.accept(page -> end(slot, page)));
+  }
+
+  private void end(TaskLimiter.Slot slot, MessageLite page) {
+    long skipped = page instanceof Outcome outcome ? outcome.getScan().getSkipped() : 0;
+    long bytes = page.getSerializedSize() + SKIPPED_BYTES * skipped;
+    slot.end(bytes, traffic.isActive() ? bytes * SECOND_NANOS / SHARED_BYTES_PER_SECOND : 0);
   }
 
   private void begin(OpenGroup group, PendingOperation operation, Consumer<Outcome> answer) {

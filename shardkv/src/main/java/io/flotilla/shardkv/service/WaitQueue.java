@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.v1.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -10,22 +11,30 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 
 /**
- * The calls that wait for one reason. It refuses a call above its bounds, and one whose deadline
- * has passed or whose caller has gone. Owned by the loop.
+ * The calls that wait for one reason. It refuses a call whose deadline has passed or whose caller
+ * has gone. Above its bounds, it refuses a call of the sender that holds the most. Owned by the
+ * loop.
  *
  * <p>A gate files each call under a place, such as its shard, and asks for a review of that place
  * when something has changed there. The calls that are ready then go on in the order in which they
- * came. A timer reviews all places.
+ * came. A timer reviews all places. A gate that shares out a scarce thing wakes its calls in the
+ * order of {@link #turns} instead.
  */
 public final class WaitQueue {
   /** The place of calls whose gate needs no places. */
   static final int ANYWHERE = 0;
 
+  /** The bytes of the requests that may wait. */
+  private static final long BYTES_MAX = 64L << 20;
+
   private final EventLoop loop;
+  private final String what;
   private final int callsMax;
-  private final long bytesMax;
+  private final IntConsumer onCount;
+  private final FairQueue<Wait> turns = new FairQueue<>();
   private final long reviewNanos;
   private final Alarm alarm;
   private final TreeMap<Integer, Set<Wait>> places = new TreeMap<>();
@@ -34,10 +43,15 @@ public final class WaitQueue {
   private int calls;
   private long bytes;
 
-  WaitQueue(EventLoop loop, int callsMax, long bytesMax, long reviewNanos) {
+  /**
+   * @param what ends the sentence "it waited for"
+   * @param onCount learns each change of {@link #calls}
+   */
+  WaitQueue(EventLoop loop, String what, int callsMax, long reviewNanos, IntConsumer onCount) {
     this.loop = loop;
     this.callsMax = callsMax;
-    this.bytesMax = bytesMax;
+    this.what = what;
+    this.onCount = onCount;
     this.reviewNanos = reviewNanos;
     this.alarm = new Alarm(loop, this::review);
   }
@@ -52,19 +66,35 @@ public final class WaitQueue {
     return bytes;
   }
 
+  /** The fair order of all calls. Its gate charges it, but adds and removes nothing. */
+  FairQueue<Wait> turns() {
+    return turns;
+  }
+
   boolean holds(int place) {
     return places.containsKey(place);
   }
 
   boolean hasRoom(WaitingCall call) {
-    return calls < callsMax && bytes + call.bytes() <= bytesMax;
+    return calls < callsMax && bytes + call.bytes() <= BYTES_MAX;
+  }
+
+  /** A call uses up a part of both bounds. */
+  private long sizeOf(WaitingCall call) {
+    return call.bytes() + BYTES_MAX / callsMax;
   }
 
   /** Runs {@code then} when a review finds the call ready. Empty if the call was refused. */
   Optional<Wait> hold(int place, WaitingCall call, BooleanSupplier isReady, Runnable then) {
-    if (!hasRoom(call)) {
-      call.refuse().accept(Refusals.busy());
-      return Optional.empty();
+    while (!hasRoom(call)) {
+      Outcome full = Refusals.busy("too many calls wait for " + what);
+      Optional<Wait> displaced = turns.displacedBy(call.sender(), sizeOf(call));
+      if (displaced.isEmpty()) {
+        call.refuse().accept(full);
+        return Optional.empty();
+      }
+      displaced.get().leave();
+      displaced.get().call.refuse().accept(full);
     }
     return Optional.of(add(place, call, isReady, then));
   }
@@ -78,6 +108,9 @@ public final class WaitQueue {
   Wait add(int place, WaitingCall call, BooleanSupplier isReady, Runnable then) {
     Wait wait = new Wait(place, call, isReady, then);
     places.computeIfAbsent(place, any -> new LinkedHashSet<>()).add(wait);
+    turns.add(call.sender(), wait, sizeOf(call));
+    call.onWait().accept(what, loop.nanoTime());
+    onCount.accept(1);
     calls++;
     bytes += call.bytes();
     alarm.ringWithin(reviewNanos);
@@ -116,6 +149,8 @@ public final class WaitQueue {
       for (Wait wait : List.copyOf(places.get(place))) {
         if (wait.call.isOver().test(now) || wait.isReady.getAsBoolean()) {
           wait.wake();
+        } else {
+          wait.call.onWait().accept(what, now);
         }
       }
     }
@@ -141,23 +176,37 @@ public final class WaitQueue {
       onLeave = listener;
     }
 
-    /** Lets the call go on, or refuses it if it is over. Does nothing if the call has left. */
-    void wake() {
+    WaitingCall call() {
+      return call;
+    }
+
+    /** Lets the call go on and returns true, unless it has left, or is over and gets refused. */
+    boolean wake() {
+      if (!leave()) {
+        return false;
+      }
+      if (call.isOver().test(loop.nanoTime())) {
+        call.refuse().accept(Refusals.outOfTime(what));
+        return false;
+      }
+      then.run();
+      return true;
+    }
+
+    private boolean leave() {
       Set<Wait> waits = places.get(place);
       if (waits == null || !waits.remove(this)) {
-        return;
+        return false;
       }
       if (waits.isEmpty()) {
         places.remove(place);
       }
+      turns.remove(call.sender(), this, sizeOf(call));
+      onCount.accept(-1);
       calls--;
       bytes -= call.bytes();
       onLeave.run();
-      if (call.isOver().test(loop.nanoTime())) {
-        call.refuse().accept(Refusals.outOfTime());
-      } else {
-        then.run();
-      }
+      return true;
     }
   }
 }

@@ -3,9 +3,7 @@ package io.flotilla.shardkv.service;
 import static java.util.Objects.requireNonNull;
 
 import io.flotilla.base.runtime.EventLoop;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -17,32 +15,33 @@ import java.util.Map;
  * wait only for a cut, and a cut gives up when its budget is spent.
  */
 public final class WaitingRoom {
-  /** The bytes of the requests that may wait for one reason. */
-  private static final long BYTES_MAX = 64L << 20;
 
   private static final long MILLI_NANOS = 1_000_000;
+  private static final long SLOT_REVIEW_NANOS = 50 * MILLI_NANOS;
 
   /** Why a call waits, how many calls may, and how often the queue looks at them all. */
   public enum Reason {
-    /** The move of its shard is not decided yet. */
-    MOVE(65_536, 50),
-    /** The write outpaces a copy, or the checkpoints and merges. */
-    BRAKE(4_096, 50),
+    /** The move of its shard is not decided yet, or the write outpaces its copy. */
+    MOVE("the move of its shard", 65_536, 50),
+    /** The write outpaces the checkpoints and merges. */
+    BRAKE("the checkpoints and merges of its node", 4_096, 50),
     /** A cut holds the decides of transactions that have locks. */
-    CUT_DRAIN(65_536, 50),
+    CUT_DRAIN("a cut", 65_536, 50),
     /** The call needs the voters' clocks or the reaper, which tell nobody when they are ready. */
-    EXPIRY(4_096, 5),
+    EXPIRY("the clocks of its group or the removal of expired keys", 4_096, 5),
     /** The write has met a lock or a priority, or the get asks for a priority. */
-    LOCK(65_536, 50),
+    LOCK("a key that a transaction holds", 65_536, 50),
     /** A cut holds all proposals. */
-    CUT_HOLD(65_536, 50),
+    CUT_HOLD("a cut", 65_536, 50),
     /** The read has met the lock of a write. */
-    LOCKED_READ(16_384, 50);
+    LOCKED_READ("a key that a transaction holds", 16_384, 50);
 
+    private final String what;
     private final int callsMax;
     private final long reviewNanos;
 
-    Reason(int callsMax, int reviewMillis) {
+    Reason(String what, int callsMax, int reviewMillis) {
+      this.what = what;
       this.callsMax = callsMax;
       this.reviewNanos = reviewMillis * MILLI_NANOS;
     }
@@ -50,12 +49,13 @@ public final class WaitingRoom {
 
   private final EventLoop loop;
   private final Map<Reason, WaitQueue> queues = new EnumMap<>(Reason.class);
-  private final List<TaskLimiter> limiters = new ArrayList<>();
+  private int queued;
 
   public WaitingRoom(EventLoop loop) {
     this.loop = loop;
     for (Reason reason : Reason.values()) {
-      queues.put(reason, new WaitQueue(loop, reason.callsMax, BYTES_MAX, reason.reviewNanos));
+      queues.put(
+          reason, new WaitQueue(loop, reason.what, reason.callsMax, reason.reviewNanos, any -> {}));
     }
   }
 
@@ -64,15 +64,23 @@ public final class WaitingRoom {
     return requireNonNull(queues.get(reason));
   }
 
-  /** A new queue for work of which only a few run at a time. It lasts as long as the node. */
-  public TaskLimiter limiter(int runningMax, int waitingMax) {
-    TaskLimiter limiter = new TaskLimiter(loop, runningMax, waitingMax);
-    limiters.add(limiter);
-    return limiter;
+  EventLoop loop() {
+    return loop;
+  }
+
+  /** A new queue for work of which only a few run at a time. {@code kind} is a plural noun. */
+  public TaskLimiter limiter(String kind, int runningMax, int waitingMax) {
+    return new TaskLimiter(
+        loop, runningMax, slots("a turn among the " + kind + " of a node", waitingMax));
+  }
+
+  /** A new queue for calls that take turns at {@code what}. */
+  WaitQueue slots(String what, int waitingMax) {
+    return new WaitQueue(loop, what, waitingMax, SLOT_REVIEW_NANOS, change -> queued += change);
   }
 
   /** How many calls wait for a free slot in those queues. */
   public int queued() {
-    return limiters.stream().mapToInt(TaskLimiter::waiting).sum();
+    return queued;
   }
 }

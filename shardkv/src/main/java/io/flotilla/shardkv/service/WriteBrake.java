@@ -2,21 +2,22 @@ package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.service.WaitingRoom.Reason;
 import io.flotilla.v1.Operation;
 import java.util.function.DoubleSupplier;
 
 /**
  * Delays writes that outpace the copy of their shard, which would otherwise never finish, or the
- * node's checkpoints and merges, which would otherwise stall all writers at once. The delay is
- * bounded. Owned by the loop.
+ * node's checkpoints and merges, which would otherwise stall all writers at once. Paced writes take
+ * turns, and the delay is bounded. Owned by the loop.
  */
 final class WriteBrake {
   private static final long DELAY_NANOS_MAX = 100_000_000;
@@ -30,22 +31,30 @@ final class WriteBrake {
   /** What a row costs beside its request. */
   private static final int ROW_BYTES = 128;
 
-  private static final long PACED_NANOS_MAX = 200_000_000;
+  /** No write is charged more than this. */
+  private static final long CHARGED_NANOS_MAX = 200_000_000;
+
+  /** A write that has waited so long goes on at the next review, whatever the pace. */
+  private static final long PACED_NANOS_MAX = 150_000_000;
 
   /** Writes may be this far ahead of the pace, so that light writers never wait. */
   private static final long BURST_NANOS = 5_000_000;
 
   private final EventLoop loop;
-  private final WaitQueue waits;
+  private final WaitQueue copied;
+  private final WaitQueue paced;
+  private final Alarm release;
   private final DoubleSupplier pressure;
   private final Meter meter;
   private final Admission admission;
-  private final TokenBucket pace = new TokenBucket();
+  private final Pace pace = new Pace();
 
   WriteBrake(
-      EventLoop loop, WaitQueue waits, DoubleSupplier pressure, Meter meter, Admission admission) {
+      EventLoop loop, WaitingRoom room, DoubleSupplier pressure, Meter meter, Admission admission) {
     this.loop = loop;
-    this.waits = waits;
+    this.copied = room.queue(Reason.MOVE);
+    this.paced = room.queue(Reason.BRAKE);
+    this.release = new Alarm(loop, this::release);
     this.pressure = pressure;
     this.meter = meter;
     this.admission = admission;
@@ -53,13 +62,20 @@ final class WriteBrake {
 
   /** Returns true if the write may go on. Otherwise it was refused, or is admitted again later. */
   boolean pass(OpenGroup group, PendingOperation operation) {
-    long delay = Math.max(delayNanos(group, operation.request()), paceNanos(operation.request()));
-    if (delay > 0) {
-      waits
-          .hold(operation, () -> admission.admit(operation, false))
-          .ifPresent(wait -> loop.schedule(delay, wait::wake));
+    long delay = delayNanos(group, operation.request());
+    if (delay == 0) {
+      return passPace(operation);
     }
-    return delay == 0;
+    copied
+        .hold(
+            operation,
+            () -> {
+              if (passPace(operation)) {
+                admission.admit(operation, false);
+              }
+            })
+        .ifPresent(wait -> loop.schedule(delay, wait::wake));
+    return false;
   }
 
   private static long delayNanos(OpenGroup group, Operation request) {
@@ -85,27 +101,51 @@ final class WriteBrake {
   }
 
   /** A decision with participants is not paced, because others wait for its locks. */
-  private long paceNanos(Operation request) {
-    double now = pressure.getAsDouble();
-    if (now == 0 || request.getDecide().getParticipantsCount() > 0) {
-      return 0;
+  private boolean passPace(PendingOperation operation) {
+    if (pressure.getAsDouble() == 0
+        || operation.request().getDecide().getParticipantsCount() > 0
+        || (paced.calls() == 0 && take(operation.sender(), operation.sizeBytes()) == 0)) {
+      return true;
     }
-    long nanos = paceNanos(now, request.getSerializedSize());
-    if (nanos > 0) {
-      meter.count("flotilla_shard_paced_writes_total", 1);
+    meter.count("flotilla_shard_paced_writes_total", 1);
+    long until = loop.nanoTime() + PACED_NANOS_MAX;
+    paced.hold(
+        WaitQueue.ANYWHERE,
+        WaitingCall.of(operation),
+        () -> loop.nanoTime() - until >= 0,
+        () -> admission.admit(operation, false));
+    release.ringWithin(0);
+    return false;
+  }
+
+  private void release() {
+    while (paced.calls() > 0) {
+      WaitQueue.Wait first = paced.turns().first().orElseThrow();
+      long nanos = take(first.call().sender(), first.call().bytes());
+      if (nanos > 0) {
+        release.ringWithin(nanos);
+        return;
+      }
+      first.wake();
     }
-    return nanos;
   }
 
   /**
-   * The delay for a write of so many bytes, under a {@link Shortages#pressure} above 0. Pressure
-   * falls when the pace is below what the files take, so the pace settles there by itself.
+   * Charges a write and returns 0, or returns how long it must wait first. The {@link
+   * Shortages#pressure} falls when the pace is below what the files take, so the pace settles there
+   * by itself.
    */
-  long paceNanos(double pressure, int bytes) {
+  private long take(Sender sender, int bytes) {
     long now = loop.nanoTime();
-    long before = pace.debtNanos(now);
-    double nanosAByte = NANOS_A_BYTE_MIN * StrictMath.pow(2, HALVINGS * pressure);
-    pace.charge(now, Math.min(PACED_NANOS_MAX - before, (long) (nanosAByte * (bytes + ROW_BYTES))));
-    return Math.max(0, before - BURST_NANOS);
+    long cost = bytes + ROW_BYTES;
+    long expected = Math.max(cost, paced.turns().lastCost(sender));
+    long nanos = pace.debtNanos(now, expected) - BURST_NANOS;
+    if (nanos > 0) {
+      return nanos;
+    }
+    double nanosAByte = NANOS_A_BYTE_MIN * StrictMath.pow(2, HALVINGS * pressure.getAsDouble());
+    pace.charge(now, expected, Math.min(CHARGED_NANOS_MAX, (long) (nanosAByte * cost)));
+    paced.turns().charge(sender, cost);
+    return 0;
   }
 }

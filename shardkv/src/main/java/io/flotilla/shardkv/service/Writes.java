@@ -91,6 +91,7 @@ final class Writes {
     KvCommand command = dated.bare();
     ByteString entry = KvCommandCodec.encode(dated);
     space.began(operation.request());
+    group.log().began(operation);
     if (command instanceof KvCommand.Prepare prepare) {
       Runnable unreserve = locks.reserve(group, prepare);
       group
@@ -117,6 +118,7 @@ final class Writes {
       ProposeResult<KvResult> result) {
     if (result instanceof ProposeResult.Applied<KvResult> applied
         && applied.result() instanceof KvResult.Stepped stepped) {
+      group.log().ended(operation);
       locks.stepped(group, step, stepped.answer());
       Outcome outcome =
           RangeSteps.outcome(
@@ -145,6 +147,7 @@ final class Writes {
   private void proposed(
       OpenGroup group, PendingOperation operation, ProposeResult<KvResult> result) {
     space.ended(operation.request());
+    group.log().ended(operation);
     if (result instanceof ProposeResult.Applied<KvResult> applied) {
       applied(group, operation, applied.result());
     } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {

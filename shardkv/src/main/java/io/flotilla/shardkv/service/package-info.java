@@ -7,12 +7,14 @@
  * ├ PendingOperation, Caller   a call; the receiver of its outcome
  * ├ Admission                  takes a call through the gates again
  * ├ WaitingRoom, WaitQueue     hold each WaitingCall, by reason and within bounds
+ * │ └ FairQueue, Sender        the turns of users, and of their connections
  * ├ PausableGroup              holds proposals while a cut is taken
  * │ └ EraOpener                logs a new era before a leader's first proposal
  * ├ LevelGate                  refuses calls above the feature level
  * ├ ShardGate                  checks ownership; holds calls during a move
  * ├ Reads, Scans               serve gets and pages
- * ├ Writes, WriteBrake         propose; slow writes during an export
+ * ├ Writes, WriteBrake         propose; slow writes that outpace a copy or the files
+ * ├ LogGate                    makes writes take turns at a full log
  * ├ SpaceGate, Shortages       refuse new data above a disk's quota
  * ├ LockQueues, KeyUses        hold writes that meet a lock
  * │ ├ WaitingLines             the calls that wait in one shard
@@ -23,6 +25,7 @@
  * ├ Traffic                    counts calls by shard
  * └ OperationStats             measures calls; reports each SlowOperation
  * TaskLimiter                  limits concurrent tasks
+ * Pace                         a rate at which small work passes large
  * </pre>
  */
 package io.flotilla.shardkv.service;

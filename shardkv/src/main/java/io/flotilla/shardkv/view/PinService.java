@@ -18,6 +18,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Scans;
+import io.flotilla.shardkv.service.WaitingCall;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.store.PageQuery;
@@ -124,8 +125,8 @@ public final class PinService {
             : Optional.of("a view serves only gets and scans");
     if (problem.isPresent() && operations.map().isPresent()) {
       reply.fail(Code.INVALID_ARGUMENT, problem.get());
-    } else if (!reads.add(over -> begin(request, read, reply, over))) {
-      reply.fail(Code.BUSY, "too many reads of views wait on this node");
+    } else {
+      reads.add(WaitingCall.of(reply, loop.nanoTime()), over -> begin(request, read, reply, over));
     }
   }
 

@@ -6,7 +6,6 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.client.ClientSeams;
@@ -22,6 +21,7 @@ import io.flotilla.client.view.Views;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.TaskLimiter;
+import io.flotilla.shardkv.service.WaitingCall;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.GetResponse;
@@ -131,14 +131,14 @@ public final class PlainViews {
   }
 
   private <Q, R extends MessageLite> LoopServer.Handler<Q, R> queued(Work<Q, R> work) {
-    TaskLimiter limiter = operations.room().limiter(RUNNING_MAX, WAITING_MAX);
+    TaskLimiter limiter = operations.room().limiter("calls on views", RUNNING_MAX, WAITING_MAX);
     return (request, reply) -> {
       Call call = reply.call();
       // The answer must arrive before the caller's deadline, because it names the cause.
       long deadline = loop.nanoTime() + Math.min(TIMEOUT_NANOS_MAX, call.remainingNanos()) / 8 * 7;
-      if (!limiter.add(over -> serve(start(work, request, call.access(), deadline), reply, over))) {
-        reply.fail(RpcFailure.Code.BUSY, "too many calls wait on this node");
-      }
+      limiter.add(
+          WaitingCall.of(reply, loop.nanoTime()),
+          over -> serve(start(work, request, call.access(), deadline), reply, over));
     };
   }
 

@@ -67,8 +67,12 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   }
 
   public OpenGroup open(WaitingRoom room) {
+    return open(room, Long.MAX_VALUE);
+  }
+
+  public OpenGroup open(WaitingRoom room, long logBytesMax) {
     EraOpener noEras = new EraOpener(() -> FeatureLevel.FOURTH, new SplittableRandom(1));
-    return new OpenGroup(this, machine, noEras, room);
+    return new OpenGroup(this, machine, noEras, room, logBytesMax);
   }
 
   public KvMachine machine() {

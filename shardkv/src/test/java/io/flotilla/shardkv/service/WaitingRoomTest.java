@@ -36,6 +36,7 @@ import io.flotilla.v1.TransactionOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ final class WaitingRoomTest {
 
   private final Simulation simulation = new Simulation(3);
   private final SimEventLoop loop = simulation.node("node").loop("main");
+  private Sender sender = new Sender(0, "first");
   private double pressure;
   private boolean knowsTime = true;
   private final Operations operations =
@@ -110,6 +112,9 @@ final class WaitingRoomTest {
 
     assertThat(gone.refusals()).containsExactly(Refusal.Code.UNAVAILABLE);
     assertThat(late.refusals()).containsExactly(Refusal.Code.UNAVAILABLE);
+    if (reason != Reason.CUT_HOLD) {
+      assertThat(late.outcomes.get(0).getRefusal().getMessage()).contains("it waited for");
+    }
     assertThat(patient.outcomes).isEmpty();
     assertThat(queue(reason).calls()).isOne();
     patient.isGone = true;
@@ -132,6 +137,18 @@ final class WaitingRoomTest {
     assertThat(queue(reason).bytes()).isBetween(63L * MIB, 64L * MIB);
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = Mode.MATCH_NONE, names = "CUT_.*")
+  void aFullQueueRefusesTheCallerThatHoldsMostOfIt(Reason reason) {
+    Operation.Builder large = block(reason).setUnknownFields(PADDING);
+    List<Client> flood = Stream.generate(() -> send(large)).limit(63).toList();
+    sender = new Sender(0, "modest");
+
+    assertThat(send(large).outcomes).isEmpty();
+    assertThat(flood).flatExtracting(Client::refusals).containsExactly(Refusal.Code.BUSY);
+    assertThat(queue(reason).calls()).isEqualTo(63);
+  }
+
   @Test
   void aCallAboveTheBoundInNumberIsRefused() {
     Operation.Builder call = block(Reason.BRAKE);
@@ -144,7 +161,7 @@ final class WaitingRoomTest {
   @ParameterizedTest
   @EnumSource(mode = Mode.MATCH_ALL, names = "CUT_.*")
   void aCutThatFindsItsQueueFullOfOtherGroupsCallsEndsItsPause(Reason reason) {
-    WaitingCall other = new WaitingCall(64 * MIB, now -> false, refusal -> {});
+    WaitingCall other = new WaitingCall(Sender.NODE, 64 * MIB, now -> false, refusal -> {});
     queue(reason).hold(2, other, () -> false, () -> {});
     Client client = send(block(reason));
     log.commit();
@@ -244,7 +261,7 @@ final class WaitingRoomTest {
   }
 
   private Client send(Operation.Builder call, long nanos) {
-    Client client = new Client();
+    Client client = new Client(sender);
     operations.execute(call.setGroup(1).setShardCount(1).build(), loop.nanoTime() + nanos, client);
     log.grantReads();
     return client;
@@ -271,7 +288,17 @@ final class WaitingRoomTest {
 
   private static final class Client implements Caller {
     private final List<Outcome> outcomes = new ArrayList<>();
+    private final Sender sender;
     private boolean isGone;
+
+    Client(Sender sender) {
+      this.sender = sender;
+    }
+
+    @Override
+    public Sender sender() {
+      return sender;
+    }
 
     @Override
     public void answer(Outcome outcome) {

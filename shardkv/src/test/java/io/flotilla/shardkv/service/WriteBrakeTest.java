@@ -3,7 +3,6 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.Meter;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.MoveSizes;
@@ -38,31 +37,6 @@ class WriteBrakeTest {
     assertThat(delay()).isGreaterThan(first).isEqualTo(100_000_000);
     write(1);
     assertThat(delay()).as("given up: nothing to wait for").isZero();
-  }
-
-  @Test
-  void morePressureSetsASlowerPaceAndALightWriterNeverWaits() {
-    assertThat(delayOfBurst(0.25, 1_000)).isBetween(5_000_000L, 15_000_000L);
-    assertThat(delayOfBurst(0.5, 1_000)).isBetween(40_000_000L, 50_000_000L);
-    assertThat(delayOfBurst(1, 100_000)).isBetween(150_000_000L, 200_000_000L);
-    WriteBrake brake = brake();
-    for (int i = 0; i < 100; i++) {
-      assertThat(brake.paceNanos(1, 1_000)).isZero();
-      simulation.runFor(1_000_000);
-    }
-  }
-
-  private WriteBrake brake() {
-    WaitQueue waits = new WaitingRoom(loop).queue(WaitingRoom.Reason.BRAKE);
-    return new WriteBrake(loop, waits, () -> 0, Meter.NONE, (operation, mayDelay) -> {});
-  }
-
-  private long delayOfBurst(double pressure, int writes) {
-    WriteBrake brake = brake();
-    for (int i = 1; i < writes; i++) {
-      brake.paceNanos(pressure, 1_000);
-    }
-    return brake.paceNanos(pressure, 1_000);
   }
 
   private long delay() {

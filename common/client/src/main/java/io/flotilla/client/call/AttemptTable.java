@@ -31,6 +31,10 @@ final class AttemptTable {
     size++;
   }
 
+  Optional<Attempt> get(long id) {
+    return Optional.ofNullable(slots[find(id)]);
+  }
+
   /** Removes the attempt with this id, if present. */
   Optional<Attempt> remove(long id) {
     int at = find(id);

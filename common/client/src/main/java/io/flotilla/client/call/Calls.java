@@ -335,7 +335,7 @@ public final class Calls {
   }
 
   private FlotillaException timedOut(PendingCall call) {
-    return call.failure("deadline exceeded", causeOfTimeout(call) + endOfCauses);
+    return call.timedOut(loop.nanoTime(), causeOfTimeout(call) + endOfCauses);
   }
 
   private String causeOfTimeout(PendingCall call) {

@@ -235,7 +235,13 @@ final class NodeStream {
     long now = loop.nanoTime();
     receivedNanos = now;
     try {
-      for (Outcome outcome : BatchResponse.parseFrom(frame).getOutcomesList()) {
+      BatchResponse response = BatchResponse.parseFrom(frame);
+      for (BatchResponse.Waiting waiting : response.getWaitingList()) {
+        for (long id : waiting.getCallsList()) {
+          sent.get(id).ifPresent(attempt -> attempt.call.waits(waiting.getWhat(), now));
+        }
+      }
+      for (Outcome outcome : response.getOutcomesList()) {
         pace.answered(outcome.getCall());
         highestAnswered = Math.max(highestAnswered, outcome.getCall());
         sent.remove(outcome.getCall()).ifPresent(attempt -> answered(attempt, outcome, now));

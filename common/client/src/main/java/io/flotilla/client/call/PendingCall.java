@@ -23,6 +23,9 @@ public final class PendingCall extends DueHeap.Entry {
 
   private static final int UNPLACED = -1;
 
+  /** A node repeats every half second what a call waits for. */
+  private static final long NOTICE_NANOS = 1_000_000_000L;
+
   /** Receives the final answer, on the loop. */
   public interface Completion {
     /** The cluster answered. */
@@ -74,6 +77,8 @@ public final class PendingCall extends DueHeap.Entry {
   private Optional<Id> id = Optional.empty();
   private Code lastRefusal = Code.UNAVAILABLE;
   private String limit = "";
+  private String awaited = "";
+  private long noticeNanos;
   private int shard = UNPLACED;
   private int shardCount;
   private int attempts;
@@ -247,6 +252,21 @@ public final class PendingCall extends DueHeap.Entry {
   void refusedAsBusy(String limit) {
     lastRefusal = Code.BUSY;
     this.limit = limit;
+  }
+
+  /** A node has said that an attempt waits there for {@code what}. */
+  void waits(String what, long nowNanos) {
+    awaited = what;
+    noticeNanos = nowNanos;
+  }
+
+  /** The failure at the deadline. A wait that a node has just reported replaces {@code cause}. */
+  FlotillaException timedOut(long nowNanos, String cause) {
+    if (awaited.isEmpty() || nowNanos - noticeNanos > NOTICE_NANOS) {
+      return failure("deadline exceeded", cause);
+    }
+    limit = "it waited for " + awaited;
+    return failure("deadline exceeded", limit);
   }
 
   /**

@@ -132,7 +132,7 @@ public enum Keys {
       "limits.unapplied",
       Kind.SIZE,
       "16MiB",
-      "The writes that may wait in one group. More are refused with `BUSY`."),
+      "The unapplied writes of one group. Writes take turns from half of it on, and above it get `BUSY`."),
   LOG_TAIL(
       "limits.log-tail",
       Kind.SIZE,

@@ -11,6 +11,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.service.Caller;
 import io.flotilla.shardkv.service.OperationStats;
 import io.flotilla.shardkv.service.PendingOperation;
+import io.flotilla.shardkv.service.Sender;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.shardkv.service.message.Refusals;
@@ -19,7 +20,10 @@ import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
+import io.flotilla.v1.ScanRequest;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -47,11 +51,18 @@ final class BatchConnection implements RpcStream.Listener {
   /** Smaller changes of the held bytes are reported once a frame. */
   private static final int UNREPORTED_BYTES_MAX = 16 << 10;
 
+  /** The queues keep the address of a sender after its calls have ended. */
+  private static final int ADDRESS_CHARS_MAX = 128;
+
   private final RpcStream stream;
   private final String cluster;
   private final CallerMemory memory;
   private final EventLoop loop;
-  private final Forwarding forwarding;
+
+  private final Backlogs backlogs;
+  private final Backlogs.Backlog backlog;
+  private final PendingOperation.WaitListener onWait = this::waits;
+  private final Map<String, BatchResponse.Waiting.Builder> notices = new LinkedHashMap<>();
   private final OperationStats stats;
   private final StepObserver observer;
   private final ArrayDeque<Outcome> outbox = new ArrayDeque<>();
@@ -61,6 +72,9 @@ final class BatchConnection implements RpcStream.Listener {
 
   /** Ends the stream after the last outcome; present once no more requests are taken. */
   private Optional<Runnable> end = Optional.empty();
+
+  /** Its user is set with the first frame, because only the loop may ask for it. */
+  private Sender sender = new Sender(0, new Object());
 
   private long outboxBytes;
   private long unreportedBytes;
@@ -72,7 +86,7 @@ final class BatchConnection implements RpcStream.Listener {
       RpcStream stream,
       String cluster,
       EventLoop loop,
-      Forwarding forwarding,
+      Backlogs backlogs,
       OperationStats stats,
       StepObserver observer) {
     this.observer = observer;
@@ -80,7 +94,9 @@ final class BatchConnection implements RpcStream.Listener {
     this.cluster = cluster;
     this.memory = stream.memory();
     this.loop = loop;
-    this.forwarding = forwarding;
+
+    this.backlogs = backlogs;
+    this.backlog = backlogs.new Backlog();
     this.stats = stats;
   }
 
@@ -164,6 +180,10 @@ final class BatchConnection implements RpcStream.Listener {
     }
     long now = loop.nanoTime();
     Access access = stream.access();
+    if (sender.user() != access.number()) {
+      sender = new Sender(access.number(), sender.connection());
+    }
+    boolean isShared = backlogs.isShared(sender, now);
     boolean isChecked = !(access instanceof Access.Unrestricted);
     for (Operation operation : request.getOperationsList()) {
       if (isChecked && !admit(operation, access)) {
@@ -182,7 +202,9 @@ final class BatchConnection implements RpcStream.Listener {
         caller = observer.watch(operation, access, caller);
       }
       Operation marked = isChecked ? OperationRights.marked(operation, access) : operation;
-      forwarding.execute(new PendingOperation(marked, now, deadline, caller, stats));
+      PendingOperation pending = new PendingOperation(marked, now, deadline, caller, stats);
+      pending.onWait(onWait);
+      backlog.execute(pending, isShared && unanswered > Backlogs.SLICE_CALLS);
     }
     if (isChecked) {
       access
@@ -207,9 +229,34 @@ final class BatchConnection implements RpcStream.Listener {
     if (!operation.hasScan()) {
       return new StreamCaller(bytes);
     }
-    ScanCaller scan = new ScanCaller(bytes);
+    ScanCaller scan = new ScanCaller(bytes, senderOf(operation.getScan()));
     scans.put(operation.getCall(), scan);
     return scan;
+  }
+
+  /** Only a node may name another sender, or a user could take the turns of others. */
+  private Sender senderOf(ScanRequest scan) {
+    String connection = scan.getForConnection();
+    return sender.user() != 0 || connection.isEmpty() || connection.length() > ADDRESS_CHARS_MAX
+        ? sender
+        : new Sender(scan.getForUser(), connection);
+  }
+
+  private void waits(long call, String what) {
+    if (notices.isEmpty()) {
+      loop.execute(this::sendNotices);
+    }
+    notices.computeIfAbsent(what, BatchResponse.Waiting.newBuilder()::setWhat).addCalls(call);
+  }
+
+  /** A client that does not read gets none, because they are repeated anyway. */
+  private void sendNotices() {
+    if (!isClosed && stream.isReady()) {
+      BatchResponse.Builder frame = BatchResponse.newBuilder();
+      notices.values().forEach(frame::addWaiting);
+      stream.send(frame.build().toByteString());
+    }
+    notices.clear();
   }
 
   private void send(Outcome outcome) {
@@ -289,13 +336,25 @@ final class BatchConnection implements RpcStream.Listener {
     public boolean isGone() {
       return isClosed;
     }
+
+    @Override
+    public Sender sender() {
+      return sender;
+    }
   }
 
   private final class ScanCaller extends StreamCaller {
+    private final Sender origin;
     private boolean isCancelled;
 
-    ScanCaller(int requestBytes) {
+    ScanCaller(int requestBytes, Sender origin) {
       super(requestBytes);
+      this.origin = origin;
+    }
+
+    @Override
+    public Sender sender() {
+      return origin;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.PendingOperation;
 import io.flotilla.shardkv.service.TaskLimiter;
+import io.flotilla.shardkv.service.WaitingCall;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
@@ -26,13 +27,11 @@ final class Forwarding {
   private static final int RUNNING_MAX = 128;
 
   private static final int WAITING_MAX = 16_384;
-  private static final long REQUEST_BYTES_MAX = 64L << 20;
 
   private final EventLoop loop;
   private final Caller peers;
   private final Operations operations;
   private final TreeMap<Integer, TaskLimiter> limiters = new TreeMap<>();
-  private long requestBytes;
 
   Forwarding(EventLoop loop, Rpc rpc, Operations operations) {
     this.loop = loop;
@@ -89,19 +88,14 @@ final class Forwarding {
 
   private void enqueue(PendingOperation operation, NodeAddress node) {
     operation.forwarded();
-    requestBytes += operation.sizeBytes();
+
     TaskLimiter queue =
         limiters.computeIfAbsent(
-            node.node(), id -> operations.room().limiter(RUNNING_MAX, WAITING_MAX));
-    if (requestBytes > REQUEST_BYTES_MAX
-        || !queue.add(over -> new Hop(operation, over).start(node))) {
-      complete(operation, Refusals.busy());
-    }
-  }
-
-  private void complete(PendingOperation operation, Outcome outcome) {
-    requestBytes -= operation.sizeBytes();
-    operation.complete(outcome);
+            node.node(),
+            id -> operations.room().limiter("forwarded calls", RUNNING_MAX, WAITING_MAX));
+    queue.add(
+        WaitingCall.of(operation, operation::complete),
+        over -> new Hop(operation, over).start(node));
   }
 
   private final class Hop {
@@ -132,7 +126,7 @@ final class Forwarding {
     }
 
     private void end(Outcome outcome) {
-      complete(operation, outcome);
+      operation.complete(outcome);
       over.run();
     }
   }

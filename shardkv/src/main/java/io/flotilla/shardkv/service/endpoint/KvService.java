@@ -18,6 +18,7 @@ import io.flotilla.shardkv.service.Caller;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.PendingOperation;
+import io.flotilla.shardkv.service.Sender;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
@@ -51,6 +52,7 @@ public final class KvService {
   private final FlotillaClient scans;
   private final Supplier<Set<Integer>> cutOffPeers;
   private final Forwarding forwarding;
+  private final Backlogs backlogs;
   private final StepObserver observer;
   private final Leaders leaders = new Leaders();
   private long forwardedBytes;
@@ -75,6 +77,7 @@ public final class KvService {
     this.operations = operations;
     this.scans = scans;
     this.forwarding = new Forwarding(loop, rpc, operations);
+    this.backlogs = new Backlogs(loop, operations.room(), forwarding);
   }
 
   /** Binds every method of the service except OpenSession. */
@@ -98,7 +101,7 @@ public final class KvService {
   }
 
   private RpcStream.Listener accept(RpcStream stream) {
-    return new BatchConnection(stream, cluster, loop, forwarding, operations.stats(), observer);
+    return new BatchConnection(stream, cluster, loop, backlogs, operations.stats(), observer);
   }
 
   private void unary(Operation.Builder operation, Reply<?> reply) {
@@ -201,7 +204,7 @@ public final class KvService {
     operations.execute(
         operation,
         Intake.deadline(loop.nanoTime(), remainingNanos),
-        Caller.of(outcome -> finish(outcome, caller), caller::isGone));
+        Caller.of(caller.sender(), outcome -> finish(outcome, caller), caller::isGone));
   }
 
   private void forward(
@@ -267,7 +270,7 @@ public final class KvService {
   private static Caller callerOf(Reply<?> reply, Consumer<Outcome> answer) {
     AtomicBoolean isCancelled = new AtomicBoolean();
     reply.bytes().onCancelled(() -> isCancelled.set(true));
-    return Caller.of(answer, isCancelled::get);
+    return Caller.of(Sender.of(reply.call()), answer, isCancelled::get);
   }
 
   /** Refuses a call that has not reached {@link Operations}, which counts its own refusals. */

@@ -2,14 +2,15 @@ package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.TaskLimiter;
+import io.flotilla.shardkv.service.WaitingCall;
 import io.flotilla.shardkv.service.WaitingRoom;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;
@@ -60,12 +61,19 @@ final class PlainScan {
 
   private <R extends MessageLite> LoopServer.Handler<ScanRequest, R> queued(
       BiFunction<ScanRequest, Reply<?>, CompletableFuture<R>> read) {
-    TaskLimiter limiter = room.limiter(RUNNING_MAX, WAITING_MAX);
-    return (request, reply) -> {
-      if (!limiter.add(over -> answer(read.apply(request, reply), reply, over))) {
-        reply.fail(RpcFailure.Code.BUSY, "too many scans or counts wait on this node");
-      }
-    };
+    TaskLimiter limiter = room.limiter("scans and counts", RUNNING_MAX, WAITING_MAX);
+    return (request, reply) ->
+        limiter.add(
+            WaitingCall.of(reply, loop.nanoTime()),
+            over -> answer(read.apply(onBehalf(request, reply.call()), reply), reply, over));
+  }
+
+  /** All callers share this node's client, so the leaders need their names to give them turns. */
+  private static ScanRequest onBehalf(ScanRequest request, Call call) {
+    return request.toBuilder()
+        .setForUser(call.access().number())
+        .setForConnection(call.caller())
+        .build();
   }
 
   private <R extends MessageLite> void answer(

@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Caller;
+import io.flotilla.shardkv.service.Sender;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.shardkv.service.message.Refusals;
@@ -115,7 +116,8 @@ final class UnaryBatches {
         router.start(
             RequestChecks.added(OperationRights.marked(operation, reply.call().access())),
             left,
-            Caller.of(outcome -> ended(index, outcome), () -> isCancelled));
+            Caller.of(
+                Sender.of(reply.call()), outcome -> ended(index, outcome), () -> isCancelled));
       }
     }
 

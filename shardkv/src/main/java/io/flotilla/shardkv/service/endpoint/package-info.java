@@ -4,6 +4,7 @@
  * <pre>
  * KvService, UnaryCalls          bind the service; route and convert unary calls
  * ├ BatchConnection, Forwarding  one client's stream; relays its calls
+ * │ └ Backlogs                   start the calls of a crowded stream in slices
  * ├ UnaryBatches                 many operations in one unary call
  * ├ PlainScan                    scans and counts of the whole cluster
  * ├ PlainDeleteRange             drives unary range deletes

@@ -84,6 +84,11 @@ public final class Refusals {
     return of(Refusal.Code.UNAVAILABLE, "deadline exceeded; nothing was changed");
   }
 
+  /** The deadline has passed while the call waited for {@code what}. */
+  public static Outcome outOfTime(String what) {
+    return unavailable(outOfTime().getRefusal().getMessage() + ": it waited for " + what);
+  }
+
   public static Outcome unavailable(String message) {
     return of(Refusal.Code.UNAVAILABLE, message);
   }

@@ -119,6 +119,44 @@ class KvServiceTest {
   }
 
   @Test
+  void aPutPassesTheThousandsOfAnotherStreamButAStreamAloneStartsAllAtOnce() {
+    Rpc local =
+        new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
+            .withoutSocketTo(ADDRESS);
+    RpcStream flooder = local.open(ADDRESS, PublicApi.Kv.BATCH.name(), new Outcomes());
+    RpcStream modest = local.open(ADDRESS, PublicApi.Kv.BATCH.name(), new Outcomes());
+    flooder.send(puts(1, 8_000));
+    simulation.runUntil(() -> group.proposals > 0, SECOND);
+    assertThat(group.proposals).isEqualTo(8_000);
+    group.commit();
+
+    modest.send(puts(0, 1));
+    simulation.runFor(SECOND / 10);
+    group.commit();
+    simulation.runFor(SECOND / 10);
+    outcomes.clear();
+    flooder.send(puts(1, 8_000));
+    modest.send(puts(0, 1));
+    simulation.runFor(SECOND / 10);
+    group.commit();
+    simulation.runFor(SECOND / 10);
+
+    assertThat(outcomes).hasSize(8_001).allMatch(Outcome::hasPut);
+    assertThat(outcomes).extracting(Outcome::getCall).filteredOn(call -> call > 0).isSorted();
+    Outcome passing = outcomes.stream().filter(each -> each.getCall() == 0).findAny().orElseThrow();
+    assertThat(passing.getPut().getVersion() - 8_001).isLessThanOrEqualTo(2 * 256 + 1);
+  }
+
+  private static ByteString puts(int firstCall, int count) {
+    BatchRequest.Builder frame = BatchRequest.newBuilder();
+    for (int call = firstCall; call < firstCall + count; call++) {
+      frame.addOperations(
+          operation().setCall(call).setPut(PutRequest.newBuilder().setKey(bytes("key"))));
+    }
+    return frame.build().toByteString();
+  }
+
+  @Test
   void valuesWithoutRoomAreRefusedInEveryKindOfCall() throws Exception {
     Operation.Builder get = getOfLargeValue();
     node.callerMemory().limit(50_000);

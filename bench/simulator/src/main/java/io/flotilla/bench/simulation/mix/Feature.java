@@ -30,6 +30,7 @@ public enum Feature {
   SURVEYS(25),
   RANGES(35),
   LARGE_DELETES(12),
+  FLOOD(12),
   COORDINATION(20),
   STANDBY(28),
   TRANSACT_IDS(15),
@@ -97,6 +98,7 @@ public enum Feature {
       case STARVED_HOLDER -> new StarvedHolder(random);
       case RANGES -> new Ranges(random);
       case LARGE_DELETES -> new LargeDeletes(random);
+      case FLOOD -> new Flood(random);
       case LARGE_VALUES -> new LargeValues();
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);

@@ -22,6 +22,7 @@
  * │ └ ModelKeys, DrawnRange                  the keys and ranges that both features expect
  * ├ WideCalls                                transactions and range deletes at their limits
  * ├ Counts                                   counts all keys, while the keys of locks move
+ * ├ Flood                                    a client that floods, and one that must pass it
  * ├ MovedLocks, ActivationGate               a lock arrives while a scan and a backup wait
  * ├ StarvedHolder, Renewals                  a lock whose renewals fail; its holder's network
  * ├ RedisClients                             clients of the Redis port, on keys of their own

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.redis.script.Program;
 import io.flotilla.shardkv.redis.script.Programs;
+import io.flotilla.shardkv.service.FairQueue;
+import io.flotilla.shardkv.service.Sender;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,25 +34,26 @@ public final class ScriptLanes {
   }
 
   final Programs programs = new Programs();
-  private final EventLoop quick;
-  private final EventLoop slow;
+  private final Turns quick;
+  private final Turns slow;
 
   /**
    * @param loops opens a loop with the given name
    */
   public ScriptLanes(Function<String, EventLoop> loops) {
-    this.quick = loops.apply("scripts");
-    this.slow = loops.apply("slow-scripts");
+    this.quick = new Turns(loops.apply("scripts"));
+    this.slow = new Turns(loops.apply("slow-scripts"));
   }
 
   /** Computes in a lane, and continues on {@code loop}, from which it is called. */
-  <T> void run(Lane lane, Supplier<T> work, EventLoop loop, Consumer<T> then) {
+  <T> void run(Lane lane, Sender sender, Supplier<T> work, EventLoop loop, Consumer<T> then) {
     if (lane == Lane.INLINE) {
       then.accept(work.get());
       return;
     }
-    EventLoop thread = lane == Lane.QUICK ? quick : slow;
-    thread.execute(
+    Turns thread = lane == Lane.QUICK ? quick : slow;
+    thread.add(
+        sender,
         () -> {
           T result = work.get();
           loop.execute(() -> then.accept(result));
@@ -59,6 +62,41 @@ public final class ScriptLanes {
 
   /** Compiles a script without running it, and continues on {@code loop}. */
   public void compile(ByteString source, EventLoop loop, Consumer<Program> then) {
-    run(Lane.QUICK, () -> programs.of(source), loop, then);
+    run(Lane.QUICK, Sender.NODE, () -> programs.of(source), loop, then);
+  }
+
+  /** The scripts of one thread take turns by the time that they have used. Owned by that thread. */
+  private static final class Turns {
+    private record Script(Sender sender, Runnable run) {}
+
+    private final EventLoop thread;
+    private final FairQueue<Script> waiting = new FairQueue<>();
+
+    Turns(EventLoop thread) {
+      this.thread = thread;
+    }
+
+    /** Any thread. */
+    void add(Sender sender, Runnable run) {
+      thread.execute(
+          () -> {
+            if (waiting.first().isEmpty()) {
+              thread.execute(this::runFirst);
+            }
+            waiting.add(sender, new Script(sender, run), 1);
+          });
+    }
+
+    /** Each script is a task, so those that have come meanwhile are added before the next one. */
+    private void runFirst() {
+      Script script = waiting.first().orElseThrow();
+      long start = thread.nanoTime();
+      script.run.run();
+      waiting.charge(script.sender, thread.nanoTime() - start);
+      waiting.remove(script.sender, script, 1);
+      if (waiting.first().isPresent()) {
+        thread.execute(this::runFirst);
+      }
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.service.Sender;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,7 @@ final class ScriptRuns {
         .lanes()
         .run(
             lane,
+            new Sender(jobs.first().access().number(), jobs.first().connection()),
             this::draftInTime,
             store.loop(),
             made ->
