@@ -30,6 +30,9 @@ public final class Scans {
   /** What a row costs that is counted, but not sent. */
   private static final int SKIPPED_BYTES = 32;
 
+  /** A page is merged in one task, so counts use short ones while single keys are served too. */
+  private static final int SHARED_COUNT_ROWS = 2_000;
+
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
@@ -76,6 +79,9 @@ public final class Scans {
       return;
     }
     ScanRequest scan = operation.request().getScan();
+    if (scan.getCountOnly() && scan.getLimit() > SHARED_COUNT_ROWS && traffic.isActive()) {
+      scan = scan.toBuilder().setLimit(SHARED_COUNT_ROWS).build();
+    }
     Answering listener = new Answering(operation, answer);
     if (!group.machine().reads().page(scan.getShardsList(), query(scan), listener)) {
       answer.accept(Refusals.busy());

@@ -14,8 +14,10 @@ import java.util.ArrayDeque;
  * wait here, and start in slices, between which the loop reads its sockets. Owned by the loop.
  */
 final class Backlogs {
-  /** A stream may have so many calls outstanding without waiting, and starts so many in a turn. */
-  static final int SLICE_CALLS = 256;
+  /** A stream may have so many calls outstanding without waiting. */
+  static final int FREE_CALLS = 256;
+
+  private static final int SLICE_CALLS = 128;
 
   /** The slices of one turn. */
   private static final int RUNNING_MAX = 4;

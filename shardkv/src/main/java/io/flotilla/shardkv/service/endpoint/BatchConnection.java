@@ -204,7 +204,7 @@ final class BatchConnection implements RpcStream.Listener {
       Operation marked = isChecked ? OperationRights.marked(operation, access) : operation;
       PendingOperation pending = new PendingOperation(marked, now, deadline, caller, stats);
       pending.onWait(onWait);
-      backlog.execute(pending, isShared && unanswered > Backlogs.SLICE_CALLS);
+      backlog.execute(pending, isShared && unanswered > Backlogs.FREE_CALLS);
     }
     if (isChecked) {
       access
