@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,8 +74,7 @@ class KvServiceTest {
 
   @BeforeEach
   void serve() {
-    new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
-        .bind(new LoopServer(loop, simulation.network().server(node, ADDRESS)));
+    service().bind(new LoopServer(loop, simulation.network().server(node, ADDRESS)));
     operations.opened(group.open(operations.room()));
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));
@@ -120,39 +120,34 @@ class KvServiceTest {
 
   @Test
   void aPutPassesTheThousandsOfAnotherStreamButAStreamAloneStartsAllAtOnce() {
-    Rpc local =
-        new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
-            .withoutSocketTo(ADDRESS);
+    Rpc local = service().withoutSocketTo(ADDRESS);
     RpcStream flooder = local.open(ADDRESS, PublicApi.Kv.BATCH.name(), new Outcomes());
     RpcStream modest = local.open(ADDRESS, PublicApi.Kv.BATCH.name(), new Outcomes());
     flooder.send(puts(1, 8_000));
     simulation.runUntil(() -> group.proposals > 0, SECOND);
     assertThat(group.proposals).isEqualTo(8_000);
     group.commit();
-
-    modest.send(puts(0, 1));
-    simulation.runFor(SECOND / 10);
-    group.commit();
     simulation.runFor(SECOND / 10);
     outcomes.clear();
+    modest.send(puts(0, 0));
     flooder.send(puts(1, 8_000));
     modest.send(puts(0, 1));
     simulation.runFor(SECOND / 10);
     group.commit();
     simulation.runFor(SECOND / 10);
-
     assertThat(outcomes).hasSize(8_001).allMatch(Outcome::hasPut);
     assertThat(outcomes).extracting(Outcome::getCall).filteredOn(call -> call > 0).isSorted();
-    Outcome passing = outcomes.stream().filter(each -> each.getCall() == 0).findAny().orElseThrow();
-    assertThat(passing.getPut().getVersion() - 8_001).isLessThanOrEqualTo(2 * 256 + 1);
+    assertThat(outcomes).anyMatch(got -> got.getCall() == 0 && got.getPut().getVersion() < 8_512);
+  }
+
+  private KvService service() {
+    return new KvService("c", loop, own, operations, scans, Set::of, (step, access, to) -> to);
   }
 
   private static ByteString puts(int firstCall, int count) {
+    Operation.Builder put = operation().setPut(PutRequest.newBuilder().setKey(bytes("key")));
     BatchRequest.Builder frame = BatchRequest.newBuilder();
-    for (int call = firstCall; call < firstCall + count; call++) {
-      frame.addOperations(
-          operation().setCall(call).setPut(PutRequest.newBuilder().setKey(bytes("key"))));
-    }
+    IntStream.range(firstCall, firstCall + count).forEach(n -> frame.addOperations(put.setCall(n)));
     return frame.build().toByteString();
   }
 
@@ -222,8 +217,7 @@ class KvServiceTest {
           @Override
           public void bindStream(String method, StreamHandler handler) {}
         };
-    new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
-        .bind(new LoopServer(loop, server));
+    service().bind(new LoopServer(loop, server));
     group.apply(new KvCommand.BeginExport(group.stamp(2, 0, 2), 9, 1));
     group.apply(new KvCommand.Freeze(group.stamp(2, 0, 2)));
     String put = PublicApi.Kv.PUT.name();
