@@ -15,6 +15,7 @@ import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
@@ -134,7 +135,7 @@ public final class LocalQuotas {
     }
     reportedNanos += nanos;
     Map<Integer, List<ByteString>> prefixes = new TreeMap<>();
-    SortedSet<ByteString> all = new TreeSet<>(KeyOrder.UNSIGNED);
+    NavigableSet<ByteString> all = new TreeSet<>(KeyOrder.UNSIGNED);
     accounts.forEach(
         (number, account) -> {
           prefixes.put(number, UserQuotaRules.prefixesOf(account.user));

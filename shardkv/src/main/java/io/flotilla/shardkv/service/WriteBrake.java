@@ -137,7 +137,7 @@ final class WriteBrake {
    */
   private long take(Sender sender, int bytes) {
     long now = loop.nanoTime();
-    long cost = bytes + ROW_BYTES;
+    long cost = (long) bytes + ROW_BYTES;
     long expected = Math.max(cost, paced.turns().lastCost(sender));
     long nanos = pace.debtNanos(now, expected) - BURST_NANOS;
     if (nanos > 0) {

@@ -183,6 +183,11 @@ class SessionIssuerTest {
     }
 
     @Override
+    public Optional<String> overQuota() {
+      return Optional.empty();
+    }
+
+    @Override
     public Optional<RpcFailure> charge(int requests) {
       return Optional.empty();
     }

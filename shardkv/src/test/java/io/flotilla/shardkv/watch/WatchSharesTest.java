@@ -149,6 +149,11 @@ final class WatchSharesTest {
     }
 
     @Override
+    public Optional<String> overQuota() {
+      return Optional.empty();
+    }
+
+    @Override
     public Optional<RpcFailure> charge(int requests) {
       return number == HASTY ? Optional.of(TOO_FAST) : Optional.empty();
     }

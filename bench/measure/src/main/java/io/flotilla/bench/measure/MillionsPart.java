@@ -1,13 +1,11 @@
 package io.flotilla.bench.measure;
 
-import com.google.common.base.Verify;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Protocol;
-import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,9 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /** The headline: Flotilla, RheaKV and etcd with a store that is far larger than a heap keeps. */
 final class MillionsPart {
@@ -54,26 +52,6 @@ final class MillionsPart {
   private final Table ratios =
       new Table("call", "Flotilla, a second", "times RheaKV", "times etcd");
   private final Table rates = new Table("call", "store", "a second", "p99, ms", "server CPU, µs");
-
-  /** A client whose get reads all rows whose keys differ from its key only in the last digits. */
-  private record Scans(Target client, int digits) implements Target {
-    @Override
-    public CompletableFuture<Optional<ByteString>> get(ByteString key) {
-      int expected = IntMath.pow(10, digits);
-      return client
-          .scan(key.substring(0, key.size() - digits), 100)
-          .thenApply(
-              rows -> {
-                Verify.verify(rows == expected, "a scan gave %s of %s rows", rows, expected);
-                return Optional.empty();
-              });
-    }
-
-    @Override
-    public CompletableFuture<Void> put(ByteString key, ByteString value) {
-      return client.put(key, value);
-    }
-  }
 
   private MillionsPart(Lab lab) {
     this.lab = lab;
@@ -256,8 +234,14 @@ final class MillionsPart {
     return Load.of(Workload.GET, SCANS_OUTSTANDING).over(keys);
   }
 
-  private static Store scanning(Store store, int digits) {
-    return store.through(store.name(), new Scans(store.client(), digits));
+  /** Reads all rows whose keys differ from a random one only in the last digits. */
+  private Store scanning(Store store, int digits) {
+    Supplier<ByteString> prefix =
+        () -> {
+          ByteString key = Filling.key(ThreadLocalRandom.current().nextInt(keys));
+          return key.substring(0, key.size() - digits);
+        };
+    return PrefixReader.of(store.name(), store, prefix, 100, IntMath.pow(10, digits));
   }
 
   /** A store that did not start or load has no turns. */

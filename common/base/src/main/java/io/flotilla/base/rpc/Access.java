@@ -33,9 +33,7 @@ public interface Access {
   Optional<RpcFailure> charge(int requests);
 
   /** Why the caller may add no data, if it is a user above its quota of bytes. */
-  default Optional<String> overQuota() {
-    return Optional.empty();
-  }
+  Optional<String> overQuota();
 
   /** A node, or a caller in plaintext. */
   record Unrestricted(String name) implements Access {
@@ -51,6 +49,11 @@ public interface Access {
 
     @Override
     public Optional<RpcFailure> check(Role role, ByteString prefix) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> overQuota() {
       return Optional.empty();
     }
 

@@ -162,6 +162,11 @@ final class OperationRightsTest {
     }
 
     @Override
+    public Optional<String> overQuota() {
+      return Optional.empty();
+    }
+
+    @Override
     public Optional<RpcFailure> charge(int requests) {
       return Optional.empty();
     }

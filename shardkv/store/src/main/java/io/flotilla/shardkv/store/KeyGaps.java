@@ -67,7 +67,7 @@ final class KeyGaps {
     for (Range<RowKey> gap : known().asRanges()) {
       recent
           .firstFrozen(gap.lowerEndpoint())
-          .filter(gap::contains)
+          .filter(gap)
           .ifPresent(row -> ranges.remove(Range.closedOpen(row, gap.upperEndpoint())));
     }
     copy = Optional.empty();

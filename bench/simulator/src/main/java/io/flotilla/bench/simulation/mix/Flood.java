@@ -84,7 +84,7 @@ final class Flood implements Activity {
     pages = 0;
     flood(run, PAGES, 0);
     for (int i = 1; i <= 10; i++) {
-      run.simulation.at(i * 20 * MILLI, "flood", () -> flood(run, 0, 1));
+      run.simulation.at(i * 20L * MILLI, "flood", () -> flood(run, 0, 1));
     }
     run.await("the flood is served", () -> pages >= PAGES / 8);
     int before = pages;

@@ -30,6 +30,11 @@ record PrefixUser(Access.Role role, String prefix) implements Access {
   }
 
   @Override
+  public Optional<String> overQuota() {
+    return Optional.empty();
+  }
+
+  @Override
   public Optional<RpcFailure> charge(int requests) {
     return Optional.empty();
   }

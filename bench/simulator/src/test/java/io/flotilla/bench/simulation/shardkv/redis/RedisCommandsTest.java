@@ -342,6 +342,11 @@ class RedisCommandsTest {
           }
 
           @Override
+          public Optional<String> overQuota() {
+            return Optional.empty();
+          }
+
+          @Override
           public Optional<RpcFailure> charge(int requests) {
             return Optional.empty();
           }
