@@ -1,7 +1,5 @@
 package io.flotilla.bench.measure;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.LoadConfig;
@@ -138,8 +136,11 @@ final class MillionsPart {
   /** A side whose files are in the page cache when its turn begins, as those of its rivals are. */
   private Side cached(Store store, Load load) {
     Site site =
-        Iterables.getOnlyElement(
-            Maps.filterKeys(sites, each -> each.pids().equals(store.pids())).values());
+        sites.entrySet().stream()
+            .filter(each -> each.getKey().pids().equals(store.pids()))
+            .findAny()
+            .orElseThrow()
+            .getValue();
     Side side = lab.driver.side(store, load);
     return new Side(
         side.name(),
