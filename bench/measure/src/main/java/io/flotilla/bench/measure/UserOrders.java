@@ -21,8 +21,6 @@ record UserOrders(Lab lab, Servers cluster, Contrasts rows, int users) {
   private static final int OUTSTANDING = 4_096;
   private static final int TRANSACTION_PUTS = 100;
   private static final Load SCANS = Load.of(Workload.GET, 16);
-  private static final IntFunction<String> PLAIN = user -> "user/" + user + "/";
-  private static final IntFunction<String> TAGGED = user -> "{user/" + user + "}/";
 
   void fill() {
     write(0, ORDERS_IN_FILES * users);
@@ -34,9 +32,9 @@ record UserOrders(Lab lab, Servers cluster, Contrasts rows, int users) {
     try {
       List<Store> stores =
           List.of(
-              reader("a prefix", cluster.store(), PLAIN),
-              reader("a tag", cluster.store(), TAGGED),
-              reader(Peers.ETCD, filledEtcd(site), PLAIN));
+              reader("a prefix", cluster.store(), UserOrders::plain),
+              reader("a tag", cluster.store(), UserOrders::tagged),
+              reader(Peers.ETCD, filledEtcd(site), UserOrders::plain));
       List<Turns> all = lab.driver.compare(stores, SCANS, Plan.ofRates(6, 0.4, 24));
       String name = "ten rows of a prefix without a tag";
       rows.add(name, "with a tag", Contrasts.CPU, all.get(0), all.get(1));
@@ -48,7 +46,8 @@ record UserOrders(Lab lab, Servers cluster, Contrasts rows, int users) {
 
   private void write(int from, int to) {
     FlotillaClient client = cluster.client;
-    for (IntFunction<String> prefix : List.of(PLAIN, TAGGED)) {
+    for (IntFunction<String> prefix :
+        List.<IntFunction<String>>of(UserOrders::plain, UserOrders::tagged)) {
       Driver.fill(
           to - from,
           OUTSTANDING,
@@ -64,7 +63,10 @@ record UserOrders(Lab lab, Servers cluster, Contrasts rows, int users) {
         call -> {
           var puts =
               IntStream.range(call * TRANSACTION_PUTS, (call + 1) * TRANSACTION_PUTS)
-                  .mapToObj(row -> Transaction.put(key(PLAIN, row), Driver.value(ORDER_BYTES, row)))
+                  .mapToObj(
+                      row ->
+                          Transaction.put(
+                              key(UserOrders::plain, row), Driver.value(ORDER_BYTES, row)))
                   .toList();
           return etcd.client().transact(Transaction.always().then(puts));
         });
@@ -82,5 +84,13 @@ record UserOrders(Lab lab, Servers cluster, Contrasts rows, int users) {
   /** The rows are numbered so that all users get their first order before any gets its second. */
   private ByteString key(IntFunction<String> prefix, int row) {
     return ByteString.copyFromUtf8(prefix.apply(row % users) + "order/" + row / users);
+  }
+
+  private static String plain(int user) {
+    return "user/" + user + "/";
+  }
+
+  private static String tagged(int user) {
+    return "{user/" + user + "}/";
   }
 }
