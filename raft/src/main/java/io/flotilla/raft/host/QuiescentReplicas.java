@@ -70,7 +70,11 @@ final class QuiescentReplicas {
 
   /** The number of replicas that get no ticks. */
   int count() {
-    return quiescent.size() - (int) active.keySet().stream().filter(quiescent::containsKey).count();
+    int count = quiescent.size();
+    for (GroupId id : active.keySet()) {
+      count -= quiescent.containsKey(id) ? 1 : 0;
+    }
+    return count;
   }
 
   /** The status of every replica. That of one without ticks dates from its last turn. */

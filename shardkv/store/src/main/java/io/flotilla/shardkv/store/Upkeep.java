@@ -118,6 +118,9 @@ final class Upkeep {
 
   /** What is in the files and is neither live data nor known overhead counts as dead. */
   boolean wastesSpace(Thrift thrift, LiveRows live) {
+    if (files.newest().layers().isEmpty()) {
+      return false;
+    }
     long filedBytes = MergeRules.size(removedSessions, files.newest().wastedValueBytes());
     TreeSet<Namespace> namespaces = new TreeSet<>();
     for (Layer layer : files.newest().layers()) {

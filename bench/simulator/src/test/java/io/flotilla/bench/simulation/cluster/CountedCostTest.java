@@ -131,7 +131,7 @@ final class CountedCostTest {
 
     simulation.runFor(10 * SECOND);
 
-    assertThat((allocated() - before) / 10).as("bytes a second").isLessThanOrEqualTo(450_000);
+    assertThat((allocated() - before) / 10).as("bytes a second").isLessThanOrEqualTo(385_000);
   }
 
   private List<FlotillaClient> serving(int groups, int clientCount) {
