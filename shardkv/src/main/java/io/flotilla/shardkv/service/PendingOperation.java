@@ -58,7 +58,8 @@ public final class PendingOperation {
     onWait = listener;
   }
 
-  void waits(String what, long nowNanos) {
+  /** {@code what} ends the sentence "it waited for". */
+  public void waits(String what, long nowNanos) {
     if (nowNanos - noticeNanos >= 0) {
       noticeNanos = nowNanos + NOTICE_NANOS;
       onWait.waits(request.getCall(), what);

@@ -97,7 +97,7 @@ final class NeighboursPart {
     Side alone = beside("alone", modest, Load.PUT_FEW);
     Side crowded = beside("beside scans", modest, Load.PUT_FEW, videos);
     List<Turns> all =
-        lab.driver.compare(List.of(alone, crowded), new Plan(1, 0.5, 16, Turn::p99Millis));
+        lab.driver.compare(List.of(alone, crowded), new Plan(4, 1, 36, Turn::p99Millis));
     rows.add(
         "8 puts beside 200 scans of 1 MB values", "alone", Contrasts.P99, all.get(1), all.get(0));
   }
@@ -105,7 +105,8 @@ final class NeighboursPart {
   private void compareFloods(Load load) throws InterruptedException {
     Side usual = beside("beside 256 puts", modest, load, flood(greedy, Workload.PUT, 256));
     Side crowded = beside("beside 8,000 puts", modest, load, flood(greedy, Workload.PUT, 8_000));
-    List<Turns> all = lab.driver.compare(List.of(usual, crowded), Plan.ofLatencies(0, 10));
+    List<Turns> all =
+        lab.driver.compare(List.of(usual, crowded), new Plan(0, 1, 24, Turn::p50Millis));
     String call = "a " + load.workload().word() + " beside 8,000 outstanding puts";
     rows.add(call, "beside 256", Contrasts.P50, all.get(1), all.get(0));
   }

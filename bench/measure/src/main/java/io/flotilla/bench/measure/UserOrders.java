@@ -35,7 +35,7 @@ record UserOrders(Lab lab, Servers cluster, Contrasts rows, int users) {
               reader("a prefix", cluster.store(), UserOrders::plain),
               reader("a tag", cluster.store(), UserOrders::tagged),
               reader(Peers.ETCD, filledEtcd(site), UserOrders::plain));
-      List<Turns> all = lab.driver.compare(stores, SCANS, Plan.ofRates(6, 0.4, 24));
+      List<Turns> all = lab.driver.compare(stores, SCANS, Plan.ofRates(14, 0.4, 45));
       String name = "ten rows of a prefix without a tag";
       rows.add(name, "with a tag", Contrasts.CPU, all.get(0), all.get(1));
       rows.add(name, Peers.ETCD, Contrasts.RATE, all.get(0), all.get(2));

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.endpoint;
 
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.service.PendingOperation;
 import io.flotilla.shardkv.service.Sender;
@@ -9,13 +10,12 @@ import io.flotilla.shardkv.service.WaitingRoom;
 import java.util.ArrayDeque;
 
 /**
- * Keeps the loop's turns short while one stream has thousands of calls outstanding and others use
- * the node too. A write needs several turns, and each would work through all those calls. So they
- * wait here, and start in slices, between which the loop reads its sockets. Owned by the loop.
+ * Keeps the queues and the loop's turns short while one stream has thousands of calls outstanding
+ * and others use the node too. A write needs several turns on several nodes, and each would work
+ * through all those calls. So they wait here for their {@link CallWindow}, and start in slices,
+ * between which the loop reads its sockets. Owned by the loop.
  */
 final class Backlogs {
-  /** A stream may have so many calls outstanding without waiting. */
-  static final int FREE_CALLS = 256;
 
   private static final int SLICE_CALLS = 128;
 
@@ -29,6 +29,9 @@ final class Backlogs {
 
   /** A stream is alone when no other has sent for this long. */
   private static final long ALONE_NANOS = 1_000_000_000L;
+
+  private static final long REVIEW_NANOS = 100_000_000L;
+  private static final String WHAT = "earlier calls of its client, which shares the node";
 
   private final EventLoop loop;
   private final Forwarding forwarding;
@@ -58,15 +61,73 @@ final class Backlogs {
   final class Backlog {
     private final ArrayDeque<PendingOperation> waiting = new ArrayDeque<>(0);
 
-    void execute(PendingOperation operation, boolean mustWait) {
-      if (!waiting.isEmpty()) {
-        waiting.add(operation);
-      } else if (mustWait) {
-        waiting.add(operation);
-        askLater();
-      } else {
+    private final CallWindow window = new CallWindow(loop::nanoTime);
+    private final Alarm alarm = new Alarm(loop, this::review);
+    private long arrivals;
+    private boolean hadAnswer;
+
+    private boolean isShared;
+    private boolean hasAsked;
+
+    /** The number by which the answer of the next call must be reported, unless it is a scan. */
+    long nextNumber() {
+      return arrivals;
+    }
+
+    void execute(PendingOperation operation, boolean isShared, long nowNanos) {
+      // Scans wait in a queue of their own, where a node's stream has a turn for each of its
+      // callers.
+      if (operation.request().hasScan()) {
         forwarding.execute(operation);
+        return;
       }
+      arrivals++;
+      this.isShared = isShared;
+      if (waiting.isEmpty() && (!isShared || window.running() < CallWindow.SIZE_MIN)) {
+        start(operation);
+        return;
+      }
+      operation.waits(WHAT, nowNanos);
+      waiting.add(operation);
+      alarm.ringBy(nowNanos + REVIEW_NANOS);
+      proceed();
+    }
+
+    void answered(long number) {
+      hadAnswer = true;
+      window.answered(number);
+      proceed();
+    }
+
+    private void start(PendingOperation operation) {
+
+      window.started();
+      forwarding.execute(operation);
+    }
+
+    private boolean mayStart() {
+      return !waiting.isEmpty() && (!isShared || window.hasRoom());
+    }
+
+    private void proceed() {
+      if (!hasAsked && mayStart()) {
+        hasAsked = true;
+        askLater();
+      }
+    }
+
+    private void review() {
+      if (waiting.isEmpty()) {
+        return;
+      }
+      long now = loop.nanoTime();
+      waiting.forEach(operation -> operation.waits(WHAT, now));
+      if (!hadAnswer && !window.hasRoom()) {
+        window.passStuckCalls();
+        proceed();
+      }
+      hadAnswer = false;
+      alarm.ringIn(REVIEW_NANOS);
     }
 
     private void askLater() {
@@ -77,14 +138,17 @@ final class Backlogs {
 
     private void startSlice(TaskLimiter.Slot slot) {
       long bytes = 0;
-      for (int i = 0; i < SLICE_CALLS && !waiting.isEmpty(); i++) {
+
+      for (int i = 0; i < SLICE_CALLS && mayStart(); i++) {
         bytes += waiting.element().sizeBytes() + CALL_BYTES;
-        forwarding.execute(waiting.remove());
+        start(waiting.remove());
+      }
+      if (isShared && !mayStart()) {
+        window.filled();
       }
       slot.end(bytes, 0);
-      if (!waiting.isEmpty()) {
-        askLater();
-      }
+      hasAsked = false;
+      proceed();
     }
   }
 }

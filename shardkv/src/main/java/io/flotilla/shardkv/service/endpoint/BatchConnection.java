@@ -204,7 +204,7 @@ final class BatchConnection implements RpcStream.Listener {
       Operation marked = isChecked ? OperationRights.marked(operation, access) : operation;
       PendingOperation pending = new PendingOperation(marked, now, deadline, caller, stats);
       pending.onWait(onWait);
-      backlog.execute(pending, isShared && unanswered > Backlogs.FREE_CALLS);
+      backlog.execute(pending, isShared, now);
     }
     if (isChecked) {
       access
@@ -227,7 +227,7 @@ final class BatchConnection implements RpcStream.Listener {
   /** Only scans are cancellable. Other operations are as cheap to finish as to cancel. */
   private Caller caller(Operation operation, int bytes) {
     if (!operation.hasScan()) {
-      return new StreamCaller(bytes);
+      return new WindowCaller(bytes);
     }
     ScanCaller scan = new ScanCaller(bytes, senderOf(operation.getScan()));
     scans.put(operation.getCall(), scan);
@@ -318,7 +318,8 @@ final class BatchConnection implements RpcStream.Listener {
     }
   }
 
-  private class StreamCaller implements Caller {
+  private abstract class StreamCaller implements Caller {
+
     private final int requestBytes;
 
     StreamCaller(int requestBytes) {
@@ -329,6 +330,7 @@ final class BatchConnection implements RpcStream.Listener {
     public void answer(Outcome outcome) {
       unreportedBytes -= requestBytes;
       unanswered--;
+
       send(outcome);
     }
 
@@ -340,6 +342,20 @@ final class BatchConnection implements RpcStream.Listener {
     @Override
     public Sender sender() {
       return sender;
+    }
+  }
+
+  private final class WindowCaller extends StreamCaller {
+    private final long number = backlog.nextNumber();
+
+    WindowCaller(int requestBytes) {
+      super(requestBytes);
+    }
+
+    @Override
+    public void answer(Outcome outcome) {
+      backlog.answered(number);
+      super.answer(outcome);
     }
   }
 

@@ -5,6 +5,7 @@
  * KvService, UnaryCalls          bind the service; route and convert unary calls
  * ├ BatchConnection, Forwarding  one client's stream; relays its calls
  * │ └ Backlogs                   start the calls of a crowded stream in slices
+ * │   └ CallWindow               how many of them may run
  * ├ UnaryBatches                 many operations in one unary call
  * ├ PlainScan                    scans and counts of the whole cluster
  * ├ PlainDeleteRange             drives unary range deletes

@@ -132,7 +132,10 @@ class KvServiceTest {
     modest.send(puts(0, 0));
     flooder.send(puts(1, 8_000));
     modest.send(puts(0, 1));
-    simulation.runFor(SECOND / 10);
+    simulation.runFor(SECOND / 20);
+    assertThat(group.proposals).isEqualTo(8_000 + 256 + 1);
+    // The window opens although no call is answered, as when all of them wait for a lock.
+    simulation.runFor(SECOND * 3 / 4);
     group.commit();
     simulation.runFor(SECOND / 10);
     assertThat(outcomes).hasSize(8_001).allMatch(Outcome::hasPut);

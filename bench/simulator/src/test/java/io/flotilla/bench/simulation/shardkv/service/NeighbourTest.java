@@ -77,21 +77,30 @@ final class NeighbourTest {
 
   @Test
   void aWriteThatRunsOutOfTimeNamesItsWait() {
-    OpenGroup group =
-        scene
-            .cluster()
-            .nodes()
-            .get(scene.leader(1).orElseThrow() - 1)
-            .operations()
-            .orElseThrow()
-            .group(1)
-            .orElseThrow();
-    group.raft().pause(PausableGroup.Pause.ALL, () -> {});
+    pauseWrites();
     CompletableFuture<?> late =
         scene.operator().withDeadline(Duration.ofMillis(800)).put("key", "x");
     scene.until("the put has ended", late::isDone);
 
     assertThatThrownBy(late::join).hasMessageContaining("it waited for a cut");
+  }
+
+  @Test
+  void aCallBehindThousandsOfItsOwnClientNamesItsWait() {
+    FlotillaClient flooder = scene.client("flooder", LONG);
+    scene.await(flooder.put("{shop}/0", "x"));
+
+    pauseWrites();
+    for (int i = 0; i < 1_000; i++) {
+      var unused = flooder.put("{shop}/" + i, "x");
+    }
+    scene.pass(10 * MILLI);
+
+    CompletableFuture<?> late = flooder.withDeadline(Duration.ofMillis(50)).get("{shop}/0");
+    scene.until("the put has ended", late::isDone);
+
+    assertThatThrownBy(late::join)
+        .hasMessageContaining("it waited for earlier calls of its client");
   }
 
   @Test
@@ -105,6 +114,19 @@ final class NeighbourTest {
     scene.until("the scan has ended", late::isDone);
 
     assertThatThrownBy(late::join).hasMessageContaining("no answer from a leader");
+  }
+
+  private void pauseWrites() {
+    OpenGroup group =
+        scene
+            .cluster()
+            .nodes()
+            .get(scene.leader(1).orElseThrow() - 1)
+            .operations()
+            .orElseThrow()
+            .group(1)
+            .orElseThrow();
+    group.raft().pause(PausableGroup.Pause.ALL, () -> {});
   }
 
   private long medianNanos(KeyValueStore store) {
