@@ -26,6 +26,8 @@ import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -217,11 +219,17 @@ public final class ShardReads {
   }
 
   private List<Namespace> served(List<Integer> shards) {
-    return shards.stream()
-        .distinct()
-        .filter(shard -> states.get().get(shard).phase().serves())
-        .map(shard -> states.get().namespace(shard))
-        .toList();
+    // A scan without a tag asks twice for all shards of a group, so a stream would be dear.
+    ShardStates now = states.get();
+    BitSet seen = new BitSet();
+    List<Namespace> served = new ArrayList<>(shards.size());
+    for (int shard : shards) {
+      if (now.get(shard).phase().serves() && !seen.get(shard)) {
+        seen.set(shard);
+        served.add(now.namespace(shard));
+      }
+    }
+    return served;
   }
 
   /**
