@@ -10,21 +10,13 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Notes;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
-import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.StateMachine;
-import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.replica.GroupRecovery;
 import io.flotilla.raft.replica.GroupRunner;
-import io.flotilla.raft.replica.LeaderPlacement;
-import io.flotilla.raft.replica.Lease;
 import io.flotilla.raft.replica.LogBudget;
-import io.flotilla.raft.replica.ReplicaPorts;
-import io.flotilla.raft.replica.StallGuard;
 import io.flotilla.raft.replica.WriteDelay;
-import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.PeerNotes;
 import io.flotilla.raft.transport.Received;
@@ -47,9 +39,7 @@ import java.util.function.Consumer;
 public final class RaftHost {
   private final int node;
   private final Seams seams;
-  private final RaftConfig config;
-  private final CoreConfig coreConfig;
-  private final SnapshotLoops snapshotLoops;
+  private final ReplicaFactory factory;
   private final Wal wal;
   private final PeerLinks links;
   private final PeerNotes notes;
@@ -89,9 +79,7 @@ public final class RaftHost {
       Collection<RecoveredGroup> recovered) {
     this.node = settings.node();
     this.seams = seams;
-    this.config = settings.raft();
-    this.coreConfig = CoreConfig.from(config);
-    this.snapshotLoops = new SnapshotLoops(seams.loop(), seams.fileLoop());
+    RaftConfig config = settings.raft();
     this.wal = wal;
     this.links = links;
     this.notes = links.carryNotes(seams.loop());
@@ -113,6 +101,12 @@ public final class RaftHost {
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
     this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
+    this.factory =
+        new ReplicaFactory(
+            settings,
+            seams,
+            new ReplicaFactory.Shared(
+                wal, links, turns, ticks, delay, budget, space, slow, () -> observer));
     links.listen(seams.loop(), new Incoming());
   }
 
@@ -133,14 +127,8 @@ public final class RaftHost {
       seams.meter().count("flotilla_raft_checkpoints_unmarked_total", 1);
     }
     GroupRunner<R> runner =
-        new GroupRunner<>(
-            spec.id(),
-            coreOf(spec, recovery, lost),
-            machine,
-            status -> statusChanged(spec.id(), status, listener),
-            turns::wake,
-            config,
-            portsOf(spec));
+        factory.replica(
+            spec, machine, recovery, lost, status -> statusChanged(spec.id(), status, listener));
     runners.put(spec.id(), runner);
     byId.put(spec.id(), runner);
     peers = Optional.empty();
@@ -156,40 +144,6 @@ public final class RaftHost {
       observer.statusChanged(id, status);
     }
     listener.onStatus(status);
-  }
-
-  private RaftCore coreOf(GroupSpec spec, GroupRecovery recovery, Optional<LogPosition> lost) {
-    int self = ReplicaNumber.of(node, spec.admission());
-    RaftCore core = new RaftCore(coreConfig, self, seams.random(), recovery.start());
-    // Nothing was acknowledged above the log's term, even if a damaged loss mark claims so.
-    long term = recovery.start().hardState().term();
-    lost.map(upTo -> new LogPosition(Math.min(upTo.term(), term), upTo.index()))
-        .ifPresent(upTo -> core.lost(upTo, spec.others()));
-    core.allowQuiescence();
-    core.expectVoteReports();
-    core.breakTies();
-    core.tick(ticks.now());
-    return core;
-  }
-
-  private ReplicaPorts portsOf(GroupSpec spec) {
-    return new ReplicaPorts(
-        links,
-        snapshotLoops,
-        seams.meter(),
-        new Lease(config.leaseNanos(), seams.loop()::nanoTime),
-        new LeaderPlacement(
-            spec.home(), slow::isSlow, links, space::disksOf, config.heartbeatNanos() / 2),
-        new StallGuard(
-            config,
-            config.heartbeatNanos() / 2,
-            member -> member == node ? delay.millis() : links.writeDelayMillisOf(member),
-            state -> observer.stalled(spec.id(), state)),
-        budget,
-        wal::keepAfter,
-        seams.random(),
-        seams.loop()::nanoTime,
-        target -> observer.transferStarted(spec.id(), target));
   }
 
   /** Closes a replica, if it is open; its log stays until it is forgotten. */

@@ -16,6 +16,7 @@
  * └ GuardedNode                   the node's side of the rollback check
  * RaftHost                        opens, runs and removes replicas
  * ├ GroupSpec, GroupListener      a replica to open; its status changes
+ * ├ ReplicaFactory                assembles a replica
  * ├ HostObserver                  elections and transfers of all replicas
  * ├ ClosedReplicas                log state of replicas that are not open
  * ├ TickWheel, QuiescentReplicas  ticks; which replicas need none

@@ -1,13 +1,10 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.Access;
-import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.WallClock;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.Node;
@@ -23,26 +20,18 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.node.TimeCheck;
-import io.flotilla.shardkv.redis.data.DataCommands;
-import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.DiskOutage;
-import io.flotilla.sim.SimByteStream;
-import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.SimRpcServer;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -53,7 +42,8 @@ public final class ClusterNode {
 
   private final Simulation simulation;
   private final SimNode process;
-  private final Map<String, EventLoop> scriptLanes = new TreeMap<>();
+  private final NodeClock clock;
+  private final NodeRedis redisPort;
   private final ClusterConfig config;
   private final int id;
   private final String site;
@@ -78,8 +68,7 @@ public final class ClusterNode {
   private boolean isRelaying = true;
   private boolean ordersPipelines;
   private Optional<RedisRole> redis = Optional.empty();
-  private long wallErrorMillis;
-  private long sleptMillis;
+
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
   private BiFunction<Rpc, EventLoop, Rpc> rpcWrapper = (rpc, loop) -> rpc;
   private UnaryOperator<RpcServer> serverWrapper = UnaryOperator.identity();
@@ -102,6 +91,8 @@ public final class ClusterNode {
     this.config = config;
     this.id = id;
     this.process = simulation.node(site + "node" + id);
+    this.clock = new NodeClock(simulation);
+    this.redisPort = new NodeRedis(simulation, process, site, id);
     boot();
   }
 
@@ -187,24 +178,12 @@ public final class ClusterNode {
 
   /** Sets its wall clock ahead of the true time, or behind it if negative. A restart keeps that. */
   public void skewWallClock(long millis) {
-    wallErrorMillis = millis;
+    clock.skew(millis);
   }
 
   /** Leaves its clocks as a suspension of the machine for {@code millis} does. */
   public void wakeAfter(long millis) {
-    sleptMillis += millis;
-  }
-
-  private final class Clock implements WallClock {
-    @Override
-    public long millis() {
-      return SimCluster.trueMillis(simulation) + wallErrorMillis + sleptMillis;
-    }
-
-    @Override
-    public long suspendedMillis() {
-      return sleptMillis;
-    }
+    clock.wakeAfter(millis);
   }
 
   /** Makes checkpoints wait for {@code nanos}. */
@@ -395,11 +374,14 @@ public final class ClusterNode {
         new ControllerRole(config.controller(), logins.map(NodeLogins::users));
     DataRole data =
         historyBytesInMemory
-            .map(bytes -> new DataRole(config.moves(), config.store(), bytes, new Clock()))
-            .orElseGet(() -> new DataRole(config.moves(), config.store(), new Clock()));
+            .map(bytes -> new DataRole(config.moves(), config.store(), bytes, clock))
+            .orElseGet(() -> new DataRole(config.moves(), config.store(), clock));
     history.ifPresent(data::keepHistory);
     logins.ifPresent(known -> known.users().quotas().countWith(data::bytesBelow));
-    redis = servesRedis ? Optional.of(openRedis(seams, data)) : Optional.empty();
+    redis =
+        servesRedis
+            ? Optional.of(redisPort.open(seams, data, clock, ordersPipelines))
+            : Optional.empty();
     running =
         Optional.of(RunningNode.start(seams, nodeConfig, controller, data, redis, new Listener()));
   }
@@ -410,34 +392,9 @@ public final class ClusterNode {
     return new CutRounds(new RelaySwitch(wrapped, () -> isRelaying), this);
   }
 
-  /** Simulated connections have no TLS, so nobody logs in. */
-  private RedisRole openRedis(Seams seams, DataRole data) {
-    String single = site + redisAddress(id, false);
-    String cluster = site + redisAddress(id, true);
-    RedisRole role =
-        new RedisRole(
-            data,
-            new Clock(),
-            (origin, accepted, refused) -> accepted.accept(Access.FULL),
-            Optional.of(HostPort.parse(cluster)),
-            new DataCommands.Options(
-                ordersPipelines, /* mayFlushAll= */ true, new ScriptLanes(this::openScriptLane)),
-            "simulated",
-            warning -> simulation.meter().count("redis warnings", 1));
-    SimNetwork ports = simulation.network();
-    RandomGenerator random = process.random("redis");
-    SimByteStream.listen(ports.server(process, single), seams.loop(), random, role::acceptSingle);
-    SimByteStream.listen(ports.server(process, cluster), seams.loop(), random, role::acceptCluster);
-    return role;
-  }
-
-  private EventLoop openScriptLane(String name) {
-    return scriptLanes.compute(name, (same, old) -> process.loop(name));
-  }
-
   /** Keeps a lane of scripts busy, as scripts do in real time. */
   public void occupyScriptLane(String name, long nanos) {
-    process.occupy(Objects.requireNonNull(scriptLanes.get(name)), nanos);
+    redisPort.occupyScriptLane(name, nanos);
   }
 
   private boolean isOutOfBallast() {

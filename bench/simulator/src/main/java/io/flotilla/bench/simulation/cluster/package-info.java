@@ -5,6 +5,7 @@
  * <pre>
  * SimCluster, ClusterConfig            the cluster and its size
  * ├ ClusterNode, RunningNode           one server; one life of its process
+ * ├ NodeClock, NodeRedis               its wall clock; its Redis port
  * ├ NodeLogins                         its users and their logins
  * └ ClusterInit, FailFastListener      the first start; a listener for nodes that must not fail
  * ReplicaObserver, ReplicaViews        show the replicas to the judges

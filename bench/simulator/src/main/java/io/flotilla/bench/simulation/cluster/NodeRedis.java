@@ -1,0 +1,63 @@
+package io.flotilla.bench.simulation.cluster;
+
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.ScriptLanes;
+import io.flotilla.shardkv.redis.port.RedisRole;
+import io.flotilla.sim.SimByteStream;
+import io.flotilla.sim.SimNetwork;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/** Opens the Redis port of a simulated node, and keeps the lanes of its scripts. */
+final class NodeRedis {
+  private final Simulation simulation;
+  private final SimNode process;
+  private final String single;
+  private final String cluster;
+  private final Map<String, EventLoop> scriptLanes = new TreeMap<>();
+
+  NodeRedis(Simulation simulation, SimNode process, String site, int id) {
+    this.simulation = simulation;
+    this.process = process;
+    this.single = site + ClusterNode.redisAddress(id, false);
+    this.cluster = site + ClusterNode.redisAddress(id, true);
+  }
+
+  /** Simulated connections have no TLS, so nobody logs in. */
+  RedisRole open(Seams seams, DataRole data, WallClock clock, boolean ordersPipelines) {
+    RedisRole role =
+        new RedisRole(
+            data,
+            clock,
+            (origin, accepted, refused) -> accepted.accept(Access.FULL),
+            Optional.of(HostPort.parse(cluster)),
+            new DataCommands.Options(
+                ordersPipelines, /* mayFlushAll= */ true, new ScriptLanes(this::openScriptLane)),
+            "simulated",
+            warning -> simulation.meter().count("redis warnings", 1));
+    SimNetwork ports = simulation.network();
+    RandomGenerator random = process.random("redis");
+    SimByteStream.listen(ports.server(process, single), seams.loop(), random, role::acceptSingle);
+    SimByteStream.listen(ports.server(process, cluster), seams.loop(), random, role::acceptCluster);
+    return role;
+  }
+
+  private EventLoop openScriptLane(String name) {
+    return scriptLanes.compute(name, (same, old) -> process.loop(name));
+  }
+
+  void occupyScriptLane(String name, long nanos) {
+    process.occupy(Objects.requireNonNull(scriptLanes.get(name)), nanos);
+  }
+}
