@@ -27,6 +27,7 @@ public final class SimNetwork {
   private final Simulation simulation;
   private final RandomGenerator random;
   private final SimLinks links = new SimLinks();
+  private final SimZones zones = new SimZones();
   private final Map<String, SimRpcServer> servers = new TreeMap<>();
   private final Map<String, SimWire> wires = new TreeMap<>();
   private final List<ThinLink> thinLinks = new ArrayList<>();
@@ -62,6 +63,11 @@ public final class SimNetwork {
   /** Sets the network delays. */
   public void timing(NetworkTiming changed) {
     timing = changed;
+  }
+
+  /** The zones of the machines; there are none at first. */
+  public SimZones zones() {
+    return zones;
   }
 
   /** Puts a link with a rate between two sets of machines, which may grow later. */
@@ -259,14 +265,14 @@ public final class SimNetwork {
   }
 
   /**
-   * Lets {@code arrival} happen at {@code timeNanos}, unless the sender was dead at departure. A
-   * thin link adds its time to that.
+   * Lets {@code arrival} happen at {@code timeNanos}, unless the sender was dead at departure. The
+   * distance between two zones and a thin link add their time to that.
    */
   void carry(
       ProcessRun from, Way way, long timeNanos, String label, ByteString bytes, Runnable arrival) {
     long departure = simulation.now();
     simulation.schedule(
-        timeNanos,
+        timeNanos + zones.delayNanos(way.from, way.to),
         label,
         bytes.hashCode(),
         () -> {

@@ -31,6 +31,7 @@
  * │   └ DiskCalls, DiskTiming, IoKind  duration and failures of disk calls
  * └ SimNetwork                         delays, drops, doubles and reorders
  *   ├ SimLinks, NetworkTiming          partitions and delays
+ *   ├ SimZones                         the distances between zones
  *   ├ ThinLink                         a rate between two sets of machines
  *   ├ SimWire                          frames between nodes
  *   └ SimRpc, SimRpcServer             the calling and the listening side

@@ -139,30 +139,36 @@ public record NodeConfig(
 
   /** The same node with a release that understands levels up to {@code level}. */
   public NodeConfig withFeatureLevel(int level) {
-    return with(level, clusterName, quota, process);
+    return with(zone, level, clusterName, quota, process);
   }
 
   /** The same node, configured for the cluster {@code name}. */
   public NodeConfig withClusterName(String name) {
-    return with(featureLevel, name, quota, process);
+    return with(zone, featureLevel, name, quota, process);
   }
 
   /** The same node with a quota. */
   public NodeConfig withQuota(DiskQuota limit) {
-    return with(featureLevel, clusterName, Optional.of(limit), process);
+    return with(zone, featureLevel, clusterName, Optional.of(limit), process);
   }
 
   /** The same node in the process whose first node is {@code first}. */
   public NodeConfig withProcess(int first) {
-    return with(featureLevel, clusterName, quota, first == node ? 0 : first);
+    return with(zone, featureLevel, clusterName, quota, first == node ? 0 : first);
   }
 
-  private NodeConfig with(int level, String name, Optional<DiskQuota> limit, int first) {
+  /** The same node in another zone. */
+  public NodeConfig withZone(String other) {
+    return with(other, featureLevel, clusterName, quota, process);
+  }
+
+  private NodeConfig with(
+      String inZone, int level, String name, Optional<DiskQuota> limit, int first) {
     return new NodeConfig(
         node,
         clientAddress,
         peerAddress,
-        zone,
+        inZone,
         controllers,
         isController,
         holdsData,

@@ -43,6 +43,7 @@ public final class SimCluster {
   private final List<ClusterNode> nodes = new ArrayList<>();
   private final FlotillaClient operator;
   private boolean hasReachedLatestLevel;
+  private boolean hasZones;
 
   public SimCluster(Simulation simulation, ClusterConfig config) {
     this(simulation, config, "");
@@ -98,6 +99,21 @@ public final class SimCluster {
     return Stream.concat(
             nodes.stream().map(ClusterNode::process), Stream.of(simulation.node(site + "operator")))
         .toList();
+  }
+
+  /** Puts the nodes into these zones in turn. They know their zone from their next start on. */
+  public void spreadOver(List<String> zones) {
+    hasZones = true;
+    for (ClusterNode node : nodes) {
+      String zone = zones.get((node.id() - 1) % zones.size());
+      simulation.network().zones().place(node.process(), zone);
+      node.configureMore(settings -> settings.withZone(zone));
+    }
+  }
+
+  /** The zone of a client's or a node's machine; empty if this cluster has no zones. */
+  public String zoneOf(String machine) {
+    return hasZones ? simulation.network().zones().of(machine) : "";
   }
 
   /** The operator's client. Like the commands, it never follows to a successor. */

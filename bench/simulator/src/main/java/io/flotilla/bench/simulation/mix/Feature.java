@@ -46,7 +46,8 @@ public enum Feature {
   LARGE_VALUES(20),
   FRAMES(60),
   ARCHIVE(20),
-  PROMOTION(15);
+  PROMOTION(15),
+  ZONES(17);
 
   private final int percent;
 
@@ -108,6 +109,7 @@ public enum Feature {
       case PROMOTION -> new Promotions(random);
       case TRANSACT_IDS -> new TransactIds(random);
       case INTERRUPTED_COPIES -> new InterruptedCopies(random);
+      case ZONES -> new Zones(random);
       case TIGHT_LIMITS -> new TightLimits(random);
     };
   }

@@ -30,6 +30,7 @@
  * ├ Users, UserGate, Trespasses              a client with few rights; its login; what it may not
  * ├ Hoard                                    that user's quota, which it fills and frees
  * ├ Placement, WrongClock, OldLevel          features of the nodes
+ * ├ Zones                                    puts nodes and clients into distant zones
  * ├ Quota, Compactions, LargeValues          features of their disks
  * ├ KeySurveys                               asks for hot keys and usage, and judges the answers
  * ├ Frames                                   sends the batches as native frames
