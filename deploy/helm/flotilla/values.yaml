@@ -33,6 +33,8 @@ storage:
 spread:
   machines: required
   zones: preferred
+# The zones for the leaders, the best first. The notes of helm show the command that sets them.
+leaderZones: []
 nodeSelector: {}
 tolerations: []
 

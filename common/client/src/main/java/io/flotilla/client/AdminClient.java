@@ -40,6 +40,7 @@ import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
 import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.ReplaceRequest;
+import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.SiteList;
 import io.flotilla.v1.SiteRecord;
@@ -219,6 +220,12 @@ public final class AdminClient {
   /** Turns automatic placement on or off. */
   public CompletableFuture<ChangeResponse> setPlacement(SetPlacementRequest request) {
     return call(Controller.SET_PLACEMENT, request);
+  }
+
+  /** Names the zones in which the leaders should be, the best first. An empty list prefers none. */
+  public CompletableFuture<ChangeResponse> setLeaderZones(List<String> zones) {
+    return call(
+        Controller.SET_LEADER_ZONES, SetLeaderZonesRequest.newBuilder().addAllZones(zones).build());
   }
 
   /** Removes a node that is stopped and holds no replica. An unknown node is refused. */

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
@@ -52,6 +53,7 @@ public final class RaftHost {
   private final DiskSpace space;
   private final SpaceKeeper keeper;
   private final SlownessWatch slow;
+  private final ZoneWatch zones;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
 
   /** The same replicas for the lookup of each message, where a tree costs many cache misses. */
@@ -98,6 +100,7 @@ public final class RaftHost {
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
     this.keeper = new SpaceKeeper(seams.loop(), wal, runners.values());
     this.slow = new SlownessWatch(settings, seams.loop(), this, wal, delay, links);
+    this.zones = new ZoneWatch(seams.loop(), settings.zone(), slow::zoneOf);
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
     this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
@@ -106,7 +109,7 @@ public final class RaftHost {
             settings,
             seams,
             new ReplicaFactory.Shared(
-                wal, links, turns, ticks, delay, budget, space, slow, () -> observer));
+                wal, links, turns, ticks, delay, budget, space, slow, zones, () -> observer));
     links.listen(seams.loop(), new Incoming());
   }
 
@@ -279,6 +282,11 @@ public final class RaftHost {
     return slow.slowness();
   }
 
+  /** Sets the zones to which the leaders of this node hand their groups. */
+  public void preferLeaders(LeaderZones preferred) {
+    zones.prefer(preferred);
+  }
+
   /** Groups that have a log here but are not open yet. */
   public List<GroupId> unopened() {
     return closed.groups();
@@ -426,6 +434,7 @@ public final class RaftHost {
       peers().forEach(links::pulse);
     }
     slow.tick(runners.values());
+    zones.tick(runners.values());
     quiescent.tick(nowNanos);
     seams.meter().gauge("flotilla_raft_groups_asleep", quiescent.count());
     if (!turns.isTurnComing()) {

@@ -41,6 +41,7 @@ final class ReplicaFactory {
       LogBudget budget,
       DiskSpace space,
       SlownessWatch slow,
+      ZoneWatch zones,
       Supplier<HostObserver> observer) {}
 
   ReplicaFactory(NodeConfig settings, Seams seams, Shared shared) {
@@ -97,6 +98,7 @@ final class ReplicaFactory {
         new LeaderPlacement(
             spec.home(),
             shared.slow::isSlow,
+            shared.zones::rankOf,
             links,
             shared.space::disksOf,
             config.heartbeatNanos() / 2),

@@ -74,6 +74,11 @@ final class SlownessWatch {
         .orElse(links.writeDelayMillisOf(peer) >= WriteDelay.SLOW_MILLIS);
   }
 
+  /** The zone that a peer reports; empty if it has none or is silent. */
+  String zoneOf(int peer) {
+    return speeds.of(peer).map(SpeedReport::getZone).orElse("");
+  }
+
   /** Takes a sample each second. A late one counts once, so that a pause makes nobody slow. */
   void tick(Collection<GroupRunner<?>> replicas) {
     if (loop.nanoTime() - sampleNanos < SECOND) {

@@ -24,6 +24,7 @@
  * │ └ DiskQuota, QuotaRules       when a disk is above its quota
  * ├ SlownessWatch                 compares disk and link with the peers; hands leaderships over
  * │ └ SlownessVerdict             when a node is slow, and when it is well again
+ * ├ ZoneWatch                     hands leaderships to a better leader zone
  * ├ TurnQueue                     replicas with work for the next turn
  * ├ LoopTurn                      the order of send, persist and apply
  * │ └ Promises                    holds votes and acknowledgements until the fsync

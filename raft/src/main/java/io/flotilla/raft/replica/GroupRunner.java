@@ -282,6 +282,11 @@ public final class GroupRunner<R>
     }
   }
 
+  /** A voter in a better leader zone that could take over, if this replica leads. */
+  public Optional<Integer> betterPlaced() {
+    return core.isLeader() ? placement.betterPlaced(id.gid(), core) : Optional.empty();
+  }
+
   /** See {@link RaftCore#awaitsSnapshot}. */
   public boolean awaitsSnapshot(int node) {
     return core.awaitsSnapshot(node);

@@ -17,7 +17,8 @@ final class LeaderChoice {
   private static final int HOME_DELAY_MILLIS_MAX = WriteDelay.SLOW_MILLIS / 4;
 
   /** Better leaders come first. */
-  private static final Comparator<Candidate> RANK = Comparator.comparing(Candidate::isSlow);
+  private static final Comparator<Candidate> RANK =
+      Comparator.comparing(Candidate::isSlow).thenComparingInt(Candidate::zoneRank);
 
   private LeaderChoice() {}
 
@@ -26,8 +27,9 @@ final class LeaderChoice {
    *
    * @param isSlow whether it has reported a {@link Slowness}
    * @param delayMillis see {@link WriteDelay}
+   * @param zoneRank the place of its zone among the leader zones, less that of the present leader's
    */
-  record Candidate(int node, boolean isSlow, int delayMillis) {}
+  record Candidate(int node, boolean isSlow, int delayMillis, int zoneRank) {}
 
   /** One of the best candidates, for a leader that must go. {@code gid} spreads the groups. */
   static Optional<Integer> best(int gid, List<Candidate> candidates) {
@@ -45,14 +47,21 @@ final class LeaderChoice {
     return best(gid, candidates.stream().filter(other -> !other.isSlow()).toList());
   }
 
+  /** The best candidate that is well and in a better zone than the leader. */
+  static Optional<Integer> betterPlaced(int gid, List<Candidate> candidates) {
+    return healthier(gid, candidates.stream().filter(other -> other.zoneRank() < 0).toList());
+  }
+
   /**
-   * The group's home node, if the group should return there.
+   * The group's home node, if the group should return there. Between zones of different rank, only
+   * {@link #betterPlaced} decides.
    *
    * @param ledMillis how long the present leader has led
    */
   static Optional<Integer> home(long ledMillis, int home, List<Candidate> candidates) {
     return candidates.stream()
         .filter(other -> ledMillis >= RETURN_HOME_MILLIS && other.node() == home)
+        .filter(other -> other.zoneRank() == 0)
         .filter(other -> !other.isSlow() && other.delayMillis() < HOME_DELAY_MILLIS_MAX)
         .findFirst()
         .map(Candidate::node);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 
 /** Gives {@link LeaderChoice} the facts of one replica. Owned by the loop. */
 public final class LeaderPlacement {
@@ -18,6 +19,7 @@ public final class LeaderPlacement {
 
   private final int home;
   private final IntPredicate isSlow;
+  private final IntUnaryOperator zoneRank;
   private final PeerLinks links;
   private final Function<Membership, GroupDisks> disks;
   private final long tickNanos;
@@ -30,17 +32,20 @@ public final class LeaderPlacement {
    *
    * @param home the preferred leader's node, 0 for none
    * @param isSlow whether a peer is slow
+   * @param zoneRank of a peer; negative if its zone is a better leader zone than this node's
    * @param links provide the peers' write delays
    * @param disks provides how full the members' disks are
    */
   public LeaderPlacement(
       int home,
       IntPredicate isSlow,
+      IntUnaryOperator zoneRank,
       PeerLinks links,
       Function<Membership, GroupDisks> disks,
       long tickNanos) {
     this.home = home;
     this.isSlow = isSlow;
+    this.zoneRank = zoneRank;
     this.links = links;
     this.disks = disks;
     this.tickNanos = tickNanos;
@@ -80,6 +85,11 @@ public final class LeaderPlacement {
     return LeaderChoice.healthier(gid, fitToLead(core));
   }
 
+  /** See {@link LeaderChoice#betterPlaced}. */
+  Optional<Integer> betterPlaced(int gid, RaftCore core) {
+    return LeaderChoice.betterPlaced(gid, fitToLead(core));
+  }
+
   private List<LeaderChoice.Candidate> fitToLead(RaftCore core) {
     GroupStatus status = core.status();
     return candidates(
@@ -90,7 +100,11 @@ public final class LeaderPlacement {
     return nodes.stream()
         .map(
             node ->
-                new LeaderChoice.Candidate(node, isSlow.test(node), links.writeDelayMillisOf(node)))
+                new LeaderChoice.Candidate(
+                    node,
+                    isSlow.test(node),
+                    links.writeDelayMillisOf(node),
+                    zoneRank.applyAsInt(node)))
         .toList();
   }
 }

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** Where a leader sends its group. */
 class LeaderChoiceTest {
-  private static final Candidate WELL = new Candidate(2, false, 0);
-  private static final Candidate BUSY = new Candidate(3, false, WriteDelay.SLOW_MILLIS / 2);
-  private static final Candidate SLOW = new Candidate(4, true, 0);
+  private static final Candidate WELL = new Candidate(2, false, 0, 0);
+  private static final Candidate BUSY = new Candidate(3, false, WriteDelay.SLOW_MILLIS / 2, 0);
+  private static final Candidate SLOW = new Candidate(4, true, 0, 0);
   private static final List<Candidate> ALL = List.of(SLOW, WELL, BUSY);
 
   @Test
@@ -30,6 +30,19 @@ class LeaderChoiceTest {
     assertThat(best(1, List.of())).isEmpty();
     assertThat(healthier(1, List.of(SLOW))).isEmpty();
     assertThat(healthier(0, ALL)).contains(2);
+  }
+
+  @Test
+  void aBetterZoneComesFirstUnlessItsNodeIsSlow() {
+    Candidate better = new Candidate(5, false, 0, -1);
+    Candidate worse = new Candidate(6, false, 0, 1);
+    Candidate slowInBest = new Candidate(7, true, 0, -2);
+    List<Candidate> all = List.of(worse, WELL, better, slowInBest);
+
+    assertThat(IntStream.range(0, 4).mapToObj(gid -> best(gid, all).orElseThrow())).containsOnly(5);
+    assertThat(LeaderChoice.betterPlaced(0, all)).contains(5);
+    assertThat(LeaderChoice.betterPlaced(0, List.of(worse, WELL, slowInBest))).isEmpty();
+    assertThat(home(RETURN_HOME_MILLIS, 6, all)).as("its zone is worse").isEmpty();
   }
 
   @Test

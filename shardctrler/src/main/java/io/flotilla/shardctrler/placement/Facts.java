@@ -94,7 +94,8 @@ final class Facts {
         PlacementRules.nextGid(state),
         (int)
             state.map().shards().stream().filter(shard -> shard.owner() != shard.target()).count(),
-        sizes);
+        sizes,
+        state.placement().leaderZones());
   }
 
   private NodeFacts node(NodeAddress address) {

@@ -149,7 +149,7 @@ public final class PlacementDriver {
     latest = Optional.of(reports);
     nodes.record(state.get(), reports, loop.nanoTime());
     leaders
-        .record(groups, loop.nanoTime())
+        .record(groups, state.get()::leaderRank, loop.nanoTime())
         .forEach(failed -> nodes.backOff(failed, "did not keep a leadership"));
     for (Replacement each : state.get().replacements().ended()) {
       if (each.isGivenUp() && !ended.contains(each)) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Keeps leader balancing from working against the groups, which move their leaders off a node that
@@ -40,8 +41,12 @@ final class RecentLeaders {
     this.loadStepNanos = nowNanos;
   }
 
-  /** Records the leaders; returns the running nodes that did not take or keep a leadership. */
-  List<Integer> record(List<GroupFacts> groups, long nowNanos) {
+  /**
+   * Records the leaders; returns the running nodes that did not take or keep a leadership.
+   *
+   * @param rank of a node's zone; a leader that hands over to a better one has not failed
+   */
+  List<Integer> record(List<GroupFacts> groups, IntUnaryOperator rank, long nowNanos) {
     transferredNanos.values().removeIf(at -> nowNanos - at >= KEEP_NANOS);
     List<Integer> failed = new ArrayList<>();
     for (GroupFacts group : groups) {
@@ -51,7 +56,10 @@ final class RecentLeaders {
         boolean wasTransferred = transferredNanos.remove(group.gid()) != null;
         if (group.nodes().contains(before)) {
           changedNanos = nowNanos;
-          if (wasTransferred && group.live().contains(before) && !group.isLeaderManual()) {
+          if (wasTransferred
+              && group.live().contains(before)
+              && !group.isLeaderManual()
+              && rank.applyAsInt(before) <= rank.applyAsInt(group.leader())) {
             failed.add(before);
           }
         }

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.planner;
 
+import io.flotilla.base.shard.LeaderZones;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -25,9 +26,15 @@ public record ClusterFacts(
     int groupsMade,
     int nextGid,
     int movingShards,
-    Sizes sizes) {
+    Sizes sizes,
+    LeaderZones leaderZones) {
   NodeFacts node(int id) {
     return Objects.requireNonNull(nodes.get(id));
+  }
+
+  /** The place of a node's zone among the leader zones. */
+  int leaderRank(int id) {
+    return leaderZones.rank(node(id).domain().zone());
   }
 
   List<GroupFacts> dataGroups() {

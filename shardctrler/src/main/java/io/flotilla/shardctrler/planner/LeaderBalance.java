@@ -18,11 +18,13 @@ final class LeaderBalance {
   /** An exchange must take this part off the busiest node's load; less may be noise. */
   private static final int GAIN_DIVISOR = 5;
 
+  private final ClusterFacts facts;
   private final PlannedPlacement layout;
   private final Set<Integer> nodes;
   private final TreeMap<Integer, List<GroupFacts>> led = new TreeMap<>();
 
   LeaderBalance(ClusterFacts facts, PlannedPlacement layout) {
+    this.facts = facts;
     this.layout = layout;
     this.nodes = new LinkedHashSet<>(facts.dataNodes());
     // Such a node would hand its leaderships back.
@@ -97,11 +99,13 @@ final class LeaderBalance {
     }
   }
 
+  /** A step to a worse zone would be undone by the group, and one to a better zone is its job. */
   private List<Integer> successors(GroupFacts group) {
-    return group.isLeaderManual()
+    return group.isLeaderManual() || ZonedLeaders.isLeaving(facts, group)
         ? List.of()
         : layout.nodesOf(group).stream()
             .filter(nodes::contains)
+            .filter(node -> facts.leaderRank(node) == facts.leaderRank(group.leader()))
             .sorted(Comparator.comparingInt(this::count))
             .toList();
   }

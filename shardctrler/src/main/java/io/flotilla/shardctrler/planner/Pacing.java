@@ -51,6 +51,11 @@ final class Pacing {
         .ifPresent(lines::add);
     Warnings.aboutGroups(facts, group -> group.change().isPresent(), "a replica is being copied")
         .ifPresent(lines::add);
+    Warnings.aboutGroups(
+            facts,
+            group -> ZonedLeaders.isLeaving(facts, group),
+            "the leader will go to a better zone")
+        .ifPresent(lines::add);
     if (facts.movingShards() > 0) {
       lines.add("shards are moving");
     }

@@ -34,6 +34,7 @@ public final class Warnings {
     facts.nodes().values().forEach(warnings::checkNode);
     warnings.checkGroups();
     warnings.checkZoneNames();
+    warnings.lines.addAll(ZonedLeaders.warnings(facts));
     warnings.checkDomains();
     warnings.checkBalance();
     warnings.lines.addAll(Sizes.warnings(facts, isAutomatic));

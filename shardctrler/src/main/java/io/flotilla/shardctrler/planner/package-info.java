@@ -8,7 +8,8 @@
  *       ByteBalance} weighs the replicas.
  *   <li>Output: a {@code Plan} of {@code PlacementStep}s. {@code Pacing} selects the steps that
  *       start now, {@code WarmUp} spaces those that give a node leaderships, and {@code Warnings}
- *       describes the weaknesses of the present placement.
+ *       describes the weaknesses of the present placement. {@code ZonedLeaders} compares it with
+ *       the leader zones.
  * </ul>
  */
 package io.flotilla.shardctrler.planner;

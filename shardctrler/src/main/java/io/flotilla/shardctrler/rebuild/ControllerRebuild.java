@@ -166,8 +166,9 @@ public final class ControllerRebuild {
 
   private static SeatsRequest.Builder seatsOf(RebuiltState state) {
     return SeatMessages.encode(
-        state.cluster(), state.map().shardCount(), state.newFeatureLevel(), state.seats())
-        .toBuilder();
+            state.cluster(), state.map().shardCount(), state.newFeatureLevel(), state.seats())
+        .toBuilder()
+        .addAllLeaderZones(state.orders().getPlacement().getLeaderZonesList());
   }
 
   private static RebuildPlan unfinished(Throwable failure) {

@@ -9,6 +9,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskRetry;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.SeatsRecord;
@@ -252,6 +253,7 @@ public final class LocalSeat {
       known = Optional.of(SeatMessages.decode(request));
       known.get().members().nodes().forEach(node::learn);
       node.level().learn(request.getFeatureLevel());
+      node.host().preferLeaders(new LeaderZones(request.getLeaderZonesList()));
       node.learn(node.self());
     } catch (InvalidProtocolBufferException impossible) {
       throw new AssertionError("the seats were decoded before", impossible);

@@ -96,7 +96,9 @@ public final class SeatPublisher {
     caller.ask(
         update.node().client(),
         InternalApi.Node.SEATS,
-        SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats),
+        SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats).toBuilder()
+            .addAllLeaderZones(now.placement().leaderZones().names())
+            .build(),
         ASK_NANOS,
         response -> {},
         failure -> again.run());

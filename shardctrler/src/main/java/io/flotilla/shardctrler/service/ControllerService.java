@@ -88,6 +88,7 @@ final class ControllerService implements Backend {
           changes(Controller.DRAIN, at -> at.placement::drainToWhereThereIsRoom),
           changes(Controller.TRANSFER_LEADER, at -> at.placement::transferLeader),
           changes(Controller.SET_PLACEMENT, at -> at.placement::set),
+          changes(Controller.SET_LEADER_ZONES, at -> at.placement::setLeaderZones),
           changes(Controller.FORGET_NODE, at -> at.placement::forget),
           changes(Controller.RAISE_EPOCHS, at -> at.placement::raiseEpochs),
           changes(Controller.FINISH_UPGRADE, at -> at.levels::finish),
@@ -286,6 +287,7 @@ final class ControllerService implements Backend {
     return Views.status(cluster, log.leader(), state(), replicas).toBuilder()
         .addAllControllers(voting())
         .addAllSites(sites.known())
+        .addAllLeaderZones(state().placement().leaderZones().names())
         .addAllLinksDown(links.all())
         .addAllWarnings(Loads.diskWarnings(replicas))
         .addAllWarnings(placement.warnings(replicas, links))

@@ -14,6 +14,7 @@ import io.flotilla.raft.TransferResult;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,7 +39,23 @@ final class LeaderTransfers {
   }
 
   void serve(TransferLeaderRequest request, Reply<TransferLeaderResponse> reply) {
-    transfer(request.getGid(), request.getNode(), result -> answer(result, reply), reply::fail);
+    transfer(
+        request.getGid(),
+        request.getNode(),
+        result -> answer(result, warnings(request), reply),
+        reply::fail);
+  }
+
+  private List<String> warnings(TransferLeaderRequest request) {
+    ControllerState now = state.get();
+    boolean hasBetter =
+        now.group(request.getGid()).stream()
+            .flatMap(group -> group.nodeIds().stream())
+            .anyMatch(node -> now.leaderRank(node) < now.leaderRank(request.getNode()));
+    return hasBetter
+        ? List.of(
+            "the group returns to a better leader zone as soon as that is well; change the order with 'ctl placement --leader-zones'")
+        : List.of();
   }
 
   /** Calls exactly one of the two callbacks. */
@@ -98,9 +115,14 @@ final class LeaderTransfers {
     };
   }
 
-  private static void answer(TransferResult result, Reply<TransferLeaderResponse> reply) {
+  private static void answer(
+      TransferResult result, List<String> warnings, Reply<TransferLeaderResponse> reply) {
     if (result instanceof TransferResult.Done done) {
-      reply.answer(TransferLeaderResponse.newBuilder().setLeader(done.leader()).build());
+      reply.answer(
+          TransferLeaderResponse.newBuilder()
+              .setLeader(done.leader())
+              .addAllWarnings(warnings)
+              .build());
     } else if (result instanceof TransferResult.Invalid invalid) {
       reply.fail(Failures.invalid(invalid.why()));
     } else if (result instanceof TransferResult.Busy busy) {

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.placement.PlacementConfig;
@@ -25,6 +26,7 @@ import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
+import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
@@ -100,6 +102,21 @@ final class PlacementService {
             ? new PlacementCommand.Enable(request.getReplicas(), request.getInitial())
             : new PlacementCommand.Disable();
     atFeatureLevel(reply, () -> changes.change(command.entry(), reply));
+  }
+
+  void setLeaderZones(SetLeaderZonesRequest request, Reply<ChangeResponse> reply) {
+    LeaderZones zones = new LeaderZones(request.getZonesList());
+    CtrlCommand command = new PlacementCommand.SetLeaderZones(zones).entry();
+    zones
+        .mistake()
+        .ifPresentOrElse(
+            why -> reply.fail(Failures.invalid(why)),
+            () ->
+                levels.require(
+                    FeatureLevel.SIXTH,
+                    "leader zones need",
+                    reply,
+                    () -> changes.change(command, reply)));
   }
 
   void forget(ForgetNodeRequest request, Reply<ChangeResponse> reply) {

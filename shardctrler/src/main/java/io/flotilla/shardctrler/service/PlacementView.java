@@ -26,6 +26,7 @@ final class PlacementView {
             .setEnabled(isEnabled)
             .addAllPausedBy(pausing)
             .setReplicas(facts.replicas())
+            .addAllLeaderZones(facts.leaderZones().names())
             .setBalanced(plan.isBalanced())
             .addAllWaiting(plan.waiting())
             .addAllWarnings(Warnings.of(facts, isEnabled));

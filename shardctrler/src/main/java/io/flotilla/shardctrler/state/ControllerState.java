@@ -249,9 +249,18 @@ public final class ControllerState {
     seats = Optional.of(known);
   }
 
-  /** Nodes learn the level with the seats, so the seats get a new version. */
   void raise(int level, SortedSet<Integer> nodesBehind) {
     restoreLevel(level, nodesBehind);
+    renewSeats();
+  }
+
+  /** The place of a node's zone among the leader zones. */
+  public int leaderRank(int node) {
+    return placement().leaderZones().rank(zones.getOrDefault(node, ""));
+  }
+
+  /** Nodes learn the level and the leader zones with the seats, so the seats get a new version. */
+  void renewSeats() {
     seats = seats.map(known -> new Seats(known.version() + 1, known.members()));
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.ControllerEntry;
 
@@ -22,6 +23,8 @@ final class PlacementCodec {
       CommandCodec.encodeJoin(takeOver.join(), entry.getTakeOverBuilder());
     } else if (command instanceof PlacementCommand.KeepLeader keep) {
       entry.getKeepLeaderBuilder().setGid(keep.gid()).setNode(keep.node());
+    } else if (command instanceof PlacementCommand.SetLeaderZones set) {
+      entry.getLeaderZonesBuilder().addAllNames(set.zones().names());
     } else {
       entry.setForgetNode(((PlacementCommand.ForgetNode) command).node());
     }
@@ -45,6 +48,9 @@ final class PlacementCodec {
       case KEEP_LEADER ->
           new PlacementCommand.KeepLeader(
               entry.getKeepLeader().getGid(), entry.getKeepLeader().getNode());
+      case LEADER_ZONES ->
+          new PlacementCommand.SetLeaderZones(
+              new LeaderZones(entry.getLeaderZones().getNamesList()));
       case FORGET_NODE -> new PlacementCommand.ForgetNode(entry.getForgetNode());
       case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no placement command");
     };
@@ -57,6 +63,7 @@ final class PlacementCodec {
             .setEnabled(state.isEnabled)
             .setReplicas(state.replicas)
             .setGroupsMade(state.groupsMade)
+            .addAllLeaderZones(state.leaderZones.names())
             .addAllManualGroups(state.manualGroups)
             .addAllManualShards(state.manualShards);
     state.hosts.forEach((node, host) -> saved.addHostsBuilder().setNode(node).setHost(host));
@@ -74,6 +81,7 @@ final class PlacementCodec {
     state.isEnabled = saved.getEnabled();
     state.replicas = saved.getReplicas();
     state.groupsMade = saved.getGroupsMade();
+    state.leaderZones = new LeaderZones(saved.getLeaderZonesList());
     state.manualGroups.addAll(saved.getManualGroupsList());
     state.manualShards.addAll(saved.getManualShardsList());
     saved.getHostsList().forEach(each -> state.hosts.put(each.getNode(), each.getHost()));

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.shard.LeaderZones;
 import java.util.List;
 
 /** The commands of automatic placement. They need {@link PlacementState#FEATURE_LEVEL}. */
@@ -31,6 +32,9 @@ public sealed interface PlacementCommand {
 
   /** Records the leader that an operator chose. */
   record KeepLeader(int gid, int node) implements PlacementCommand {}
+
+  /** Names the zones of the leaders. It needs feature level 6, and works while placement is off. */
+  record SetLeaderZones(LeaderZones zones) implements PlacementCommand {}
 
   /** Removes a node that holds no replica. */
   record ForgetNode(int node) implements PlacementCommand {}

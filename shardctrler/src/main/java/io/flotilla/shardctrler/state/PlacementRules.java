@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.state.CtrlCommand.Join;
 import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
@@ -71,6 +72,8 @@ public final class PlacementRules {
       return shards.changed();
     } else if (command instanceof PlacementCommand.ForgetNode forget) {
       return forget(forget.node());
+    } else if (command instanceof PlacementCommand.SetLeaderZones set) {
+      return setLeaderZones(set.zones());
     } else if (command instanceof PlacementCommand.TakeOver takeOver) {
       return takeOver(takeOver.join());
     } else if (command instanceof PlacementCommand.KeepLeader keep) {
@@ -124,6 +127,14 @@ public final class PlacementRules {
     placement.clearManual();
     // From now on the rules continue a drain, not the planner.
     replicas.tend();
+  }
+
+  private CtrlResult setLeaderZones(LeaderZones zones) {
+    if (!zones.equals(placement.leaderZones)) {
+      placement.leaderZones = zones;
+      state.renewSeats();
+    }
+    return shards.changed(zones.absentFrom(state.zones.values()));
   }
 
   private CtrlResult forget(int node) {

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.shard.LeaderZones;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -24,6 +25,7 @@ public final class PlacementState {
   /** By gid, the node that gets the replica once the refill of a lost node has been given up. */
   final TreeMap<Integer, Integer> successors = new TreeMap<>();
 
+  LeaderZones leaderZones = LeaderZones.NONE;
   boolean isEnabled;
   int replicas;
   int groupsMade;
@@ -31,6 +33,11 @@ public final class PlacementState {
   /** Whether {@code init} or an operator has turned placement on. */
   public boolean isEnabled() {
     return isEnabled;
+  }
+
+  /** Where the leaders should be. */
+  public LeaderZones leaderZones() {
+    return leaderZones;
   }
 
   /** Groups that have left still count, so that placement does not undo a {@code ctl leave}. */

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.state.FailureDomain;
@@ -159,7 +160,8 @@ final class ModelCluster {
         groups.size(),
         groups.size() + 1,
         0,
-        new Sizes(wantedGroupBytes, shardBytes));
+        new Sizes(wantedGroupBytes, shardBytes),
+        LeaderZones.NONE);
   }
 
   private void start(PlacementStep step) {

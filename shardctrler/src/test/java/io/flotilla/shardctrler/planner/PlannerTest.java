@@ -155,7 +155,8 @@ final class PlannerTest {
             idle.groupsMade(),
             idle.nextGid(),
             1,
-            idle.sizes());
+            idle.sizes(),
+            idle.leaderZones());
 
     assertThat(Planner.plan(moving).next())
         .extracting(PlacementStep::cause)

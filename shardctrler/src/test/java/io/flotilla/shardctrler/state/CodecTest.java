@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;
 import io.flotilla.shardctrler.state.CtrlCommand.Ack;
@@ -82,6 +83,8 @@ final class CodecTest {
           new PlacementCommand.PlaceReplica(1, 2, 3),
           new PlacementCommand.TakeOver(new Join(List.of(new NewGroup(2, List.of(4))), false)),
           new PlacementCommand.KeepLeader(1, 2),
+          new PlacementCommand.SetLeaderZones(new LeaderZones(List.of("b", "a"))),
+          new PlacementCommand.SetLeaderZones(LeaderZones.NONE),
           new PlacementCommand.ForgetNode(3));
 
   @Test // Java 17 does not check that a chain of instanceof is complete

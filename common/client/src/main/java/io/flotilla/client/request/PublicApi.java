@@ -74,6 +74,7 @@ import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.SiteList;
 import io.flotilla.v1.SiteRecord;
@@ -150,6 +151,12 @@ public final class PublicApi {
         once(
             "Controller/SetPlacement",
             SetPlacementRequest.parser(),
+            ChangeResponse.parser(),
+            ADMIN);
+    Method<SetLeaderZonesRequest, ChangeResponse> SET_LEADER_ZONES =
+        once(
+            "Controller/SetLeaderZones",
+            SetLeaderZonesRequest.parser(),
             ChangeResponse.parser(),
             ADMIN);
     Method<ForgetNodeRequest, ChangeResponse> FORGET_NODE =

@@ -47,6 +47,28 @@ public final class FirstGroups {
     }
   }
 
+  /**
+   * Sets the leader zones, and returns the warnings for the operator.
+   *
+   * @param isLastStep false if {@link #create} follows, which warns of zones without a node too
+   */
+  public List<String> setLeaderZones(List<String> zones, boolean isLastStep) {
+    long startNanos = System.nanoTime();
+    try {
+      List<String> absent = Await.end(admin.setLeaderZones(zones)).getWarningsList();
+      while (isLastStep && !absent.isEmpty() && System.nanoTime() - startNanos < DATA_NODES_NANOS) {
+        Await.pause(POLL_MILLIS);
+        absent = Await.end(admin.setLeaderZones(zones)).getWarningsList();
+      }
+      return isLastStep ? absent : List.of();
+    } catch (FlotillaException failure) {
+      if (failure.code() == FlotillaException.Code.INVALID_ARGUMENT) {
+        return List.of("the leader zones are not set: " + Reasons.of(failure));
+      }
+      throw unfinished(Reasons.of(failure));
+    }
+  }
+
   private List<String> awaitOwners() {
     long startNanos = System.nanoTime();
     while (true) {

@@ -18,6 +18,7 @@ import io.flotilla.deploy.bootstrap.FirstGroups;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.LeaderZonesOption;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
 import io.flotilla.shardctrler.state.PlacementState;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Initializes a cluster. */
@@ -83,6 +85,8 @@ final class InitCommand extends TlsCommand {
       description = "Create no groups and leave automatic placement off; use 'ctl join'.")
   private boolean isManual;
 
+  @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();
+
   InitCommand(Shell shell) {
     super(shell);
   }
@@ -97,6 +101,7 @@ final class InitCommand extends TlsCommand {
     if (name.isPresent() && !name.get().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
       throw CommandFailure.usage("--name takes letters, digits, dots and dashes, at most 64");
     }
+    Optional<List<String>> zones = leaderZones.names();
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       ClusterBootstrap bootstrap = new ClusterBootstrap(rpc, new SecureRandom(), timeout.toNanos());
       bootstrap.awaitAnswers(named(), silence -> shell().say("waiting: %s", Printable.of(silence)));
@@ -109,6 +114,7 @@ final class InitCommand extends TlsCommand {
       if (tls().isEnabled()) {
         createAdmin(bootstrap.featureLevel(named()));
       }
+      zones.ifPresent(this::setLeaderZones);
       if (!isManual && bootstrap.featureLevel(named()) < PlacementState.FEATURE_LEVEL) {
         shell()
             .say(
@@ -151,6 +157,14 @@ final class InitCommand extends TlsCommand {
           Exit.UNKNOWN,
           "the cluster exists but may have no admin yet (%s); check that the nodes reach each other, then run init again",
           Reasons.of(failure));
+    }
+  }
+
+  private void setLeaderZones(List<String> zones) {
+    try (FlotillaClient client = connect()) {
+      new FirstGroups(client.admin(), patience())
+          .setLeaderZones(zones, isManual)
+          .forEach(line -> shell().say("warning: %s", line));
     }
   }
 

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.LeaderZonesOption;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.v1.PlacedNode;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Shows the placement and its plan. */
@@ -23,7 +25,7 @@ import picocli.CommandLine.Option;
     name = "placement",
     header = "Show automatic placement, or turn it on or off.",
     description =
-        "Show how replicas and leaders are spread, with warnings and the planned steps. Changes nothing.")
+        "Show how replicas and leaders are spread, with warnings and the planned steps. Changes nothing without --leader-zones.")
 final class PlacementCommand extends ListingCommand {
   private static final long POLL_MILLIS = 500;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -43,6 +45,8 @@ final class PlacementCommand extends ListingCommand {
       description = "With --wait: first wait until these nodes have registered and respond.")
   private List<Integer> expected = new ArrayList<>();
 
+  @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();
+
   PlacementCommand(Shell shell) {
     super(shell);
   }
@@ -53,10 +57,12 @@ final class PlacementCommand extends ListingCommand {
       throw CommandFailure.usage("--node needs --wait");
     }
     expected.forEach(node -> CommandFailure.requirePositive("--node", node));
+    Optional<List<String>> zones = leaderZones.names();
+    zones.ifPresent(names -> awaitController(client.admin().setLeaderZones(names)));
     PlacementResponse placement = awaitController(client.admin().placement());
     if (wait) {
-      placement =
-          awaitBalance(client, expected.isEmpty() ? awaitArrival(client, placement) : placement);
+      boolean mayAwaitNode = expected.isEmpty() && zones.isEmpty();
+      placement = awaitBalance(client, mayAwaitNode ? awaitArrival(client, placement) : placement);
     }
     if (isJson()) {
       PlacementText.printJson(shell().out(), placement);

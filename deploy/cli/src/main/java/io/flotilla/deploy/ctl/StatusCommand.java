@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.deploy.view.StatusJson;
@@ -47,6 +48,7 @@ final class StatusCommand extends ListingCommand {
             status.getControllerLeader(),
             status.getMapVersion(),
             status.getLiveMoves());
+    PlacementText.leaderZones(status.getLeaderZonesList()).ifPresent(shell().out()::println);
     reserved.ifPresent(found -> shell().out().println(found.line()));
     SiteStatus.of(status.getSitesList(), reserved, Instant.now())
         .forEach(site -> shell().out().println(site.line()));

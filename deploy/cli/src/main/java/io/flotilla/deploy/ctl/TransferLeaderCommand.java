@@ -5,6 +5,7 @@ import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.TransferLeaderResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -13,7 +14,7 @@ import picocli.CommandLine.Parameters;
     name = "transfer-leader",
     header = "Make a node the leader of a group.",
     description =
-        "Make NODE lead group GID until it fails, is slow, or another is chosen; 0 is the"
+        "Make NODE lead group GID until it fails, is slow, another is chosen, or a better leader zone is well; 0 is the"
             + " controller's group.")
 final class TransferLeaderCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "GID")
@@ -34,7 +35,9 @@ final class TransferLeaderCommand extends ClientCommand {
     if (node < 1) {
       throw CommandFailure.usage("there is no node %d; ids begin at 1", node);
     }
-    int leader = await(client.admin().transferLeader(gid, node)).getLeader();
+    TransferLeaderResponse response = await(client.admin().transferLeader(gid, node));
+    response.getWarningsList().forEach(line -> shell().say("warning: %s", line));
+    int leader = response.getLeader();
     shell().out().println("node " + leader + " leads group " + gid);
     return leader == node ? Exit.DONE : Exit.NO;
   }

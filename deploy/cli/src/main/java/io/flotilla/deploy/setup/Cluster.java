@@ -1,6 +1,7 @@
 package io.flotilla.deploy.setup;
 
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.shard.LeaderZones;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ record Cluster(
     List<Host> hosts,
     int replicas,
     int shards,
+    LeaderZones leaderZones,
     Optional<Path> software,
     Optional<String> backup,
     Optional<String> backupSecrets,
@@ -72,6 +74,7 @@ record Cluster(
                 host.zone()));
       }
     }
+    doubts.addAll(leaderZones.absentFrom(hosts.stream().map(Host::zone).toList()));
     backup
         .filter(target -> target.contains("$"))
         .ifPresent(target -> doubts.add("'backup' expands no variable, and is taken as " + target));

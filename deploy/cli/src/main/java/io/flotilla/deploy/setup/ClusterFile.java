@@ -5,6 +5,7 @@ import static io.flotilla.deploy.config.YamlDocument.isNull;
 
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
@@ -35,7 +36,15 @@ final class ClusterFile {
 
   private static final List<String> KEYS =
       List.of(
-          "cluster", "hosts", "package", "backup", "backup-secrets", "replicas", "shards", "ca-of");
+          "cluster",
+          "hosts",
+          "package",
+          "backup",
+          "backup-secrets",
+          "replicas",
+          "shards",
+          "leader-zones",
+          "ca-of");
   private static final List<String> HOST_KEYS = List.of("name", "zone");
   private static final String NEEDED = "it needs 'cluster: NAME' and 'hosts: [db1, db2, db3]'";
   private static final int REPLICAS_DEFAULT = 3;
@@ -98,7 +107,34 @@ final class ClusterFile {
       throw top.wrong("package", "must be Flotilla's .deb or tar.gz");
     }
     return new Cluster(
-        name, hosts, replicas, shards, software, backup(top), secrets(top), otherSite(top));
+        name,
+        hosts,
+        replicas,
+        shards,
+        leaderZones(top),
+        software,
+        backup(top),
+        secrets(top),
+        otherSite(top));
+  }
+
+  private LeaderZones leaderZones(Section top) throws TextException {
+    Optional<Node> given = top.find("leader-zones");
+    if (given.isEmpty()) {
+      return LeaderZones.NONE;
+    }
+    if (!(given.get() instanceof SequenceNode list)) {
+      throw top.wrong("leader-zones", "must be a list such as [a, b]");
+    }
+    List<String> names = new ArrayList<>();
+    for (Node each : list.getValue()) {
+      names.add(top.text("leader-zones", each));
+    }
+    LeaderZones zones = new LeaderZones(names);
+    if (zones.mistake().isPresent()) {
+      throw document.wrong(list, "%s", zones.mistake().get());
+    }
+    return zones;
   }
 
   private Optional<Path> otherSite(Section top) throws TextException {

@@ -153,6 +153,9 @@ public final class SetupCommand extends FlotillaCommand {
       try (FlotillaClient client =
           FlotillaClient.connect(config.withTls(login.ca(), login.cert(), login.key()))) {
         allowBackups(client.admin());
+        if (!cluster.leaderZones().names().isEmpty()) {
+          Await.end(client.admin().setLeaderZones(cluster.leaderZones().names()));
+        }
       }
       shell().say("the cluster is ready; log in with: . %s", word(folder.loginFile()));
     }

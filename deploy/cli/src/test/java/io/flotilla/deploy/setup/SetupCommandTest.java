@@ -112,6 +112,18 @@ final class SetupCommandTest {
   }
 
   @Test
+  void leaderZonesAreAListOfTheHostsZones() throws Exception {
+    String zoned =
+        "cluster: prod\nhosts: [{name: db1, zone: a}, {name: db2, zone: b}, {name: db3, zone: c}]\n";
+
+    setup(zoned + "leader-zones: a").refused("must be a list");
+    setup(zoned + "leader-zones: [a, a]").refused("'a' is named twice");
+    assertThat(setup(zoned + "leader-zones: [a, d]").succeeded().err())
+        .contains("no node is in the leader zone 'd'")
+        .doesNotContain("zone 'a'");
+  }
+
+  @Test
   void aSecondSiteTakesTheCaOfTheFirstButReplacesNone() throws Exception {
     setup(THREE.replace("prod", "east")).succeeded();
     setup(THREE + "ca-of: absent").refused("'ca-of' must be the other site's folder");

@@ -94,10 +94,11 @@ final class PlacementCommandTest {
   @Test
   void recoveryWorksOnAutomaticGroupsAndPlacementStaysOn() throws Exception {
     for (int node = 1; node <= 5; node++) {
-      start(node);
+      start(node, "node.zone=a");
     }
     init();
     run("ctl placement --wait --node 2,3,4,5").succeeded();
+    run("ctl placement --leader-zones a").succeeded();
     run("ctl pin 7").succeeded();
     IntStream.range(0, 20).forEach(key -> run("put k" + key + " v").succeeded());
     run("ctl verify --wait").succeeded();
@@ -113,6 +114,7 @@ final class PlacementCommandTest {
                 .out())
         .contains("placement is on", "pins and drains are kept");
     assertThat(json("ctl placement").get("enabled").asBoolean()).isTrue();
+    assertThat(run("ctl status").out()).contains("leader zones: a");
     run("ctl recover --force all --save", temp.resolve("save").toString()).succeeded();
     for (int node : lost) {
       run("ctl drain --wait " + node).succeeded();
@@ -139,6 +141,31 @@ final class PlacementCommandTest {
     }
     assertThat(run("ctl placement").out()).contains("is paused", "create-group");
     assertThat(json("ctl status").get("groups")).isEmpty();
+  }
+
+  @Test
+  void leaderZonesAreSetShownChangedAndCleared() throws Exception {
+    start(1, "node.zone=a");
+    String init = "init --manual --shards 16 --controllers 1=" + cluster.endpoints().get(0);
+    run(init + " --leader-zones a,,b").refused("--leader-zones", "needs a name");
+
+    assertThat(run(init + " --leader-zones moon,a").succeeded().err())
+        .contains("no node is in the leader zone 'moon'")
+        .doesNotContain("'a'");
+    run("ctl join 1 1 --wait").succeeded();
+    run("put k v").succeeded();
+    assertThat(run("ctl status").out()).contains("leader zones: moon,a");
+    assertThat(run("ctl health").out())
+        .contains("leader zones: moon,a", "no node is in the leader zone 'moon'");
+
+    run("ctl placement --leader-zones a,a").refused("'a' is named twice");
+    assertThat(run("ctl placement --leader-zones a").succeeded().out())
+        .contains("leader zones: a")
+        .doesNotContain("moon");
+    assertThat(json("ctl status").get("leader_zones")).hasToString("[\"a\"]");
+    assertThat(run("ctl placement --leader-zones", "").succeeded().out())
+        .doesNotContain("leader zones");
+    assertThat(json("ctl placement").get("leader_zones")).isEmpty();
   }
 
   private void start(int node, String... settings) throws IOException, ConfigException {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.deploy.view.Table;
@@ -46,6 +47,7 @@ public final class Checkup implements JsonText {
   private final Optional<ReservedStatus> reserved;
   private final List<SiteStatus> sites;
 
+  private final Optional<String> leaderZones;
   private final Instant now;
   private final List<Problem> problems = new ArrayList<>();
 
@@ -79,6 +81,8 @@ public final class Checkup implements JsonText {
               : SiteStatus.corrected(note, its, reports.cluster(), role.get()));
     }
     this.sites = SiteStatus.of(notes, reserved, now);
+    this.leaderZones =
+        controller.flatMap(known -> PlacementText.leaderZones(known.status().getLeaderZonesList()));
     this.now = now;
     problems.addAll(health.remedies());
     SiteCheck siteCheck = new SiteCheck(reports, reserved, ofOthers, nodesOfPrimary);
@@ -124,7 +128,7 @@ public final class Checkup implements JsonText {
     int groups = health.groups().size() - 1;
     return String.format(
         Locale.ROOT,
-        "%s: %d of %d nodes answer, %d of %d groups serve, %s%s%s%s",
+        "%s: %d of %d nodes answer, %d of %d groups serve, %s%s%s%s%s",
         status().label(),
         reports.addresses().size() - health.nodesDown(),
         reports.addresses().size(),
@@ -132,6 +136,7 @@ public final class Checkup implements JsonText {
         groups,
         backup().map(cut -> "the last backup is " + age(cut) + " old").orElse("no backup"),
         archive().map(cut -> ", the archive is " + age(cut) + " behind").orElse(""),
+        leaderZones.map(line -> "; " + line).orElse(""),
         reserved.map(found -> "; " + found.line()).orElse(""),
         sites.stream().map(site -> "; " + site.line()).collect(Collectors.joining()));
   }

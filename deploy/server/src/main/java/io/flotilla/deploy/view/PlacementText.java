@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 
 /** The placement and its plan, as text or JSON. */
 public final class PlacementText {
@@ -41,6 +42,13 @@ public final class PlacementText {
         : ", balanced";
   }
 
+  /** The leader zones in one line, if there are any. */
+  public static Optional<String> leaderZones(List<String> zones) {
+    return zones.isEmpty()
+        ? Optional.empty()
+        : Optional.of("leader zones: " + String.join(",", zones));
+  }
+
   /** What is left to do, in one line. */
   public static String remaining(PlacementResponse placement) {
     List<String> parts = new ArrayList<>(placement.getWaitingList());
@@ -55,6 +63,7 @@ public final class PlacementText {
   /** Prints it for people. */
   public static void print(PrintStream out, PlacementResponse placement) throws IOException {
     out.println(headline(placement));
+    leaderZones(placement.getLeaderZonesList()).ifPresent(out::println);
     nodes(placement).print(out, Table.Format.TABLE);
     if (placement.getStepsCount() > 0) {
       out.println();
@@ -79,6 +88,7 @@ public final class PlacementText {
           json.writeBooleanField("enabled", placement.getEnabled());
           json.writeBooleanField("balanced", placement.getBalanced());
           json.writeNumberField("replicas", placement.getReplicas());
+          JsonText.array(json, "leader_zones", placement.getLeaderZonesList());
           JsonText.array(json, "paused_by", placement.getPausedByList());
           JsonText.array(json, "manual_groups", placement.getManualGroupsList());
           nodes(placement).writeField(json, "nodes");

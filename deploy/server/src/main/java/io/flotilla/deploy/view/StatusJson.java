@@ -55,6 +55,7 @@ public final class StatusJson {
         .column("nodes", GroupStatusMessage::getNodesList)
         .column("diverged", GroupStatusMessage::getDivergedList)
         .writeField(json, "groups");
+    JsonText.array(json, "leader_zones", status.getLeaderZonesList());
     JsonText.array(json, "warnings", status.getWarningsList());
     Table.of(status.getLinksDownList())
         .column("from", DownLink::getFrom)
