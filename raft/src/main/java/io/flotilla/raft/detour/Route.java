@@ -25,8 +25,11 @@ final class Route {
   /** The silence that raises a doubt, the timeout of a check, and the pause between two checks. */
   private static final long CHECK_NANOS = 1_000_000_000L;
 
-  /** Relays get less time, so that a node that was only paused never answers them alone. */
-  private static final long RELAYED_NANOS = CHECK_NANOS / 2;
+  /**
+   * Relays get less time, so that a node that was only paused never answers them alone. It is
+   * enough for two round trips of 300 ms.
+   */
+  private static final long RELAYED_NANOS = 700_000_000L;
 
   /** A long poll is a silence too. A healthy node ends that doubt before any relay is asked. */
   private static final long HEAD_START_NANOS = CHECK_NANOS / 4;

@@ -60,14 +60,20 @@ public final class PeerSpeeds {
 
   /**
    * The last round trip to {@code node}, beyond what the distance explains. Within a zone that is
-   * nothing. To another zone it is the shortest trip so far, because distance does not change.
+   * nothing. To another zone it is the shortest trip so far, because distance does not change. A
+   * node without a zone may be anywhere.
    */
   public Optional<Integer> lagMillis(int node) {
     return fresh(node).map(peer -> (int) Math.min(MILLIS_MAX, lagNanos(peer) / MILLI));
   }
 
+  /** Such nodes remind each other of their distance, or a restart would hide a slow link. */
+  private boolean areWithoutZones(Peer peer) {
+    return own.getZone().isEmpty() && peer.report.getZone().isEmpty();
+  }
+
   private long lagNanos(Peer peer) {
-    boolean isNear = peer.report.getZone().equals(own.getZone());
+    boolean isNear = !own.getZone().isEmpty() && peer.report.getZone().equals(own.getZone());
     return isNear ? peer.tripNanos : Math.max(0, peer.tripNanos - peer.distanceNanos);
   }
 
@@ -79,8 +85,13 @@ public final class PeerSpeeds {
   void addTo(int node, FrameWriter frame) {
     long now = loop.nanoTime();
     SpeedReport.Builder report = own.toBuilder().setSentNanos(now);
-    fresh(node)
-        .ifPresent(peer -> report.setEchoNanos(peer.report.getSentNanos() + now - peer.heardNanos));
+    Peer peer = fresh(node).orElse(null);
+    if (peer != null) {
+      report.setEchoNanos(peer.report.getSentNanos() + now - peer.heardNanos);
+      if (areWithoutZones(peer)) {
+        report.setDistanceNanos(peer.distanceNanos);
+      }
+    }
     Entry carrier = new Entry(1, 1, Entry.Kind.COMMAND, report.build().toByteString());
     frame.add(
         new GroupId(0, 0),
@@ -96,6 +107,9 @@ public final class PeerSpeeds {
     }
     peer.report = report;
     peer.heardNanos = loop.nanoTime();
+    if (report.hasDistanceNanos() && areWithoutZones(peer)) {
+      peer.distanceNanos = Math.min(peer.distanceNanos, Math.max(0, report.getDistanceNanos()));
+    }
     long tripNanos = peer.heardNanos - report.getEchoNanos();
     if (report.hasEchoNanos() && tripNanos > -DRIFT_NANOS_MAX) {
       peer.tripNanos = Math.max(0, tripNanos);

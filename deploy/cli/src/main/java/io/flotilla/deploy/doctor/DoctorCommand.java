@@ -93,7 +93,7 @@ public final class DoctorCommand extends TlsCommand {
     files();
     mappings(server);
     Samples fsync = fsync(server);
-    Samples trip = roundTrips();
+    Samples trip = roundTrips(fsync);
     timeouts(server.map(ServerConfig::raft).orElse(RaftConfig.DEFAULT), fsync, trip);
     table.print(shell().out(), format);
     return isHealthy ? Exit.DONE : Exit.NO;
@@ -183,7 +183,7 @@ public final class DoctorCommand extends TlsCommand {
     return fsync;
   }
 
-  private Samples roundTrips() throws IOException {
+  private Samples roundTrips(Samples fsync) throws IOException {
     Optional<Samples> loopback = Measure.loopback();
     verdict(
         loopback.isPresent(),
@@ -206,7 +206,7 @@ public final class DoctorCommand extends TlsCommand {
       good(
           "round trip to " + endpoint,
           print(trip.median()) + " (median), " + print(trip.p99()) + " (p99)");
-      slowest = trip.p99() > slowest.p99() ? trip : slowest;
+      slowest = electionNanosFor(fsync, trip) > electionNanosFor(fsync, slowest) ? trip : slowest;
     }
     return slowest;
   }
@@ -215,21 +215,27 @@ public final class DoctorCommand extends TlsCommand {
     return endpoints.isEmpty() ? ClientVariables.endpoints(shell().env()) : endpoints;
   }
 
-  /** A follower answers when it has the entry on disk: a broadcast is a round trip and a sync. */
   private void timeouts(RaftConfig raft, Samples fsync, Samples trip) {
-    long broadcast = trip.p99() + fsync.p99();
-    boolean holds = raft.electionMinNanos() >= ORDER_OF_MAGNITUDE * broadcast;
-    long least = Duration.ofNanos(ORDER_OF_MAGNITUDE * broadcast).toMillis() / 100 * 100 + 100;
+    long needed = electionNanosFor(fsync, trip);
+    long least = Duration.ofNanos(needed).toMillis() / 100 * 100 + 100;
     verdict(
-        holds,
+        raft.electionMinNanos() >= needed,
         "broadcast time << election timeout",
-        print(broadcast) + " << " + print(raft.electionMinNanos()),
+        print(trip.p99() + fsync.p99()) + " << " + print(raft.electionMinNanos()),
         String.format(
             Locale.ROOT,
             "set raft.election to %dms-%dms and raft.heartbeat to %dms",
             least,
             2 * least,
             least / 4));
+  }
+
+  /**
+   * A follower answers when it has the entry on disk: a broadcast is a round trip and a sync. The
+   * usual round trip delays all heartbeats alike, so only the rest needs the paper's margin.
+   */
+  static long electionNanosFor(Samples fsync, Samples trip) {
+    return trip.median() + ORDER_OF_MAGNITUDE * (trip.p99() - trip.median() + fsync.p99());
   }
 
   private static String print(long nanos) {
