@@ -31,6 +31,13 @@ public final class SimZones {
     roundTrips.computeIfAbsent(other, any -> new TreeMap<>()).put(one, roundTripNanos);
   }
 
+  /** The longest round trip between two zones; 0 without zones. */
+  public long longestRoundTripNanos() {
+    return roundTrips.values().stream()
+        .flatMap(trips -> trips.values().stream())
+        .reduce(0L, Math::max);
+  }
+
   /** The zones that have a server. */
   public List<String> names() {
     return List.copyOf(names);

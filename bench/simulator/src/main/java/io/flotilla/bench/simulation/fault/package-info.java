@@ -11,6 +11,7 @@
  * StarvedMajority                     starves a majority, which must still serve
  * LastingFault                        a dead link or node that is never repaired
  * └ Demands                           what the cluster must get done beside it
+ * ZoneLeaders                         judges that leaders go to their zones, and rest there
  * Timeline                            the faults of a run and what followed, as text
  * </pre>
  */

@@ -79,7 +79,7 @@ final class Flood implements Activity {
   /** The flooder's gets keep the node busy, so that it paces the pages. */
   @Override
   public void afterVerdict(Run run) {
-    scanModestly(run);
+    awaitModest(run, modest().scan(Range.prefix(SMALL)));
     run.await(flooder().get(SMALL));
     pages = 0;
     flood(run, PAGES, 0);
@@ -87,8 +87,14 @@ final class Flood implements Activity {
       run.simulation.at(i * 20L * MILLI, "flood", () -> flood(run, 0, 1));
     }
     run.await("the flood is served", () -> pages >= PAGES / 8);
+    CompletableFuture<ScanPage> page = modest().scan(Range.prefix(SMALL));
+    // The scan waits for no page while it travels to its leader, and from there to a quorum.
+    long travelNanos = 2 * run.simulation.network().zones().longestRoundTripNanos();
+    if (travelNanos > 0) {
+      run.simulation.runUntil(page::isDone, travelNanos);
+    }
     int before = pages;
-    scanModestly(run);
+    awaitModest(run, page);
     Check.that(
         pages - before < PAGES / 2,
         "turns: a scan of one row has waited for %d pages of another client",
@@ -98,8 +104,7 @@ final class Flood implements Activity {
     finish(run);
   }
 
-  private void scanModestly(Run run) {
-    CompletableFuture<ScanPage> page = modest().scan(Range.prefix(SMALL));
+  private static void awaitModest(Run run, CompletableFuture<ScanPage> page) {
     run.await("the modest scan has ended", page::isDone);
     Check.that(!page.isCompletedExceptionally(), "turns: the modest scan has failed: %s", page);
   }
