@@ -34,8 +34,9 @@ public interface RaftGroup<R> {
 
   /**
    * Like {@link #readIndex}, with the same guarantee, but on any replica. A follower requests a
-   * read index from the leader, which costs one round trip for all reads of a turn (thesis 6.4).
-   * {@link ReadResult.NotLeader} means that no leader is known or none responded in time.
+   * read index from the leader, once for all reads of a turn (thesis 6.4). That takes one round
+   * trip if the two are a quorum, and otherwise two. {@link ReadResult.NotLeader} means that no
+   * leader is known or none responded in time.
    */
   void readAnywhere(ReadCallback callback);
 

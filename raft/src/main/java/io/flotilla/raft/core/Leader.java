@@ -12,6 +12,7 @@ import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.QuiesceReply;
+import io.flotilla.raft.core.message.Message.ReadReply;
 import io.flotilla.raft.core.message.Message.ReadRequest;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
@@ -40,6 +41,7 @@ final class Leader implements Role {
 
   private final Heartbeats heartbeats;
   private final Commitment commitment;
+  private final ReadQueue.Replies replies = this::replyToRead;
   private boolean replicationWanted = true;
 
   /** See {@link Replica#lead}. */
@@ -192,7 +194,7 @@ final class Leader implements Role {
       heartbeats.hurry();
     } else if (message instanceof ReadRequest request) {
       quiescence.disturb();
-      reads.addFrom(peer.peer(), request.readId());
+      readRequested(peer, request.readId());
     } else if (message instanceof SnapshotReply reply) {
       peer.contacted(replica.nowNanos());
       if (reply.installed() && reply.snapshot().index() <= log.commitIndex()) {
@@ -205,10 +207,7 @@ final class Leader implements Role {
   /** Whether {@link #emit} would do something. */
   boolean hasWork() {
     return commitment.maySend()
-        && (replicationWanted
-            || heartbeats.isWanted()
-            || changes.isRemoved()
-            || (commitment.hasBegun() && reads.mayOpen()));
+        && (replicationWanted || heartbeats.isWanted() || changes.isRemoved() || mayOpenRound());
   }
 
   /** Sends this turn's messages. */
@@ -216,7 +215,7 @@ final class Leader implements Role {
     if (!commitment.maySend()) {
       return;
     }
-    if (commitment.hasBegun() && reads.mayOpen()) {
+    if (mayOpenRound()) {
       reads.open(replica.nextReadRound(), log.commitIndex());
       heartbeats.hurry();
       confirmReads();
@@ -278,10 +277,32 @@ final class Leader implements Role {
     replicationWanted |= peer.wants(log.lastIndex());
   }
 
+  /**
+   * The follower was in this term after its read began, and so is this leader. If the two are a
+   * quorum, no later term had a leader by then, and the read needs no round. That says nothing of
+   * any other read, so it confirms no round and no lease.
+   */
+  private void readRequested(Progress peer, long readId) {
+    // SAFETY two-confirm-a-read: any other quorum may have elected a leader and committed more
+    if (commitment.hasBegun() && peers.isQuorumWith(peer)) {
+      replyToRead(peer.peer(), readId, log.commitIndex());
+    } else {
+      reads.addFrom(peer.peer(), readId);
+    }
+  }
+
+  private void replyToRead(int follower, long readId, long index) {
+    peers.find(follower).ifPresent(peer -> replicator.announceCommit(peer, index));
+    replica.out().sendNow(follower, new ReadReply(replica.term(), readId, index));
+  }
+
+  private boolean mayOpenRound() {
+    return commitment.hasBegun() && reads.mayOpen(replica.areReadRoundsLong());
+  }
+
   private void confirmReads() {
     if (reads.openRound() > 0) {
-      reads.confirmed(
-          peers.reached(Progress::readRound, Long.MAX_VALUE), replica.term(), replica.out());
+      reads.confirmed(peers.reached(Progress::readRound, Long.MAX_VALUE), replica.out(), replies);
     }
   }
 

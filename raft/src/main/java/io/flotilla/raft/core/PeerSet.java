@@ -66,6 +66,11 @@ final class PeerSet {
         });
   }
 
+  /** Whether this replica and {@code peer} are a quorum, of both sides in a joint change. */
+  boolean isQuorumWith(Progress peer) {
+    return reached(other -> other.peer() == peer.peer() ? 1 : 0, 1) == 1;
+  }
+
   /** One number of a peer's progress. */
   interface PeerValue {
     long of(Progress peer);

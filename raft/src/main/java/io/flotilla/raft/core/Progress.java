@@ -31,6 +31,7 @@ final class Progress {
   private int fetchBeats;
   private long contactNanos;
   private long readRound;
+  private long announcedCommit;
 
   private long matchAtHeartbeat = -1;
 
@@ -115,6 +116,15 @@ final class Progress {
   /** The peer was in this term when a heartbeat of {@code round} reached it. */
   void acknowledgedRound(long round) {
     readRound = Math.max(readRound, round);
+  }
+
+  /** Returns true once for each commit index, unless the peer still needs a probe or a snapshot. */
+  boolean announces(long commit) {
+    if (state != PeerState.REPLICATE || commit <= announcedCommit) {
+      return false;
+    }
+    announcedCommit = commit;
+    return true;
   }
 
   /** Whether another AppendEntries may go out now. */

@@ -191,6 +191,14 @@ public final class RaftCore {
   }
 
   /**
+   * Sets whether a round of reads takes long. Each turn's reads then start their own round at once.
+   * Otherwise they gather while two rounds are under way, which saves messages.
+   */
+  public void expectLongReadRounds(boolean areLong) {
+    replica.expectLongReadRounds(areLong);
+  }
+
+  /**
    * Requests a linearizable read in any role; a follower asks its leader for an index. A {@link
    * ReadGrant} follows, unless leader or term change first or a message is lost.
    *

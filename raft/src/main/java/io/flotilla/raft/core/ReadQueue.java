@@ -1,6 +1,5 @@
 package io.flotilla.raft.core;
 
-import io.flotilla.raft.core.message.Message.ReadReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,13 +9,16 @@ import java.util.List;
  * Reads of a leader and its followers that wait for a quorum to confirm the leadership (section 8;
  * thesis 6.4).
  *
- * <p>Reads that arrive during a round are batched into the next. An acknowledgement confirms its
- * round and all earlier ones. A core never reuses a round number, and after a restart the term
- * differs.
+ * <p>Reads that arrive during a round never join it, but go into the next. An acknowledgement
+ * confirms its round and all earlier ones. A core never reuses a round number, and after a restart
+ * the term differs.
  */
 final class ReadQueue {
   /** A second round overlaps the replies of the first; more would only make batches smaller. */
   private static final int ROUNDS_MAX = 2;
+
+  /** On a long link, a read that waited for an earlier round would take two round trips. */
+  private static final int LONG_ROUNDS_MAX = 1_024;
 
   /**
    * Requests of followers that wait for one round; a follower sends one a turn for all its reads.
@@ -30,6 +32,11 @@ final class ReadQueue {
 
   /** A follower's read request. */
   private record Request(int from, long readId) {}
+
+  /** Sends a follower the index of its read. */
+  interface Replies {
+    void send(int follower, long readId, long index);
+  }
 
   /** A read of the leader's own. */
   void add(long readId) {
@@ -51,8 +58,9 @@ final class ReadQueue {
   }
 
   /** Whether reads are waiting and another round may start. */
-  boolean mayOpen() {
-    return (waitingCount > 0 || !requests.isEmpty()) && rounds.size() < ROUNDS_MAX;
+  boolean mayOpen(boolean areRoundsLong) {
+    return (waitingCount > 0 || !requests.isEmpty())
+        && rounds.size() < (areRoundsLong ? LONG_ROUNDS_MAX : ROUNDS_MAX);
   }
 
   /** Starts a round for the waiting reads; they will be served at {@code commitIndex}. */
@@ -68,15 +76,15 @@ final class ReadQueue {
     return rounds.isEmpty() ? 0 : rounds.getLast().number;
   }
 
-  /** A quorum has acknowledged {@code round} in {@code term}. */
-  void confirmed(long round, long term, ReadyBuilder out) {
+  /** A quorum has acknowledged {@code round}. */
+  void confirmed(long round, ReadyBuilder out, Replies replies) {
     while (!rounds.isEmpty() && rounds.getFirst().number <= round) {
       Round confirmed = rounds.removeFirst();
       for (long readId : confirmed.readIds) {
         out.granted(new ReadGrant(readId, confirmed.index));
       }
       for (Request request : confirmed.requests) {
-        out.sendNow(request.from(), new ReadReply(term, request.readId(), confirmed.index));
+        replies.send(request.from(), request.readId(), confirmed.index);
       }
     }
   }

@@ -27,6 +27,7 @@ final class Replica {
   private int vote;
   private boolean mayQuiesce;
   private long readRounds;
+  private boolean areReadRoundsLong;
   private Role role;
 
   Replica(CoreConfig config, int self, RandomGenerator random, CoreStart start) {
@@ -122,6 +123,15 @@ final class Replica {
   /** Pauses the clock when this replica goes quiescent. */
   void pauseClock() {
     clock.pause();
+  }
+
+  /** See {@link RaftCore#expectLongReadRounds}. */
+  void expectLongReadRounds(boolean areLong) {
+    areReadRoundsLong = areLong;
+  }
+
+  boolean areReadRoundsLong() {
+    return areReadRoundsLong;
   }
 
   /** A new read round number. Numbers may repeat after a restart, but only in another term. */

@@ -42,6 +42,16 @@ final class Replicator {
     }
   }
 
+  /**
+   * Spares a peer that must apply {@code index} the wait for the next heartbeat. An empty append
+   * also commits the entries that the peer has, but has not acknowledged yet.
+   */
+  void announceCommit(Progress peer, long index) {
+    if (peer.announces(index)) {
+      ask(peer);
+    }
+  }
+
   /** Sends entries that the host has read for a peer. An empty list means they were compacted. */
   void fetched(Progress peer, long fromIndex, List<Entry> entries) {
     if (peer.fetchingFrom() != fromIndex) {

@@ -74,6 +74,7 @@ final class ReadRequests {
 
   /** Closes the turn's reads into one round of each kind. */
   void startRounds() {
+    core.expectLongReadRounds(timer.areLong());
     if (own.hasAsked()) {
       startOwn();
     }

@@ -17,11 +17,18 @@ import java.util.function.LongSupplier;
 final class RoundTimer {
   private static final double SECOND_NANOS = 1e9;
 
+  /** A round within one site takes less than this, unless its nodes are busy. */
+  private static final long SHORT_NANOS = 2_000_000;
+
+  /** After so many rounds without a short one, the cause is the distance. */
+  private static final int LONG_IN_A_ROW = 16;
+
   private final LongSupplier clock;
   private final DoubleConsumer seconds;
   private final boolean writesLog;
   private final ArrayDeque<Round> unconfirmed = new ArrayDeque<>(0);
   private Optional<Round> next = Optional.empty();
+  private long longInARow = LONG_IN_A_ROW;
 
   private RoundTimer(LongSupplier clock, DoubleConsumer seconds, boolean writesLog) {
     this.clock = clock;
@@ -77,8 +84,15 @@ final class RoundTimer {
     while (!unconfirmed.isEmpty() && unconfirmed.element().number <= upTo) {
       Round round = unconfirmed.remove();
       round.confirmed = clock.getAsLong();
-      seconds.accept((round.confirmed - round.started) / SECOND_NANOS);
+      long nanos = round.confirmed - round.started;
+      seconds.accept(nanos / SECOND_NANOS);
+      longInARow = nanos < SHORT_NANOS ? 0 : longInARow + 1;
     }
+  }
+
+  /** Whether none of the recent rounds was short. */
+  boolean areLong() {
+    return longInARow >= LONG_IN_A_ROW;
   }
 
   /** Leadership is lost: the open rounds stay at the stage they have reached. */

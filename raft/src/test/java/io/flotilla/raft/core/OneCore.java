@@ -29,7 +29,7 @@ final class OneCore {
     this(config, Membership.of(IntStream.rangeClosed(1, size).boxed().toList()), hardState, tail);
   }
 
-  private OneCore(CoreConfig config, Membership membership, HardState hardState, List<Entry> tail) {
+  OneCore(CoreConfig config, Membership membership, HardState hardState, List<Entry> tail) {
     this.config = config;
     SnapshotHeader first = new SnapshotHeader(LogPosition.ZERO, membership);
     this.core =

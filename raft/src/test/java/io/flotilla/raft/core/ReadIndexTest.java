@@ -6,6 +6,9 @@ import static io.flotilla.raft.core.OneCore.sentTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.GroupStatus.Role;
+import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.Membership;
+import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
@@ -183,14 +186,92 @@ class ReadIndexTest {
   }
 
   @Test // otherwise a deposed leader would return a stale index
-  void aLeaderAnswersAFollowerOnlyAfterAQuorumHasAnsweredIt() {
-    OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+  void aLeaderOfFiveAnswersAFollowerOnlyAfterAQuorumHasAnsweredIt() {
+    OneCore one = new OneCore(5, 0).electAndCommitNoOp();
     one.step(3, new ReadRequest(1, 9));
-    Heartbeat round = sentTo(2, one.ready(), Heartbeat.class).get(0);
-    assertThat(sent(one.ready(), ReadReply.class)).isEmpty();
+    Ready asked = one.ready();
+    assertThat(sent(asked, ReadReply.class)).isEmpty();
 
-    one.step(2, new HeartbeatReply(1, round.readRound()));
-
+    long round = sentTo(2, asked, Heartbeat.class).get(0).readRound();
+    one.step(2, new HeartbeatReply(1, round));
+    one.step(4, new HeartbeatReply(1, round));
     assertThat(sentTo(3, one.ready(), ReadReply.class)).containsExactly(new ReadReply(1, 9, 1));
+  }
+
+  @Test
+  void aLeaderOfThreeAnswersAFollowerAtOnceAndConfirmsNoOtherRead() {
+    OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.core().readIndex(1);
+    one.ready();
+
+    one.step(3, new ReadRequest(1, 9));
+    Ready ready = one.ready();
+    assertThat(sentTo(3, ready, ReadReply.class)).containsExactly(new ReadReply(1, 9, 1));
+    assertThat(sent(ready, Heartbeat.class)).isEmpty();
+    assertThat(ready.readGrants()).isEmpty();
+  }
+
+  @Test
+  void aLearnerIsNoHalfOfAQuorum() {
+    Membership members = new Membership(List.of(1, 2, 3), List.of(), List.of(4));
+    assertThat(answeredAtOnce(members)).containsExactly(2, 3);
+  }
+
+  @Test
+  void inAJointChangeTheTwoMustBeAQuorumOfBothSides() {
+    Membership members = new Membership(List.of(1, 2, 3), List.of(1, 2, 4), List.of());
+    assertThat(answeredAtOnce(members)).containsExactly(2);
+  }
+
+  /** Which of the replicas 2 to 4 get an index from node 1 without a round. */
+  private static List<Integer> answeredAtOnce(Membership members) {
+    Membership before =
+        members.isJoint() ? new Membership(members.outgoing(), List.of(), List.of(3)) : members;
+    OneCore one = new OneCore(CoreCluster.CONFIG, before, HardState.NONE, List.of());
+    one.electAndCommitNoOp();
+    if (members.isJoint()) {
+      one.step(3, AppendReply.accepted(1, 1));
+      one.core().changeMembers(Membership.of(members.voters()));
+      one.ready();
+      assertThat(one.core().status().membership().isJoint()).isTrue();
+    }
+    List.of(2, 3, 4).forEach(peer -> one.step(peer, new ReadRequest(1, 9)));
+    return one.ready().sendNow().stream()
+        .filter(out -> out.message() instanceof ReadReply)
+        .map(Outbound::to)
+        .toList();
+  }
+
+  @Test // a new leader does not know yet what is committed
+  void aFollowerGetsNoIndexBeforeTheNoOpOfTheTerm() {
+    OneCore one = new OneCore(CoreCluster.CONFIG, 3, new HardState(4, 0, 1), entries(1, 1, 4));
+    one.elect().readyAndPersist();
+    one.step(3, new ReadRequest(5, 9));
+    assertThat(sent(one.ready(), ReadReply.class)).isEmpty();
+  }
+
+  @Test // a heartbeat could commit only what the follower has acknowledged
+  void aFollowerLearnsTheCommitIndexOnceWithItsAnswer() {
+    OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.step(3, AppendReply.accepted(1, 1));
+    long index = one.propose("a");
+    one.readyAndPersist();
+    one.step(2, AppendReply.accepted(1, index));
+    one.ready();
+
+    one.step(3, new ReadRequest(1, 9));
+    one.step(3, new ReadRequest(1, 10));
+    assertThat(sentTo(3, one.ready(), AppendEntries.class))
+        .containsExactly(new AppendEntries(1, new LogPosition(1, index), List.of(), index));
+  }
+
+  @Test
+  void longRoundsOverlapSoThatNoReadWaitsForAnEarlierOne() {
+    OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.core().expectLongReadRounds(true);
+    for (int read = 1; read <= 50; read++) {
+      one.core().readIndex(read);
+      assertThat(sentTo(2, one.ready(), Heartbeat.class)).hasSize(1);
+    }
   }
 }

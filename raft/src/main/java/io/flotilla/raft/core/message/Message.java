@@ -113,14 +113,15 @@ public sealed interface Message {
   record HeartbeatReply(long term, long readRound) implements Message {}
 
   /**
-   * Asks the leader for a read index (thesis 6.4).
+   * Asks the leader for a read index (thesis 6.4). It also confirms, for this read alone, that the
+   * sender was in {@code term} after the read began.
    *
    * @param readId chosen by the sender; unique across its restarts
    */
   record ReadRequest(long term, long readId) implements Message {}
 
   /**
-   * Answers a {@link ReadRequest}: the sender was still the leader after the request arrived.
+   * Answers a {@link ReadRequest}: a quorum was still in {@code term} after the read began.
    *
    * @param index must be applied before the read is evaluated
    */
