@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  * @param cluster the id of the expected cluster, or empty; see {@link #withCluster}
  * @param onSuccessor what the client does when another cluster takes over from its own
  * @param nesting what happens to calls on a store inside the function of a transaction
+ * @param zone where the client runs, or empty; see {@link #withZone}
  */
 public record ClientConfig(
     List<String> endpoints,
@@ -30,7 +31,8 @@ public record ClientConfig(
     Tls tls,
     String cluster,
     OnSuccessor onSuccessor,
-    Nesting nesting) {
+    Nesting nesting,
+    String zone) {
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
   private static final int PENDING_DEFAULT = 65_536;
@@ -61,12 +63,13 @@ public record ClientConfig(
       throw invalid("at least one call must be allowed");
     }
     cluster = cluster.strip();
+    zone = zone.strip();
     if (!cluster.isEmpty() && onSuccessor != OnSuccessor.FOLLOW) {
       throw invalid("only a client that follows can name its cluster");
     }
   }
 
-  /** Settings with the default {@link Nesting}. */
+  /** Settings with the default {@link Nesting} and no zone. */
   public ClientConfig(
       List<String> endpoints,
       Duration deadline,
@@ -74,7 +77,7 @@ public record ClientConfig(
       Tls tls,
       String cluster,
       OnSuccessor onSuccessor) {
-    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, Nesting.JOIN);
+    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, Nesting.JOIN, "");
   }
 
   /** Settings for a client that names no cluster, and follows to a successor. */
@@ -94,7 +97,8 @@ public record ClientConfig(
 
   /** A copy with a different deadline. */
   public ClientConfig withDeadline(Duration changed) {
-    return new ClientConfig(endpoints, changed, maxPending, tls, cluster, onSuccessor, nesting);
+    return new ClientConfig(
+        endpoints, changed, maxPending, tls, cluster, onSuccessor, nesting, zone);
   }
 
   /**
@@ -103,7 +107,7 @@ public record ClientConfig(
    * @param id the whole id, as {@code flotilla ctl status} prints it
    */
   public ClientConfig withCluster(String id) {
-    return new ClientConfig(endpoints, deadline, maxPending, tls, id, onSuccessor, nesting);
+    return new ClientConfig(endpoints, deadline, maxPending, tls, id, onSuccessor, nesting, zone);
   }
 
   /** A copy for a client that stays at its cluster, and reads it even after a switch-over. */
@@ -113,12 +117,24 @@ public record ClientConfig(
 
   /** A copy that treats a successor differently. */
   public ClientConfig with(OnSuccessor changed) {
-    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, changed, nesting);
+    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, changed, nesting, zone);
   }
 
   /** A copy that treats calls inside the function of a transaction differently. */
   public ClientConfig withNesting(Nesting changed) {
-    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, onSuccessor, changed);
+    return new ClientConfig(
+        endpoints, deadline, maxPending, tls, cluster, onSuccessor, changed, zone);
+  }
+
+  /**
+   * A copy for a client that sends its gets and scans to a replica in its own zone. They keep their
+   * guarantees, and go to another zone if that replica is slow, behind or gone.
+   *
+   * @param name as in the nodes' setting {@code node.zone}; empty for none
+   */
+  public ClientConfig withZone(String name) {
+    return new ClientConfig(
+        endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, name);
   }
 
   /**
@@ -148,7 +164,8 @@ public record ClientConfig(
 
   /** A copy that shares the {@link #tls} of another configuration. */
   public ClientConfig withTls(Tls shared) {
-    return new ClientConfig(endpoints, deadline, maxPending, shared, cluster, onSuccessor, nesting);
+    return new ClientConfig(
+        endpoints, deadline, maxPending, shared, cluster, onSuccessor, nesting, zone);
   }
 
   static void checkDeadline(Duration deadline) {

@@ -7,6 +7,7 @@ import io.flotilla.client.ClientConfig.OnSuccessor;
 import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.call.Zone;
 import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.cut.PinRequest;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -44,8 +46,10 @@ final class ClientCore {
   final Uplink uplink;
   final Tasks coordination;
   final MapWatch watch;
+  final Zone zone;
   final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
 
+  final List<Consumer<String>> warningListeners = new CopyOnWriteArrayList<>();
   private final Calls calls;
   private final Optional<ClusterChooser> chooser;
   private final Sessions sessions;
@@ -87,7 +91,8 @@ final class ClientCore {
     this.watch = new MapWatch(seams, endpoints);
     Endpoints issuers = new Endpoints(endpoints);
     this.sessions = new Sessions(seams, issuers, watch);
-    this.calls = new Calls(seams, router, sessions, watch, entrances);
+    this.zone = new Zone(config.zone(), seams.loop(), watch, this::warn);
+    this.calls = new Calls(seams, router, sessions, watch, entrances, zone);
     Endpoints controllers = new Endpoints(config.endpoints(), seams.random());
     this.admin = new AdminClient(seams, controllers, maintenance, deadlineNanos);
     this.replicas = new ReplicaClient(seams, maintenance, deadlineNanos);
@@ -182,6 +187,11 @@ final class ClientCore {
         isSuccessor ? Level.INFO : Level.WARNING,
         "the client has gone from the cluster " + from + target);
     listeners.forEach(listener -> coordination.tell(() -> listener.changed(from, to, isSuccessor)));
+  }
+
+  private void warn(String message) {
+    log(Level.WARNING, message);
+    warningListeners.forEach(listener -> listener.accept(Printable.of(message)));
   }
 
   static void log(Level level, String message) {

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -144,6 +145,18 @@ public final class FlotillaClient implements KeyValueStore {
    */
   public void onClusterChange(ClusterListener listener) {
     core.listeners.add(Objects.requireNonNull(listener));
+  }
+
+  /** Whether it was given a zone. */
+  @Internal
+  public boolean hasZone() {
+    return core.zone.isNamed();
+  }
+
+  /** Also gives {@code listener} the logged warning about a zone without nodes, on the loop. */
+  @Internal
+  public void onWarning(Consumer<String> listener) {
+    core.warningListeners.add(listener);
   }
 
   /**

@@ -13,6 +13,7 @@ import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -167,6 +168,28 @@ public final class MapWatch {
       ask(Controller.QUERY, latest(), QUERY_NANOS, this::queried);
       wake();
     }
+  }
+
+  /**
+   * Asks the controller for each node's zone. The answer is empty if it is not available, or its
+   * release is too old.
+   */
+  @Internal
+  public void askZones(Consumer<Map<Integer, String>> then) {
+    ask(
+        Controller.QUERY,
+        latest().toBuilder().setCached(false).setWithZones(true).build(),
+        2 * QUERY_NANOS,
+        (address, answer) -> {
+          if (answer.isEmpty()) {
+            endpoints.leave(address);
+          }
+          then.accept(
+              answer
+                  .filter(response -> response.getCluster().equals(cluster))
+                  .orElse(QueryResponse.getDefaultInstance())
+                  .getZonesMap());
+        });
   }
 
   /** The id of the cluster that the maps belong to. */

@@ -27,6 +27,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param testKit the store of the test kit to use instead of the endpoints
  * @param clusterId the id of the expected cluster; the client uses only it and its successors
  * @param nesting what happens to calls on a store inside the function of a transaction
+ * @param zone where the application runs; it reads from the replicas there
  */
 @ConfigurationProperties("flotilla")
 public record FlotillaProperties(
@@ -41,13 +42,14 @@ public record FlotillaProperties(
     @DefaultValue Cache cache,
     @DefaultValue("none") TestKit testKit,
     @DefaultValue("") String clusterId,
-    @DefaultValue("join") Nesting nesting) {
+    @DefaultValue("join") Nesting nesting,
+    @DefaultValue("") String zone) {
   static final String CACHE_PREFIX = "cache/";
 
   @ConstructorBinding
   public FlotillaProperties {}
 
-  /** Properties with the default nesting. */
+  /** Properties with the default nesting and no zone. */
   public FlotillaProperties(
       List<String> endpoints,
       Duration deadline,
@@ -72,7 +74,8 @@ public record FlotillaProperties(
         cache,
         testKit,
         clusterId,
-        Nesting.JOIN);
+        Nesting.JOIN,
+        "");
   }
 
   /** Properties that name no cluster. */
@@ -125,7 +128,8 @@ public record FlotillaProperties(
         ClientConfig.of(endpoints)
             .withDeadline(deadline)
             .withCluster(clusterId)
-            .withNesting(nesting);
+            .withNesting(nesting)
+            .withZone(zone);
     if (ca.isEmpty()) {
       require((cert + user + token).isEmpty(), "a certificate or a login needs flotilla.ca");
       return config;

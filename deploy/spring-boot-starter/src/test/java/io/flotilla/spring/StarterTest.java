@@ -131,6 +131,15 @@ final class StarterTest {
                     .isEqualTo("east"));
   }
 
+  @Test
+  void theZoneReachesTheClient() {
+    fake.withPropertyValues("flotilla.zone=eu-a")
+        .run(
+            context ->
+                assertThat(context.getBean(FlotillaProperties.class).config().zone())
+                    .isEqualTo("eu-a"));
+  }
+
   private static void assertRefused(ApplicationContextRunner runner, String cause) {
     runner.run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(cause));
   }

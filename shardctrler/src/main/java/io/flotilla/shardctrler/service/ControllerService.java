@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.InternalApi;
@@ -251,10 +252,13 @@ final class ControllerService implements Backend {
         () -> {
           if (version == -1 || version > state().map().version()) {
             watchers.offer(state().map());
+            ByteString map =
+                watchers.feed().since(request.getKnownCluster(), request.getKnownVersion());
+            // Two encoded messages in a row are read as one.
             reply
                 .bytes()
                 .answer(
-                    watchers.feed().since(request.getKnownCluster(), request.getKnownVersion()));
+                    request.getWithZones() ? map.concat(Views.zones(state()).toByteString()) : map);
             return;
           }
           Optional<ShardMap> map = state().map(version);

@@ -19,6 +19,7 @@ import io.flotilla.v1.MoveMessage;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
+import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.ReplacementMessage;
 import io.flotilla.v1.StatusResponse;
 import java.util.ArrayList;
@@ -78,6 +79,13 @@ final class Views {
               .addAllLinksDown(links.of(node.node()))
               .addAllGroups(groups.getOrDefault(node.node(), List.of())));
     }
+    return response.build();
+  }
+
+  /** The part of a response that has the zones. */
+  static QueryResponse zones(ControllerState state) {
+    QueryResponse.Builder response = QueryResponse.newBuilder();
+    state.nodes().keySet().forEach(node -> response.putZones(node, state.zoneOf(node)));
     return response.build();
   }
 

@@ -3,9 +3,26 @@ package io.flotilla.shardkv.expiry;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.rules.Now;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The wall time of the groups on this node. On the loop. */
 public interface GroupTime {
+  /** Stands for a clock that could not be read. */
+  long UNREAD = Long.MAX_VALUE;
+
+  /** A reading that has failed. */
+  static CompletableFuture<Long> unread() {
+    return CompletableFuture.completedFuture(UNREAD);
+  }
+
+  /**
+   * Reads the clock of the group's leader, at a moment after this call. It completes on the loop,
+   * with {@link #UNREAD} if the leader does not answer or this node has no zone.
+   */
+  default CompletableFuture<Long> readLeader(RaftGroup<?> group) {
+    return unread();
+  }
+
   /** The time by the clocks of the group's voters. If it is empty, ask again soon. */
   Optional<Now> now(RaftGroup<?> group);
 

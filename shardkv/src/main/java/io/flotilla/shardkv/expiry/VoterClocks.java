@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads the wall clocks of other nodes, and carries each reading on for as long as the {@link
@@ -31,6 +32,11 @@ public final class VoterClocks implements GroupTime {
 
   /** If a majority agrees this closely, the other clocks are not awaited. */
   private static final long AGREEMENT_MILLIS = 100;
+
+  /** The reads of a follower share the calls for its leader's clock, which have this distance. */
+  private static final long SHARED_NANOS = 2 * MILLI_NANOS;
+
+  private static final long SHARED_CALL_NANOS = 500 * MILLI_NANOS;
 
   private final NodeAccess node;
   private final EventLoop loop;
@@ -73,6 +79,16 @@ public final class VoterClocks implements GroupTime {
     Poll poll = poll(group);
     return ClockQuorum.median(poll.readings, poll.voters)
         .filter(now -> poll.isComplete || isNarrow(now));
+  }
+
+  @Override
+  public CompletableFuture<Long> readLeader(RaftGroup<?> group) {
+    int leader = group.status().leader();
+    // Without zones, the way to the leader is short and costs nothing.
+    if (leader == 0 || node.config().zone().isEmpty()) {
+      return GroupTime.unread();
+    }
+    return peers.computeIfAbsent(leader, Peer::new).readAnew(group);
   }
 
   @Override
@@ -132,6 +148,8 @@ public final class VoterClocks implements GroupTime {
     private Mark asked = new Mark(0, 0, -1);
     private long failedNanos = loop.nanoTime() - VALID_NANOS;
     private boolean isAsking;
+    private Optional<CompletableFuture<Long>> wanted = Optional.empty();
+    private long sharedNanos = loop.nanoTime() - SHARED_NANOS;
 
     Peer(int id) {
       this.id = id;
@@ -145,6 +163,33 @@ public final class VoterClocks implements GroupTime {
         node.find(id).ifPresentOrElse(this::ask, this::failed);
       }
       return sample.filter(last -> last.isValid(now)).map(last -> last.at(now));
+    }
+
+    CompletableFuture<Long> readAnew(RaftGroup<?> group) {
+      if (wanted.isEmpty()) {
+        poll(group); // The readers will need the voters' clocks too.
+        wanted = Optional.of(new CompletableFuture<>());
+        loop.schedule(
+            Math.max(0, sharedNanos + SHARED_NANOS - loop.nanoTime()), this::askForReaders);
+      }
+      return wanted.get();
+    }
+
+    private void askForReaders() {
+      CompletableFuture<Long> reading = wanted.orElseThrow();
+      wanted = Optional.empty();
+      sharedNanos = loop.nanoTime();
+      node.find(id)
+          .ifPresentOrElse(
+              address ->
+                  caller.ask(
+                      address.client(),
+                      Clock.READ,
+                      ClockRequest.getDefaultInstance(),
+                      SHARED_CALL_NANOS,
+                      response -> reading.complete(response.getNowMs()),
+                      failure -> reading.complete(UNREAD)),
+              () -> reading.complete(UNREAD));
     }
 
     boolean isUnreachable(long nanos) {

@@ -83,7 +83,7 @@ public final class DataNode {
     List<String> controllers = controllersOf(node);
     String cluster = node.identity().cluster();
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
-    ClientConfig clientConfig = ClientConfig.of(controllers).withoutFollowing();
+    ClientConfig clientConfig = clientConfig(node, controllers);
     SteadyClock steady = new SteadyClock(seams.loop(), clock);
     VoterClocks clocks = new VoterClocks(node, steady);
     StoreSeams stores = storeSeams(store, node.level()::value);
@@ -160,6 +160,11 @@ public final class DataNode {
     new PlainViews(node, scope, clientSeams, watch, operations).bind(server);
     new PinService(node, operations, pins).bind(server);
     new BackupService(node, operations, pins).bind(server);
+  }
+
+  /** The node's own clients read in its zone, for plain gRPC and for the Redis port. */
+  private static ClientConfig clientConfig(NodeAccess node, List<String> controllers) {
+    return ClientConfig.of(controllers).withoutFollowing().withZone(node.config().zone());
   }
 
   /** A plain gRPC read promises the newest data, which a cluster with a successor does not have. */

@@ -394,7 +394,7 @@ final class ExpiryGate {
     return Optional.ofNullable(reapers.get(gid));
   }
 
-  private static boolean hasExpiringRow(ScanResponse page) {
+  static boolean hasExpiringRow(ScanResponse page) {
     return page.getRowsList().stream()
         .anyMatch(row -> row.getExpiresAtMs() != 0 || row.getLease() != 0);
   }
@@ -406,7 +406,7 @@ final class ExpiryGate {
         : group.machine().reads().leaseDeadline(operation.request().getShard(), got.getLease());
   }
 
-  private static Outcome withTtl(GetResponse got, long deadline, long now) {
+  static Outcome withTtl(GetResponse got, long deadline, long now) {
     return Outcome.newBuilder()
         .setGet(got.toBuilder().setExpiresAtMs(deadline).setTtlMs(Math.max(1, deadline - now)))
         .build();

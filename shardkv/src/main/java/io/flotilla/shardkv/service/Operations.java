@@ -23,7 +23,7 @@ import java.util.function.IntSupplier;
 
 /**
  * Holds this node's open groups and admits client calls to them. A valid call that passes the gates
- * goes to {@link Reads} or {@link Writes}. Owned by the loop.
+ * goes to {@link Reads}, {@link FollowerReads} or {@link Writes}. Owned by the loop.
  *
  * <p>Admission only saves work. Safety rests on checking ownership again when a command is applied,
  * and in the same step in which a read is evaluated.
@@ -41,6 +41,7 @@ public final class Operations {
   private final OperationStats stats;
   private final ExpiryGate expiry;
   private final Reads reads;
+  private final FollowerReads followerReads;
   private final Writes writes;
   private final LockQueues locks;
   private final LockedReads lockedReads;
@@ -65,7 +66,9 @@ public final class Operations {
         new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), traffic, admission);
     this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
-    this.reads = new Reads(loop, shards, expiry, room, traffic, lockedReads, level);
+    Scans scans = new Scans(loop, room, traffic, level);
+    this.reads = new Reads(loop, shards, expiry, scans, lockedReads, level);
+    this.followerReads = new FollowerReads(loop, scans, time, meter);
     this.writes = new Writes(loop, expiry, admission, locks, space, traffic, meter, level);
   }
 
@@ -81,6 +84,7 @@ public final class Operations {
               lockedReads.changed(shard);
             });
     expiry.opened(group);
+    followerReads.forget(group.raft().id().gid());
     group.machine().listeners().onShard((shard, before, after) -> parked.changed(shard));
   }
 
@@ -93,6 +97,7 @@ public final class Operations {
   public void closed(int gid) {
     groups.remove(gid);
     expiry.closed(gid);
+    followerReads.forget(gid);
     parked.review();
   }
 
@@ -207,7 +212,13 @@ public final class Operations {
 
   /** Serves a linearizable get on any replica. The answer is empty if only the leader can. */
   public void getOnFollower(OpenGroup group, Operation get, Consumer<Optional<Outcome>> answer) {
-    reads.getOnFollower(group, get, answer);
+    followerReads.get(
+        group,
+        get,
+        found -> {
+          found.ifPresent(any -> traffic.count(get.getShard()));
+          answer.accept(found);
+        });
   }
 
   private void admit(PendingOperation operation, boolean mayDelay) {
@@ -217,10 +228,12 @@ public final class Operations {
     } else if (Intake.isStale(operation.request())) {
       operation.admitted(operation.arrivedNanos());
       reads.getStale(group, operation);
-    } else if (!group.isLedHere()) {
-      operation.complete(Refusals.notLeader(group.raft().status().leader()));
-    } else {
+    } else if (group.isLedHere()) {
       admitOnLeader(group, operation, mayDelay);
+    } else if (FollowerReads.covers(operation.request())) {
+      followerReads.serve(group, operation);
+    } else {
+      operation.complete(Refusals.notLeader(group.raft().status().leader()));
     }
   }
 

@@ -27,12 +27,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/** Serves gets and scans from the local replicas, at each consistency level. Owned by the loop. */
+/** Serves gets and scans at a leader, and stale gets at any replica. Owned by the loop. */
 final class Reads {
   private final EventLoop loop;
   private final ShardGate gate;
   private final ExpiryGate expiry;
-  private final Traffic traffic;
+
   private final Scans scans;
   private final LockedReads locked;
   private final IntSupplier level;
@@ -41,8 +41,7 @@ final class Reads {
       EventLoop loop,
       ShardGate gate,
       ExpiryGate expiry,
-      WaitingRoom room,
-      Traffic traffic,
+      Scans scans,
       LockedReads locked,
       IntSupplier level) {
     this.level = level;
@@ -50,8 +49,8 @@ final class Reads {
     this.loop = loop;
     this.gate = gate;
     this.expiry = expiry;
-    this.traffic = traffic;
-    this.scans = new Scans(loop, room, traffic, level);
+
+    this.scans = scans;
   }
 
   /**
@@ -76,39 +75,6 @@ final class Reads {
     } else {
       operation.complete(Refusals.wrongOwner(state.forward()));
     }
-  }
-
-  /**
-   * Serves a linearizable get on any replica. The answer is empty if the get must go to the leader.
-   */
-  void getOnFollower(OpenGroup group, Operation get, Consumer<Optional<Outcome>> answer) {
-    group
-        .raft()
-        .readAnywhere(
-            result -> {
-              // SAFETY follower-reads-own: ownership as of the index that the leader has named
-              boolean isServed =
-                  result instanceof ReadResult.Ready
-                      && group.machine().shard(get.getShard()).phase().serves();
-              // SAFETY followers-know-the-successor: the leader refuses the get
-              if (isServed && SuccessorRefusals.refusalOfRead(group.machine(), get).isPresent()) {
-                answer.accept(Optional.empty());
-                return;
-              }
-              // SAFETY follower-reads-respect-locks: the leader makes the get wait
-              if (isServed && writersOf(group, get).isEmpty()) {
-                traffic.count(get.getShard());
-                // Only the leader knows the time, and can remove a due key.
-                lookUp(
-                    group,
-                    get,
-                    found ->
-                        answer.accept(
-                            Optional.of(found).filter(any -> !ExpiryGate.expires(any.getGet()))));
-              } else {
-                answer.accept(Optional.empty());
-              }
-            });
   }
 
   private void readByIndex(OpenGroup group, PendingOperation operation) {
@@ -164,7 +130,7 @@ final class Reads {
     lookUp(group, operation.request(), found -> recheck(group, operation, isByLease, found));
   }
 
-  private static List<Lock> writersOf(OpenGroup group, Operation get) {
+  static List<Lock> writersOf(OpenGroup group, Operation get) {
     LockIndex locks = group.machine().transactions().index();
     return locks.isEmpty()
         ? List.of()
@@ -273,7 +239,7 @@ final class Reads {
   }
 
   /** Answers with the row as of this call, possibly later if it must be read from a file. */
-  private static void lookUp(OpenGroup group, Operation get, Consumer<Outcome> answer) {
+  static void lookUp(OpenGroup group, Operation get, Consumer<Outcome> answer) {
     KvStore.RowReader reader =
         new KvStore.RowReader() {
           @Override

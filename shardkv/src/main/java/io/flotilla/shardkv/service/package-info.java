@@ -13,6 +13,8 @@
  * ├ LevelGate                  refuses calls above the feature level
  * ├ ShardGate                  checks ownership; holds calls during a move
  * ├ Reads, Scans               serve gets and pages
+ * ├ FollowerReads              serves those that need no leader
+ * │ └ IndexWaits               gives up on a replica that is behind or cut off
  * ├ Writes, WriteBrake         propose; slow writes that outpace a copy or the files
  * ├ LogGate                    makes writes take turns at a full log
  * ├ SpaceGate, Shortages       refuse new data above a disk's quota

@@ -27,6 +27,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.Refusal;
+import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactionOutcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -214,6 +215,28 @@ class LockQueuesTest {
     send(prepare(1, WRITE));
     commit();
     assertThat(getOnFollower(get())).isEmpty();
+  }
+
+  @Test
+  void aFollowerAnswersOnlyScansThatAllowItAndMeetNoLock() {
+    assertThat(scanOnFollower(true).hasScan()).isTrue();
+    assertThat(scanOnFollower(false).getRefusal().getCode()).isEqualTo(Refusal.Code.NOT_LEADER);
+    send(prepare(1, WRITE));
+    commit();
+    assertThat(scanOnFollower(true).getRefusal().getCode()).isEqualTo(Refusal.Code.NOT_LEADER);
+  }
+
+  private Outcome scanOnFollower(boolean isAllowed) {
+    outcomes.clear();
+    group.isLeader = false;
+    send(
+        Operation.newBuilder()
+            .setFollowerMayAnswer(isAllowed)
+            .setScan(ScanRequest.newBuilder().setLimit(10).addShards(0)));
+    group.grantReads();
+    simulation.runFor(SECOND / 10);
+    group.isLeader = true;
+    return outcomes.get(0);
   }
 
   @Test

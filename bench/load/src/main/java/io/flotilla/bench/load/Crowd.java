@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * Clients that share only a thread; each has its own connections and session. Open and close from
@@ -42,6 +43,11 @@ public final class Crowd implements AutoCloseable {
       case UNARY -> new UnaryTarget(calls);
       case ETCD -> new EtcdTarget(calls);
     };
+  }
+
+  /** Passes on the warnings of one client, because all would give the same. */
+  public void onWarning(Consumer<String> listener) {
+    clients.stream().findFirst().ifPresent(client -> client.onWarning(listener));
   }
 
   /** One target for each client. */

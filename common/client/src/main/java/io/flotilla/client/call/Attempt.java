@@ -22,18 +22,32 @@ final class Attempt extends DueHeap.Entry {
   final PendingCall call;
   final Route route;
   final NodeStream stream;
+
+  /** Whether its node was chosen for being in the client's zone. */
+  final boolean isNear;
+
   private final Lane lane;
   private State state = State.QUEUED;
   private boolean isGivenUp;
   private long sentNanos;
 
-  Attempt(long id, PendingCall call, Route route, NodeStream stream, long dueNanos) {
+  Attempt(
+      long id, PendingCall call, Route route, NodeStream stream, boolean isNear, long dueNanos) {
     super(dueNanos);
     this.id = id;
     this.call = call;
     this.route = route;
     this.stream = stream;
+    this.isNear = isNear;
     this.lane = stream.lane(route.gid(), call);
+  }
+
+  int node() {
+    return route.node().node();
+  }
+
+  long sentNanos() {
+    return sentNanos;
   }
 
   /** Whether another node forwards this attempt. */
@@ -59,6 +73,9 @@ final class Attempt extends DueHeap.Entry {
     if (stream.isCarrying()) {
       return true;
     }
+    if (isNear && !call.isScan()) {
+      return false; // Another replica is quicker than a busy one.
+    }
     boolean isInLine =
         isQueued() ? lane.isMoving(nowNanos) : lane.isStillQueued(sentNanos, nowNanos);
     return stream.isResponsive(nowNanos) && (isInLine || (call.isBulk() && stream.isBehind(this)));
@@ -80,6 +97,7 @@ final class Attempt extends DueHeap.Entry {
             .setCall(id)
             .setGroup(route.gid())
             .setForwardTo(isForwarded() ? route.node().node() : 0)
+            .setFollowerMayAnswer(isNear)
             .setEpoch(route.epoch())
             .setShard(call.shard())
             .setShardCount(call.shardCount())

@@ -45,6 +45,7 @@ public final class Calls {
   private final Backoff backoff;
   private final NodeStreams streams;
   private final Refusals refusals;
+  private final NearReads near;
   private final DueHeap<PendingCall> pending = new DueHeap<>();
   private final DueHeap<Attempt> awaited = new DueHeap<>();
 
@@ -64,7 +65,8 @@ public final class Calls {
       ShardRouter router,
       Sessions sessions,
       MapWatch watch,
-      List<String> endpoints) {
+      List<String> endpoints,
+      Zone zone) {
     this.loop = seams.loop();
     this.router = router;
     this.sessions = sessions;
@@ -72,6 +74,7 @@ public final class Calls {
     this.backoff = new Backoff(seams.random());
     this.streams = new NodeStreams(seams, endpoints, watch::cluster, new StreamEvents());
     this.refusals = new Refusals(this, router, sessions, watch);
+    this.near = new NearReads(loop, zone, router, this::submit, this::resume);
     this.sweep = new Alarm(loop, this::sweep);
     sessions.onOpened(this::resume);
   }
@@ -83,6 +86,7 @@ public final class Calls {
     sessions.learn(map);
     if (!hasSameGroups) {
       streams.keepOnly(map);
+      near.groupsChanged(map);
     }
     resume();
   }
@@ -91,6 +95,7 @@ public final class Calls {
   public void forgetCluster(String reason) {
     router.forget();
     sessions.forget();
+    near.forget();
     for (PendingCall call : pending.entries()) {
       if (call.isDone()) {
         continue;
@@ -238,19 +243,25 @@ public final class Calls {
       return;
     }
     call.place(router.map().get().shardCount());
-    if (call.isMutation && !ensureId(call, now)) {
+    if (near.holds(call, now) || (call.isMutation && !ensureId(call, now))) {
       park(call, now);
       return;
     }
+    Optional<Route> nearby = near.route(call, now);
+    if (nearby.isPresent()) {
+      call.nearGroup = nearby.get().gid();
+      send(call, nearby.get(), true, now + near.patienceNanos(call, now, ATTEMPT_NANOS));
+      return;
+    }
     Optional<Route> route =
-        call.isForAnyReplica() ? router.anywhere(call.shard()) : router.route(call.shard());
+        call.isForAnyReplica() ? near.anywhere(call.shard()) : router.route(call.shard());
     if (route.isEmpty()) {
       // The next map or sweep resumes the call. A retry timer would never back off, because an
       // unsent call counts no attempts.
       watch.refresh();
       park(call, now);
     } else {
-      send(call, route.get(), now);
+      send(call, route.get(), false, now + ATTEMPT_NANOS);
     }
   }
 
@@ -270,9 +281,9 @@ public final class Calls {
     return true;
   }
 
-  private void send(PendingCall call, Route route, long now) {
+  private void send(PendingCall call, Route route, boolean isNear, long dueNanos) {
     NodeStream stream = streams.to(route.node().client());
-    Attempt attempt = new Attempt(++lastAttempt, call, route, stream, now + ATTEMPT_NANOS);
+    Attempt attempt = new Attempt(++lastAttempt, call, route, stream, isNear, dueNanos);
     call.attempted(attempt).forEach(old -> old.stream.forget(old));
     awaited.add(attempt);
     sweep.ringBy(attempt.dueNanos());
@@ -286,10 +297,12 @@ public final class Calls {
     if (call.isDone()) {
       return;
     }
+    near.answered(attempt, outcome);
     // A request and its result have the same field number.
     if (outcome.getResultCase().getNumber() == call.request.getRequestCase().getNumber()) {
       if (!attempt.isGivenUp() && !call.isForAnyReplica()) {
-        router.leads(attempt.route.gid(), attempt.route.node().node());
+        int named = outcome.getLeader();
+        router.leads(attempt.route.gid(), named != 0 ? named : attempt.node());
       }
       finish(call);
       call.completion.answered(outcome);
@@ -422,7 +435,8 @@ public final class Calls {
     if (attempt.isForwarded()) {
       streams.notForwarded(attempt.stream);
     }
-    router.unreachable(attempt.route.gid(), attempt.route.node().node());
+    near.unanswered(attempt);
+    router.unreachable(attempt.route.gid(), attempt.node());
     retry(attempt.call, attempt.call.attempts() == 1);
   }
 

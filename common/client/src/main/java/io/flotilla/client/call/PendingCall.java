@@ -71,6 +71,13 @@ public final class PendingCall extends DueHeap.Entry {
 
   final boolean isMutation;
   final Completion completion;
+
+  /** The group whose near replica it has tried last; 0 for none. */
+  int nearGroup;
+
+  /** The node that this call only probes; 0 for the call of an application. */
+  int probedNode;
+
   private final Optional<CallTrace> trace;
   private final int slot;
   private final List<Attempt> open = new ArrayList<>(1);
@@ -107,6 +114,19 @@ public final class PendingCall extends DueHeap.Entry {
     return new PendingCall(request, isMutation, slot, dueNanos(), completion);
   }
 
+  /** The same read without its values, to see whether {@code node} answers again. */
+  PendingCall probe(int node, Completion ignored) {
+    Operation.Builder read = Operation.newBuilder();
+    if (isScan()) {
+      read.setScan(request.getScan().toBuilder().setLimit(1).setValueBytes(0));
+    } else {
+      read.setGet(request.getGet().toBuilder().setOmitValue(true));
+    }
+    PendingCall probe = new PendingCall(read, false, slot, dueNanos(), ignored);
+    probe.probedNode = node;
+    return probe;
+  }
+
   /** An open write must learn its outcome, and a transaction with locks must come to its end. */
   boolean waitsForSuccessor() {
     return id.isEmpty() && !request.hasPrepare() && !isForAnyReplica();
@@ -130,6 +150,13 @@ public final class PendingCall extends DueHeap.Entry {
   /** Whether any replica of the group may answer, not only its leader. */
   boolean isForAnyReplica() {
     return request.getGet().getLevel() == GetRequest.Level.STALE;
+  }
+
+  /** Whether it is a read that a follower may be able to answer. */
+  boolean isForFollowers() {
+    return request.hasGet()
+        ? request.getPriority() == 0
+        : isScan() && !request.getScan().getCountOnly();
   }
 
   /** Scans can be expensive, so unneeded attempts are cancelled on the server. */

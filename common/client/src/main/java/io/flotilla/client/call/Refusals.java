@@ -78,14 +78,14 @@ final class Refusals {
           // A node without the group responds the same way, so the map may be out of date.
           watch.refresh();
         }
-        calls.retry(call, isHinted);
+        calls.retry(call, isHinted || attempt.isNear);
       }
       case WRONG_OWNER -> {
         boolean isHinted =
             router.wrongOwner(
                 call.shard(), attempt.route.gid(), refusal.getOwner(), refusal.getOwnerEpoch());
         watch.refresh();
-        calls.retry(call, isHinted);
+        calls.retry(call, isHinted || attempt.isNear);
       }
       case SESSION_EXPIRED -> sessionExpired(call);
       case BUSY -> busy(call, refusal);

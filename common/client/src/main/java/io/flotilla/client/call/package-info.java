@@ -5,6 +5,7 @@
  * <pre>
  * Calls                     sends attempts, gives them up, and ends calls
  * ├ Refusals                decides what a node's refusal means
+ * ├ NearReads, Zone         send reads to a replica in the client's zone
  * ├ PendingCall, Attempt    a call, and one try of it
  * ├ DueHeap                 their timeouts
  * └ NodeStreams             one stream for each node

@@ -5,9 +5,11 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /** Routes a shard's calls by the cached map and by hints from later refusals. Owned by the loop. */
 public final class ShardRouter {
@@ -78,6 +80,26 @@ public final class ShardRouter {
     return route(shard, group -> group.nodes().get(Math.floorMod(readers++, group.nodes().size())));
   }
 
+  /** The same among the replicas that {@code isWanted} accepts; empty if there is none. */
+  public Optional<Route> anyOf(int shard, IntPredicate isWanted) {
+    List<NodeAddress> wanted = replicas(shard, isWanted);
+    return wanted.isEmpty()
+        ? Optional.empty()
+        : route(shard, group -> wanted.get(Math.floorMod(readers++, wanted.size())));
+  }
+
+  /** The first such replica. It is the older one while a replica is being replaced. */
+  public Optional<Route> firstOf(int shard, IntPredicate isWanted) {
+    List<NodeAddress> wanted = replicas(shard, isWanted);
+    return wanted.isEmpty() ? Optional.empty() : route(shard, group -> wanted.get(0));
+  }
+
+  private List<NodeAddress> replicas(int shard, IntPredicate isWanted) {
+    return members(ownerOf(shard)).map(GroupMembers::nodes).orElse(List.of()).stream()
+        .filter(node -> isWanted.test(node.node()))
+        .toList();
+  }
+
   private Optional<Route> route(int shard, Function<GroupMembers, NodeAddress> choice) {
     if (map.isEmpty()) {
       return Optional.empty();
@@ -145,6 +167,11 @@ public final class ShardRouter {
   /** Whether a leader of {@code gid} is known and has not failed since. */
   public boolean knowsLeader(int gid) {
     return leaders.containsKey(gid);
+  }
+
+  /** The node of that leader; 0 if none is known. */
+  public int leaderOf(int gid) {
+    return leaders.getOrDefault(gid, 0);
   }
 
   /** The members of {@code gid} in the map. */

@@ -80,7 +80,7 @@ final class StructuresTest {
     for (int step = 0; step < STEPS; step++) {
       if (model.isEmpty() || random.nextInt(5) < 3) {
         id += 1 + random.nextInt(3) * random.nextInt(200);
-        Attempt attempt = new Attempt(id, call(1), route, streams.to("n1:1"), 1);
+        Attempt attempt = new Attempt(id, call(1), route, streams.to("n1:1"), false, 1);
         table.add(attempt);
         model.put(id, attempt);
       } else {

@@ -117,6 +117,9 @@ final class BenchCommand extends EndpointsCommand {
               + " the etcd servers at --endpoints.")
   private String protocol = Protocol.LIBRARY.word();
 
+  @Option(names = "--zone", paramLabel = "ZONE", description = ZONE_HELP)
+  private Optional<String> zone = Optional.empty();
+
   @Option(
       names = "--cpu-of",
       split = ",",
@@ -145,8 +148,9 @@ final class BenchCommand extends EndpointsCommand {
   @Override
   public Integer call() {
     List<LoadConfig> loads = loads();
-    try (Crowd clients = new Crowd(connections, protocol(), config());
+    try (Crowd clients = new Crowd(connections, protocol(), configIn(zone));
         Writer sink = sink()) {
+      clients.onWarning(this::warnOfClient);
       List<LoadReport> reports = run(clients, loads);
       if (json) {
         reports.forEach(report -> shell().out().println(report.json()));

@@ -3,6 +3,7 @@ package io.flotilla.deploy.command;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig.OnSuccessor;
 import io.flotilla.client.FlotillaClient;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** A command on keys. It follows to the successor of its cluster, as an application does. */
@@ -12,16 +13,19 @@ public abstract class DataCommand extends ClientCommand {
       description = "Stay at a cluster that is no longer the primary, and read its copy.")
   private boolean stays;
 
+  @Option(names = "--zone", paramLabel = "ZONE", description = ZONE_HELP)
+  private Optional<String> zone = Optional.empty();
+
   protected DataCommand(Shell shell) {
     super(shell);
   }
 
   @Override
   protected final FlotillaClient connect() {
-    if (stays) {
-      return super.connect();
-    }
-    FlotillaClient client = FlotillaClient.connect(config().with(OnSuccessor.FOLLOW));
+    FlotillaClient client =
+        FlotillaClient.connect(
+            configIn(zone).with(stays ? OnSuccessor.READ_COPY : OnSuccessor.FOLLOW));
+    client.onWarning(this::warnOfClient);
     client.onClusterChange(
         (from, to, isSuccessor) ->
             shell()

@@ -7,12 +7,16 @@ import io.flotilla.internal.v1.JournalPart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** A command with the options --endpoints and --timeout. */
 public abstract class EndpointsCommand extends TlsCommand {
   /** The endpoint used if none is given. */
   public static final String ENDPOINT_DEFAULT = "127.0.0.1:7101";
+
+  /** The help of the option --zone, for the commands that have it. */
+  protected static final String ZONE_HELP = "Read from a replica in this zone; else FLOTILLA_ZONE.";
 
   @Option(
       names = "--endpoints",
@@ -43,6 +47,16 @@ public abstract class EndpointsCommand extends TlsCommand {
   /** The client configuration from the options and the environment. */
   protected final ClientConfig config() {
     return ClientConfig.of(endpoints()).withTls(tls()).withDeadline(timeout).withoutFollowing();
+  }
+
+  /** The same for a client in the zone that an option or the environment names. */
+  protected final ClientConfig configIn(Optional<String> zone) {
+    return config().withZone(zone.orElse(shell().env().getOrDefault(ClientVariables.ZONE, "")));
+  }
+
+  /** Prints a warning of the client. */
+  protected final void warnOfClient(String warning) {
+    shell().say("warning: %s", warning);
   }
 
   /** The nodes to ask. */

@@ -13,7 +13,9 @@ public final class ClientVariables {
   public static final String PASSWORD = "FLOTILLA_PASSWORD";
   public static final String TOKEN = "FLOTILLA_TOKEN";
 
-  static final List<String> ALL = List.of(ENDPOINTS, CA, CERT, KEY, USER, PASSWORD, TOKEN);
+  public static final String ZONE = "FLOTILLA_ZONE";
+
+  static final List<String> ALL = List.of(ENDPOINTS, CA, CERT, KEY, USER, PASSWORD, TOKEN, ZONE);
 
   private ClientVariables() {}
 

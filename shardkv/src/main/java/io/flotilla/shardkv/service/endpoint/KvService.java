@@ -24,6 +24,7 @@ import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,6 +146,8 @@ public final class KvService {
       execute(operation, remainingNanos, caller);
     } else if (here.isPresent() && operation.hasGet()) {
       readHere(here.get(), operation, map, remainingNanos, caller);
+    } else if (operation.hasGet() && operation.getPriority() == 0 && scans.hasZone()) {
+      readInZone(operation, map, remainingNanos, caller);
     } else {
       routeAway(operation, map, remainingNanos, caller);
     }
@@ -169,6 +172,26 @@ public final class KvService {
             routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), caller);
           }
         });
+  }
+
+  /** This node has no replica, so its client finds one nearby. The leader explains any failure. */
+  private void readInZone(Operation get, ShardMap map, long remainingNanos, Caller caller) {
+    long half = Math.max(1, Intake.deadline(0, remainingNanos) / 2);
+    var unused =
+        scans
+            .withDeadline(Duration.ofNanos(half))
+            .call(
+                get.getGet().getKey(),
+                () -> Operation.newBuilder().setGet(get.getGet()),
+                Outcome::getGet)
+            .whenComplete(
+                (got, failure) -> {
+                  if (got == null) {
+                    routeAway(get, map, half, caller);
+                  } else {
+                    finish(Outcome.newBuilder().setGet(got).build(), caller);
+                  }
+                });
   }
 
   private void routeAway(Operation operation, ShardMap map, long remainingNanos, Caller caller) {

@@ -131,7 +131,10 @@ public final class SimCluster {
     return client(name, ClientConfig.of(addresses()).withDeadline(deadline), wrapper);
   }
 
-  /** A client with settings of its own, which may name the nodes of other clusters too. */
+  /**
+   * A client with settings of its own, which may name the nodes of other clusters too. It knows the
+   * zone of its machine.
+   */
   public FlotillaClient client(String name, ClientConfig settings, UnaryOperator<Rpc> wrapper) {
     SimNode machine = simulation.node(name);
     EventLoop loop = machine.loop("client");
@@ -140,7 +143,7 @@ public final class SimCluster {
             loop,
             wrapper.apply(frames.client(simulation.network().rpc(machine), loop, machine)),
             machine.random("client")),
-        settings);
+        settings.zone().isEmpty() ? settings.withZone(zoneOf(name)) : settings);
   }
 
   /** The newest map on any running node. */

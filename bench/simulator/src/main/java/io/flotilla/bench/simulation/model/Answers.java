@@ -52,7 +52,7 @@ final class Answers {
           .addAllReports(reports)
           .build();
     }
-    Outcome.Builder outcome = ((Outcome) answer).toBuilder().clearCall();
+    Outcome.Builder outcome = ((Outcome) answer).toBuilder().clearCall().clearLeader();
     if (outcome.hasGet()) {
       outcome.getGetBuilder().clearExpiresAtMs().clearLease().clearTtlMs();
     }

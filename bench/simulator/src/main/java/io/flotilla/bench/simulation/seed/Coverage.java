@@ -58,7 +58,9 @@ final class Coverage implements Judge, Truth.Listener {
     RUN_OF_REMOVED_KEYS_REMEMBERED,
     MERGE_FOR_READS,
     PUT_WITH_A_HINT,
-    SHARD_RULED_OUT_BY_FILTERS;
+    SHARD_RULED_OUT_BY_FILTERS,
+    READ_ON_A_FOLLOWER,
+    READ_PASSED_ON_BY_A_FOLLOWER;
 
     /** The name in reports. */
     String label() {
@@ -99,6 +101,10 @@ final class Coverage implements Judge, Truth.Listener {
     counts.put(Place.PAGE_MENDED, meter.counted("flotilla_shard_checkpoints_mended_total"));
     counts.put(
         Place.SHARD_RULED_OUT_BY_FILTERS, meter.counted("flotilla_store_filtered_shards_total"));
+    counts.put(Place.READ_ON_A_FOLLOWER, meter.counted("flotilla_shard_follower_reads_total"));
+    counts.put(
+        Place.READ_PASSED_ON_BY_A_FOLLOWER,
+        meter.counted("flotilla_shard_follower_reads_passed_on_total"));
     return counts;
   }
 
