@@ -19,6 +19,7 @@ public enum Drill {
   WIPE_NODE("a node loses its disk and comes back with an empty one", true),
   REPLACE_NODE("replicas move to other nodes, and nodes are drained", true),
   TRANSFERS("money is transferred during kills, moves and partitions", true),
+  LOSE_ZONE("the zone of all leaders is lost during transfers, and comes back", true),
   BACKUP("backups are taken during transfers, kills and moves, and then restored", true),
   STANDBY("the primary is lost, and its standby is promoted", true),
   SWITCH_OVER("the clients follow to a standby and back, also after a disaster", true),
@@ -84,6 +85,7 @@ public enum Drill {
       case WIPE_NODE -> ReplicaChanges.wipeNode(stage);
       case REPLACE_NODE -> ReplicaChanges.replaceNode(stage);
       case TRANSFERS -> Transfers.play(stage);
+      case LOSE_ZONE -> LostZone.play(stage);
       case BACKUP -> Backups.play(stage);
       case STANDBY -> StandbyDrill.play(stage);
       case SWITCH_OVER -> SwitchOverDrill.play(stage);

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Reconfigure a cluster and inject faults under client load, then check the"
             + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
-            + " partition, rolling-restart, wipe-node, replace-node, transfers, backup, standby, switch-over, redis, full-disk, or all of them;"
+            + " partition, rolling-restart, wipe-node, replace-node, transfers, lose-zone, backup, standby, switch-over, redis, full-disk, or all of them;"
             + " upgrade --from DIR; large --gigabytes N; manual, for your own steps on the cluster at --endpoints."
             + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not; 5 if undecided.")

@@ -82,6 +82,7 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
           case FULL_DISK -> layout(dir, basePort, REPLICAS, GROUPS_TO_SHARE, SMALL_DISK);
           case BACKUP, SWITCH_OVER -> layout(dir, basePort, REPLICAS, GROUPS, Layout.FEED_HISTORY);
           case WIPE_NODE, REPLACE_NODE -> layout(dir, basePort, WITH_SPARE, GROUPS, "");
+          case LOSE_ZONE -> layout(dir, basePort, WITH_SPARE, GROUPS, "").withZones();
           default -> layout(dir, basePort, REPLICAS, GROUPS, "");
         };
     return new DrillGround(

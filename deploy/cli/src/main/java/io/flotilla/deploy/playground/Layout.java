@@ -26,6 +26,8 @@ import java.util.stream.IntStream;
  * @param settings further YAML sections for every node
  * @param hasRedis whether node i has the two faces of the Redis port, at base + 300 + i and base +
  *     400 + i
+ * @param hasZones whether the nodes are in the zones a, b and c in turn, with one replica of each
+ *     group in each
  */
 record Layout(
     int nodes,
@@ -36,13 +38,15 @@ record Layout(
     int basePort,
     boolean isSecure,
     String settings,
-    boolean hasRedis) {
+    boolean hasRedis,
+    boolean hasZones) {
   /** Settings that keep changes on disk, so that a feed resumes after restarts. */
   static final String FEED_HISTORY = "feed:\n  history-size: 256MiB\n";
 
   static final String NO_FEED_HISTORY = "feed:\n  history-size: 0B\n";
 
   private static final String HOST = "127.0.0.1:";
+  private static final List<String> ZONES = List.of("a", "b", "c");
   private static final int CONTROLLERS_MAX = 3;
   private static final int ADMIN_OFFSET = 100;
   private static final int PEER_OFFSET = 200;
@@ -79,7 +83,7 @@ record Layout(
       int basePort,
       boolean isSecure,
       String settings) {
-    this(nodes, groups, replicas, shards, dir, basePort, isSecure, settings, false);
+    this(nodes, groups, replicas, shards, dir, basePort, isSecure, settings, false, false);
   }
 
   /** A playground with the default settings. */
@@ -96,18 +100,25 @@ record Layout(
   /** The same in another directory. */
   Layout in(Path home) {
     return new Layout(
-        nodes, groups, replicas, shards, home, basePort, isSecure, settings, hasRedis);
+        nodes, groups, replicas, shards, home, basePort, isSecure, settings, hasRedis, hasZones);
   }
 
   /** The same with one more node. */
   Layout grown() {
     return new Layout(
-        nodes + 1, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis);
+        nodes + 1, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis, hasZones);
   }
 
   /** The same with the Redis port. */
   Layout withRedis() {
-    return new Layout(nodes, groups, replicas, shards, dir, basePort, isSecure, settings, true);
+    return new Layout(
+        nodes, groups, replicas, shards, dir, basePort, isSecure, settings, true, hasZones);
+  }
+
+  /** The same in three zones. */
+  Layout withZones() {
+    return new Layout(
+        nodes, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis, true);
   }
 
   /** Whether the base port leaves room for the Redis port. */
@@ -184,6 +195,13 @@ record Layout(
   /** A group and its nodes. Replicas are assigned round-robin, to balance the nodes. */
   JoinGroup group(int gid) {
     JoinGroup.Builder group = JoinGroup.newBuilder().setGid(gid);
+    if (hasZones) {
+      for (String zone : ZONES) {
+        List<Integer> inZone = nodeIds().stream().filter(id -> zoneOf(id).equals(zone)).toList();
+        group.addNodes(inZone.get((gid - 1) % inZone.size()));
+      }
+      return group.build();
+    }
     int dealt = (gid - 1) * replicas;
     IntStream.range(0, replicas).forEach(i -> group.addNodes((dealt + i) % nodes + 1));
     return group.build();
@@ -212,7 +230,7 @@ record Layout(
           id: %d
           dir: "%s"
           roles: [%s]
-        listen:
+        %slisten:
           client: %s
           peer: %s
           admin: %s
@@ -222,12 +240,17 @@ record Layout(
         node,
         escaped(nodeDir(node)),
         controllers().containsKey(node) ? "controller, data" : "data",
+        hasZones ? "  zone: " + zoneOf(node) + "\n" : "",
         client(node),
         HOST + peerPort(node),
         HOST + (basePort + ADMIN_OFFSET + node),
         hasRedis ? redisLines(node) : "",
         controllers,
         (isSecure ? tlsSection(node) : "") + settings);
+  }
+
+  private static String zoneOf(int node) {
+    return ZONES.get((node - 1) % ZONES.size());
   }
 
   private String redisLines(int node) {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The drills that take more than a name: an old distribution, or the operator's steps. */
+/**
+ * The drills that need more than a plain cluster: an old distribution, the operator's steps, or
+ * zones.
+ */
 final class DrillCommandTest {
   @TempDir Path temp;
 
@@ -71,6 +74,23 @@ final class DrillCommandTest {
     assertThat(temp.resolve("manual/report.html"))
         .content(StandardCharsets.UTF_8)
         .contains("pull &lt;cable&gt; 100%");
+  }
+
+  @Test
+  @Tag("process")
+  void leadersLeaveALostZoneAndReturn() {
+    CommandResult result =
+        CommandResult.run(
+            "drill",
+            "lose-zone",
+            "--seconds=1",
+            "--report=" + temp,
+            "--base-port=" + Ports.base(4));
+
+    assertThat(result.succeeded().out())
+        .contains("lose-zone: linearizable", "lost 0, duplicated 0")
+        .contains(
+            "the nodes [2] in zone b led all groups", "the nodes [1, 4] in zone a led all groups");
   }
 
   @Test

@@ -39,7 +39,8 @@ public final class RealCluster implements AutoCloseable {
             layout.basePort(),
             isSecure,
             layout.settings(),
-            layout.hasRedis()));
+            layout.hasRedis(),
+            layout.hasZones()));
   }
 
   public RealCluster withRedis() {
