@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import java.util.Optional;
@@ -19,6 +20,11 @@ record ClientTarget(FlotillaClient client) implements Target {
   @Override
   public CompletableFuture<Optional<ByteString>> get(ByteString key) {
     return client.get(key);
+  }
+
+  @Override
+  public CompletableFuture<Optional<ByteString>> getStale(ByteString key) {
+    return client.get(key, ReadLevel.STALE);
   }
 
   @Override

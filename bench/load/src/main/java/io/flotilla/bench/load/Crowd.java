@@ -3,6 +3,7 @@ package io.flotilla.bench.load;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Clients that share only a thread; each has its own connections and session. Open and close from
@@ -24,19 +26,25 @@ public final class Crowd implements AutoCloseable {
 
   /** Connects {@code size} clients to the servers that {@code config} names. */
   public Crowd(int size, Protocol protocol, ClientConfig config) {
+    this(size, protocol, config, UnaryOperator.identity());
+  }
+
+  /** The same, where each client of the library calls through {@code routes}. */
+  public Crowd(int size, Protocol protocol, ClientConfig config, UnaryOperator<Rpc> routes) {
     for (int i = 0; i < size; i++) {
       GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, config.tls());
       connections.add(rpc);
-      targets.add(target(protocol, rpc, config));
+      targets.add(target(protocol, rpc, config, routes));
     }
   }
 
-  private Target target(Protocol protocol, GrpcRpc rpc, ClientConfig config) {
+  private Target target(
+      Protocol protocol, GrpcRpc rpc, ClientConfig config, UnaryOperator<Rpc> routes) {
     UnaryCalls calls = new UnaryCalls(rpc, config.endpoints(), config.deadline().toNanos());
     return switch (protocol) {
       case LIBRARY -> {
         ClientSeams seams =
-            new ClientSeams(loop, rpc.withFrames(ClientSeams.BATCH), random.split());
+            new ClientSeams(loop, routes.apply(rpc.withFrames(ClientSeams.BATCH)), random.split());
         clients.add(FlotillaClient.over(seams, config));
         yield new ClientTarget(clients.get(clients.size() - 1));
       }

@@ -29,6 +29,7 @@ record EtcdTarget(UnaryCalls calls) implements Target {
   private static final int PUT_VALUE = 2;
   private static final int RANGE_END = 2;
   private static final int RANGE_LIMIT = 3;
+  private static final int RANGE_SERIALIZABLE = 7;
   private static final int RANGE_ROWS = 2;
   private static final int ROW_VALUE = 5;
   private static final int ROW_MOD_REVISION = 3;
@@ -45,7 +46,16 @@ record EtcdTarget(UnaryCalls calls) implements Target {
 
   @Override
   public CompletableFuture<Optional<ByteString>> get(ByteString key) {
-    return range(message(KEY, key))
+    return value(message(KEY, key));
+  }
+
+  @Override
+  public CompletableFuture<Optional<ByteString>> getStale(ByteString key) {
+    return value(message(KEY, key).toBuilder().addField(RANGE_SERIALIZABLE, number(1)).build());
+  }
+
+  private CompletableFuture<Optional<ByteString>> value(UnknownFieldSet request) {
+    return range(request)
         .thenApply(rows -> rows.stream().findFirst().map(row -> first(parse(row), ROW_VALUE)));
   }
 

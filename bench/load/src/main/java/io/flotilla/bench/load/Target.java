@@ -13,6 +13,11 @@ import java.util.function.ToIntFunction;
 public interface Target {
   CompletableFuture<Optional<ByteString>> get(ByteString key);
 
+  /** Reads from any replica, which may be behind. */
+  default CompletableFuture<Optional<ByteString>> getStale(ByteString key) {
+    throw new UnsupportedOperationException("this store has no stale reads");
+  }
+
   CompletableFuture<Void> put(ByteString key, ByteString value);
 
   /** Reads the first {@code limit} keys that start with {@code prefix}; answers how many. */

@@ -29,6 +29,7 @@ enum Part {
   NEIGHBOURS,
   BULK,
   EVENTS,
+  ZONES,
   SCALE_OUT,
   FLEET,
   LARGE,
@@ -61,6 +62,7 @@ enum Part {
       case NEIGHBOURS -> NeighboursPart.measure(lab, section);
       case BULK -> BulkPart.measure(lab, section);
       case EVENTS -> EventParts.nodes(lab, section);
+      case ZONES -> ZonesPart.measure(lab, section);
       case SCALE_OUT -> ScaleOutPart.measure(lab, section);
       case FLEET -> FleetPart.measure(lab, section);
       case LARGE -> LargePart.measure(lab, section);
@@ -73,7 +75,7 @@ enum Part {
     return switch (this) {
       case MILLIONS -> List.of(Peers.ETCD, Footprint.FINCORE);
       case PEERS -> List.of(Peers.ETCD, Peers.REDIS);
-      case TRANSACTIONS, CLIENTS, NEIGHBOURS -> List.of(Peers.ETCD);
+      case TRANSACTIONS, CLIENTS, NEIGHBOURS, ZONES -> List.of(Peers.ETCD);
       case REDIS -> List.of(Peers.REDIS);
       default -> List.of();
     };

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,7 +38,7 @@ final class Peers {
   private static final Map<String, String> PACKAGES =
       Map.of(ETCD, "etcd-server", Footprint.FINCORE, "util-linux-extra");
 
-  private static final String ETCD_URLS = "--listen-client-urls=";
+  private static final String ETCD_URLS = "--listen-client-urls=http://";
   private static final int SERVERS = 3;
   private static final ByteString PROBE = ByteString.copyFromUtf8("ready");
 
@@ -54,13 +55,18 @@ final class Peers {
   }
 
   static Store etcd(Lab lab, Site site, int clients) throws Exception {
+    return etcd(lab, site, clients, UnaryOperator.identity());
+  }
+
+  /** The same, whose members call each other at the addresses that {@code links} gives. */
+  static Store etcd(Lab lab, Site site, int clients, UnaryOperator<String> links) throws Exception {
     lab.uses("etcd " + version(site.output(ETCD, "--version")));
     int base = Site.freeBase(0, 1, 2, 3, 4, 5);
     List<String> addresses = addresses(base);
     List<String> peers = addresses(base + SERVERS);
     String members =
         IntStream.range(0, SERVERS)
-            .mapToObj(i -> "etcd" + i + "=http://" + peers.get(i))
+            .mapToObj(i -> "etcd" + i + "=http://" + links.apply(peers.get(i)))
             .collect(Collectors.joining(","));
     List<Long> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
@@ -69,10 +75,10 @@ final class Peers {
               ETCD,
               "--name=etcd" + i,
               "--data-dir=" + site.directory("etcd").resolve("etcd" + i),
-              ETCD_URLS + "http://" + addresses.get(i),
+              ETCD_URLS + addresses.get(i),
               "--advertise-client-urls=http://" + addresses.get(i),
               "--listen-peer-urls=http://" + peers.get(i),
-              "--initial-advertise-peer-urls=http://" + peers.get(i),
+              "--initial-advertise-peer-urls=http://" + links.apply(peers.get(i)),
               "--initial-cluster=" + members,
               "--max-txn-ops=" + Filling.TRANSACTION_PUTS,
               // With the defaults of version 3.4, a large store would fill its memory and its
@@ -94,12 +100,7 @@ final class Peers {
     if (!store.name().equals(ETCD)) {
       return;
     }
-    String address =
-        Stream.of(Linux.processes(store.pids()).get(0).info().arguments().orElseThrow())
-            .filter(option -> option.startsWith(ETCD_URLS))
-            .findFirst()
-            .orElseThrow()
-            .substring(ETCD_URLS.length());
+    String address = "http://" + etcdAddresses(store).get(0);
     HttpRequest grant =
         HttpRequest.newBuilder(URI.create(address + "/v3/lease/grant"))
             .version(HttpClient.Version.HTTP_1_1)
@@ -110,6 +111,15 @@ final class Peers {
     if (answer.statusCode() != HttpURLConnection.HTTP_OK) {
       throw new IOException("etcd refused a lease: " + answer.body());
     }
+  }
+
+  /** The client addresses of the members, in the order of their pids. */
+  static List<String> etcdAddresses(Store etcd) {
+    return Linux.processes(etcd.pids()).stream()
+        .flatMap(member -> Stream.of(member.info().arguments().orElseThrow()))
+        .filter(option -> option.startsWith(ETCD_URLS))
+        .map(option -> option.substring(ETCD_URLS.length()))
+        .toList();
   }
 
   static Store redis(Lab lab) throws Exception {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,12 +49,19 @@ final class Servers {
 
   private final Release release;
   private final Setup setup;
+  private final Optional<Zones> zones;
   private final int base = Site.freeBase(IntStream.range(1, PORTS).toArray());
   private final Target target;
   private final Map<Integer, Process> nodes = new ConcurrentSkipListMap<>();
 
   /** Returns when the cluster is balanced. It has at most nine nodes. */
   Servers(Site owner, Release release, Setup setup) throws Exception {
+    this(owner, release, setup, Optional.empty());
+  }
+
+  /** The same in these zones, of which the first has the leaders. */
+  Servers(Site owner, Release release, Setup setup, Optional<Zones> zones) throws Exception {
+    this.zones = zones;
     this.site = owner.child();
     this.release = release;
     this.setup = setup;
@@ -67,6 +75,9 @@ final class Servers {
       init.add("--key=" + cert("admin.key"));
     } else {
       config = plain;
+    }
+    if (zones.isPresent()) {
+      init.add("--leader-zones=" + String.join(",", Zones.NAMES));
     }
     if (setup.nodes() < CONTROLLERS) {
       init.add("--replicas=" + setup.nodes());
@@ -132,6 +143,7 @@ final class Servers {
                 "node:",
                 "  id: " + node,
                 "  host: h" + node,
+                zones.isPresent() ? "  zone: " + Zones.of(node) : "",
                 "  dir: " + data(node),
                 "listen:",
                 "  client: " + address(node),
@@ -148,6 +160,7 @@ final class Servers {
     Path file = Files.write(data(node).resolveSibling("node.yaml"), lines);
     ProcessBuilder command = new ProcessBuilder(release.words("server", "--config=" + file));
     command.environment().merge("JDK_JAVA_OPTIONS", " -Xmx" + heapMib + "m", String::concat);
+    zones.ifPresent(all -> all.place(node, command, address(node), address(PEER_PORTS + node)));
     String log = setup.name().replace(' ', '-') + "-" + node;
     Process process = site.start(nodes.containsKey(node) ? log + "-again" : log, command);
     nodes.put(node, process);
@@ -164,16 +177,17 @@ final class Servers {
     site.kill(Objects.requireNonNull(nodes.get(node)));
   }
 
-  /** Waits until every node leads groups, and neither replicas nor shards are left to move. */
+  /** Waits until all nodes lead that should, and neither replicas nor shards are left to move. */
   void awaitBalance() throws Exception {
     site.await(
         "the cluster is balanced",
         () -> {
           Thread.sleep(POLL_MILLIS);
           var placement = client.admin().placement().join();
+          long leading =
+              placement.getNodesList().stream().filter(node -> node.getLeaders() > 0).count();
           return placement.getBalanced()
-              && placement.getNodesList().stream().filter(node -> node.getLeaders() > 0).count()
-                  == nodes.size()
+              && leading == (zones.isPresent() ? 1 : nodes.size())
               && hasSettledShards();
         });
   }

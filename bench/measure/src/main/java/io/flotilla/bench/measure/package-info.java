@@ -5,11 +5,13 @@
  * <pre>
  * Measure, Options, Part            the command; its options; its parts and their order
  * ├ StartPart, PeersPart, ...       one measurement each; a name in the plural has several alike
+ * │ ├ ZoneCalls                     the calls of the part zones
  * │ └ WornStore, UserOrders         the queues and the prefixes of the part neighbours
  * └ Lab                             what a part works with
  *   ├ Site, Linux, Footprint        owns processes and files; reads /proc; a store's memory
  *   ├ ControlGroup                  limits the memory or the CPU of a server
  *   ├ CountingRelay                 counts the traffic of a command
+ *   ├ Zones, DelayedStream          relays that delay what crosses zones; one direction of a link
  *   └ Driver, Load                  runs loads and warms stores up; what is called
  *     └ Filling, Documents          the rows of a large store; those of the part large
  * Comparison, Side, Plan            lets sides take turns; one of them; their times
