@@ -4,14 +4,15 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
+import java.util.ArrayDeque;
 
 /**
  * Receives a snapshot: stages it in order, then verifies and installs it as a whole. The current
  * state is untouched until {@link SnapshotSink#commit}. Owned by the group's loop.
  *
- * <p>Chunks that are out of order, or arrive during a write or the installation, are answered with
- * the current offset. Without a reply the leader would consider the follower dead and release the
- * log after the snapshot.
+ * <p>The next chunks wait for a write that is running. Those that are out of order, or arrive
+ * during the installation, are answered with the current offset. Without a reply the leader would
+ * consider the follower dead and release the log after the snapshot.
  */
 public final class IncomingSnapshot {
   /** What the transfer tells its owner, on the group's loop. */
@@ -37,7 +38,12 @@ public final class IncomingSnapshot {
   private final SnapshotSink sink;
   private final SnapshotLoops loops;
   private final Port port;
+  private final ArrayDeque<ByteString> waiting = new ArrayDeque<>();
   private long staged;
+
+  /** The end of the last chunk that is staged, being written or waiting. */
+  private long accepted;
+
   private boolean isWriting;
   private boolean isOver;
 
@@ -55,16 +61,27 @@ public final class IncomingSnapshot {
     return header.equals(otherHeader) && length == otherLength;
   }
 
-  /**
-   * Stages the chunk if it is next and no write is running; otherwise reports the current offset.
-   */
+  /** Stages the chunk in its turn if it is next; otherwise reports the current offset. */
   public void onChunk(long offset, ByteString bytes) {
-    if (isOver || isWriting || offset != staged || bytes.size() > length - staged) {
+    if (isOver
+        || offset != accepted
+        || bytes.size() > length - accepted
+        || waiting.size() > ChunkWindow.CHUNKS_MAX) {
       port.staged(staged);
       return;
     }
-    isWriting = true;
-    loops.files().execute(() -> write(offset, bytes));
+    accepted += bytes.size();
+    waiting.add(bytes);
+    writeNext();
+  }
+
+  private void writeNext() {
+    if (!isWriting && !waiting.isEmpty()) {
+      isWriting = true;
+      long offset = staged;
+      ByteString bytes = waiting.element();
+      loops.files().execute(() -> write(offset, bytes));
+    }
   }
 
   /** Makes the staged bytes the durable checkpoint. */
@@ -110,6 +127,11 @@ public final class IncomingSnapshot {
 
   private void written(long nextOffset) {
     isWriting = false;
+    // After a skip, the waiting chunks are not the next ones any more.
+    if (nextOffset != staged + waiting.remove().size()) {
+      waiting.clear();
+      accepted = nextOffset;
+    }
     staged = nextOffset;
     if (isOver) {
       return;
@@ -119,6 +141,7 @@ public final class IncomingSnapshot {
       port.complete();
     } else {
       port.staged(staged);
+      writeNext();
     }
   }
 

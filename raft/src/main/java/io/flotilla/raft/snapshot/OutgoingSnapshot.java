@@ -7,8 +7,9 @@ import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.core.message.Message;
 
 /**
- * Sends one checkpoint to one follower, a chunk at a time. The follower names each next offset, so
- * the transfer can resume and is paced by the follower's disk. Owned by the group's loop.
+ * Sends one checkpoint to one follower, with a {@link ChunkWindow} of chunks under way. The
+ * follower names each next offset, so the transfer can resume and is paced by the follower's disk.
+ * Owned by the group's loop.
  */
 public final class OutgoingSnapshot {
   /** Chunks start small, because a large one may take longer on a thin link than silence may. */
@@ -49,7 +50,7 @@ public final class OutgoingSnapshot {
   private final SnapshotSource source;
   private final SnapshotLoops loops;
   private final Port port;
-  private long offset;
+  private final ChunkWindow window = new ChunkWindow();
   private int quietTicks;
   private int tripTicks;
   private int silentTicks;
@@ -64,7 +65,7 @@ public final class OutgoingSnapshot {
     this.source = source;
     this.loops = loops;
     this.port = port;
-    sendFrom(0);
+    sendNext();
   }
 
   /** The follower answered; it wants the bytes from {@code reply.nextOffset()} on. */
@@ -78,12 +79,16 @@ public final class OutgoingSnapshot {
     }
     silentTicks = 0;
     long next = Math.max(0, Math.min(reply.nextOffset(), source.length()));
-    if (next != offset) {
-      // Only for a new offset: a duplicate reply must not duplicate the transfer.
-      resendsInPlace = 0;
-      adaptToTrip();
-      sendFrom(next);
+    if (next == window.stagedOffset()) {
+      // This sends nothing: a duplicate reply must not duplicate the transfer.
+      window.refused();
+      return;
     }
+    resendsInPlace = 0;
+    quietTicks = 0;
+    adaptToTrip();
+    window.staged(next, loops.loop().nanoTime());
+    sendNext();
   }
 
   private void adaptToTrip() {
@@ -99,7 +104,7 @@ public final class OutgoingSnapshot {
     tripTicks = 0;
   }
 
-  /** Resends the last chunk after a timeout, because chunks and replies may be lost. */
+  /** Resends the first missing chunk after a timeout, because chunks and replies may be lost. */
   public void tick() {
     if (isOver || isReading) {
       return;
@@ -112,7 +117,9 @@ public final class OutgoingSnapshot {
     if (silentTicks >= SILENT_TICKS_MAX || ++resendsInPlace > RESENDS_IN_PLACE_MAX) {
       fail();
     } else {
-      sendFrom(offset);
+      quietTicks = 0;
+      window.lost();
+      sendNext();
     }
   }
 
@@ -133,12 +140,11 @@ public final class OutgoingSnapshot {
     }
   }
 
-  private void sendFrom(long from) {
-    if (isReading) {
+  private void sendNext() {
+    if (isReading || !window.hasRoom(source.length())) {
       return;
     }
-    offset = from;
-    quietTicks = 0;
+    long from = window.nextOffset();
     isReading = true;
     int bytesMax = chunkBytes;
     loops.files().execute(() -> read(from, bytesMax));
@@ -155,9 +161,15 @@ public final class OutgoingSnapshot {
 
   private void send(long from, ByteString bytes) {
     isReading = false;
-    if (!isOver) {
+    if (isOver) {
+      return;
+    }
+    // A reply during the read may have named another offset.
+    if (from == window.nextOffset()) {
+      window.sent(bytes.size(), loops.loop().nanoTime());
       port.send(source, from, bytes);
     }
+    sendNext();
   }
 
   private void fail() {
