@@ -5,6 +5,7 @@ import io.flotilla.raft.GroupProbe.PeerState;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.TransferResult;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -100,16 +101,18 @@ final class LeaderChanges {
 
   /**
    * Steps down with the least disruption: all peers have been sent the commit index, and a voter
-   * with the whole log is asked to campaign at once (thesis 4.2.2).
+   * that was sent the whole log is asked to campaign at once (thesis 4.2.2). Over a long link, the
+   * last entries of a busy group are never acknowledged by then.
    */
   void resign() {
     long last = replica.log().lastIndex();
-    for (Progress peer : peers.all()) {
-      if (replica.membership().isVoter(peer.peer()) && peer.match() == last) {
-        LeadershipTransfer.tell(replica, peer.peer());
-        break;
-      }
-    }
+    peers.all().stream()
+        .filter(peer -> replica.membership().isVoter(peer.peer()))
+        .filter(
+            peer ->
+                peer.match() == last || (peer.state() == PeerState.REPLICATE && peer.next() > last))
+        .max(Comparator.comparingLong(Progress::match))
+        .ifPresent(peer -> LeadershipTransfer.tell(replica, peer.peer()));
     replica.follow(0);
   }
 }
