@@ -14,6 +14,11 @@ public final class Portion {
   /** Where even the fastest trip is slow, the size is not the cause, and a trip may take longer. */
   private static final long SLOW_TRIP_NANOS = 4 * SECOND_NANOS;
 
+  /** A batch of writes takes up to this long within one zone. */
+  private static final long NEAR_TRIP_NANOS = 15_000_000;
+
+  private static final int OVERLAP_MAX = 8;
+
   private final int bytesMax;
   private final long aimNanos;
   private long fastestNanos = SLOW_TRIP_NANOS;
@@ -33,6 +38,16 @@ public final class Portion {
 
   public int bytes() {
     return bytes;
+  }
+
+  /** How many times as many calls must be under way as nearby, where one takes so long. */
+  public static int overlap(long tripNanos) {
+    return (int) Math.max(1, Math.min(OVERLAP_MAX, tripNanos / NEAR_TRIP_NANOS));
+  }
+
+  /** The calls that keep this link as busy as {@code nearCalls} keep a short one. */
+  public int calls(int nearCalls) {
+    return fastestNanos < SLOW_TRIP_NANOS ? nearCalls * overlap(fastestNanos) : nearCalls;
   }
 
   /** Notes that a trip took {@code nanos}, while {@code carried} bytes were on the link. */

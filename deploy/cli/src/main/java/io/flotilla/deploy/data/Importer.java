@@ -28,7 +28,7 @@ import java.util.function.LongConsumer;
  * could reorder them.
  */
 public final class Importer {
-  private static final int IN_FLIGHT_MAX = 512;
+  private static final int NEAR_IN_FLIGHT_MAX = 512;
   private static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
 
   private final FlotillaClient client;
@@ -96,7 +96,8 @@ public final class Importer {
     while (before != null && keys.get(found.key()) == before) {
       takeOldest();
     }
-    while (inFlight.size() >= IN_FLIGHT_MAX || bytesInFlight > portion.bytes()) {
+    while (inFlight.size() >= portion.calls(NEAR_IN_FLIGHT_MAX)
+        || bytesInFlight > portion.bytes()) {
       takeOldest();
     }
     CompletableFuture<?> call = found.putInto(client);

@@ -1,10 +1,12 @@
 package io.flotilla.copies.backup;
 
 import com.google.common.collect.Comparators;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.BackupView;
+import io.flotilla.client.ChangePage;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.GroupBackup;
@@ -23,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -107,15 +111,31 @@ final class Backup {
     List<Integer> shards = new ArrayList<>(Workers.shuffled(sources.keySet()));
     shards.sort(Comparator.comparing(writer::has));
     tally.expect(shards.size());
-    Workers.forEach(
-        seams, shards, shard -> copy(shard, Objects.requireNonNull(sources.get(shard))));
+    IntFunction<ShardChanges.Pages> pages =
+        shard -> pagesOf(shard, Objects.requireNonNull(sources.get(shard)));
+    FirstPages first =
+        new FirstPages(
+            shards,
+            shard -> pages.apply(shard).read(ByteString.EMPTY, writer.known(shard).version()));
+    Workers.forEach(seams, shards, shard -> copy(shard, pages.apply(shard), first.take(shard)));
   }
 
-  private void copy(int shard, GroupBackup source) throws IOException {
-    ShardChanges.Pages pages =
-        (after, since) -> client.replicas().pacedChanges(source, shard, after, since);
+  private ShardChanges.Pages pagesOf(int shard, GroupBackup source) {
+    return (after, since) -> client.replicas().pacedChanges(source, shard, after, since);
+  }
+
+  private void copy(
+      int shard, ShardChanges.Pages pages, Optional<CompletableFuture<ChangePage>> first)
+      throws IOException {
+    BackupIndex.Shard known = writer.known(shard);
     try {
-      copy(shard, writer.known(shard), pages);
+      copy(
+          shard,
+          known,
+          (after, since) ->
+              first
+                  .filter(page -> after.isEmpty() && since == known.version())
+                  .orElseGet(() -> pages.read(after, since)));
     } catch (Damaged damage) {
       seams.say("%s; copying all of shard %d", Reasons.of(damage), shard);
       copy(shard, BackupIndex.Shard.EMPTY, pages);
@@ -198,7 +218,7 @@ final class Backup {
           missing(map).stream()
               .filter(shard -> map.shard(shard).owner() == gid && source.rows().containsKey(shard))
               .toList(),
-          shard -> copy(shard, source));
+          shard -> copy(shard, pagesOf(shard, source), Optional.empty()));
     } catch (FlotillaException lost) {
       seams.say("%s; asking group %d again", reasonOfOutage(lost), gid);
     } finally {

@@ -23,7 +23,7 @@ final class Batches {
   private final CopySeams seams;
   private final Destination destination;
   private final Tally stored;
-  private final int rowsMax;
+
   private final Portion portion;
   private Map<ByteString, JsonLine.Change> next = new LinkedHashMap<>();
   private long nextBytes;
@@ -37,13 +37,14 @@ final class Batches {
     this.seams = seams;
     this.destination = destination;
     this.stored = stored;
-    this.rowsMax = destination.isReserved() ? RESERVED_ROWS_MAX : ROWS_MAX;
+
     this.portion = Portion.growingTo(destination.isReserved() ? RESERVED_BYTES_MAX : BYTES_MAX);
   }
 
   void add(JsonLine.Change change) {
     next.put(change.key(), change);
     nextBytes += change.key().size() + change.value().map(ByteString::size).orElse(0);
+    int rowsMax = destination.isReserved() ? RESERVED_ROWS_MAX : portion.calls(ROWS_MAX);
     if (next.size() >= rowsMax || nextBytes >= portion.bytes()) {
       send();
     }

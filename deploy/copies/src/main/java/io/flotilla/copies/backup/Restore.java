@@ -1,6 +1,7 @@
 package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
@@ -30,6 +31,9 @@ import java.util.stream.IntStream;
 public final class Restore {
   /** Each has one log entry under way, so most of the default groups are busy. */
   private static final int RESERVED_THREADS = 8;
+
+  /** Each holds two batches and the buffers of its files. */
+  private static final int RESERVED_THREADS_MAX = 32;
 
   private final FlotillaClient client;
   private final CopySeams seams;
@@ -217,7 +221,7 @@ public final class Restore {
     records.expect(missing.size());
     Workers.forEach(
         seams,
-        destination.isReserved() ? RESERVED_THREADS : Workers.THREADS,
+        destination.isReserved() ? reservedThreads() : Workers.THREADS,
         Workers.shuffled(missing),
         part -> {
           Sequel saved = sink -> backup.read(parts.get(part), sink);
@@ -234,6 +238,18 @@ public final class Restore {
       seams.warn(expired + " of these records have expired, so they count as absent keys");
     }
     return earlier + records.count();
+  }
+
+  /** The cluster's distance is the faster of two reads, because the first may open a connection. */
+  private int reservedThreads() {
+    long tripNanos = Math.min(timeOfRead(), timeOfRead());
+    return Math.min(RESERVED_THREADS_MAX, RESERVED_THREADS * Portion.overlap(tripNanos));
+  }
+
+  private long timeOfRead() {
+    long beganNanos = seams.nanoTime();
+    seams.await(client.reservations().first());
+    return seams.nanoTime() - beganNanos;
   }
 
   private long write(

@@ -6,6 +6,7 @@
  * ├ BackupSeries, Retention        numbered backups below one directory; which of them stay
  * │ └ LinkedSeries, PooledSeries   share files by hard links; in an object store
  * ├ Backup, ShardChanges           copy every shard from a view; compare one with its last copy
+ * ├ FirstPages                     reads ahead for the next shards
  * └ BackupWriter                   writes the files
  * SavedBackup                      reads a backup of any release
  * ├ Manifest, BackupIndex          what it holds; the sorted runs of each shard

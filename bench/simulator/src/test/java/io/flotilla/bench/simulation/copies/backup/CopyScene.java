@@ -22,9 +22,9 @@ final class CopyScene {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   final Simulation simulation = new Simulation(1);
-  final SimCluster cluster = new SimCluster(simulation, ClusterConfig.smallest());
+  final SimCluster cluster;
   final SimStore bucket = new SimStore(simulation, simulation.random("bucket"), true);
-  final FlotillaClient client = cluster.client("client", TIMEOUT);
+  final FlotillaClient client;
 
   private int commands;
 
@@ -34,6 +34,12 @@ final class CopyScene {
   }
 
   CopyScene() {
+    this(ClusterConfig.smallest());
+  }
+
+  CopyScene(ClusterConfig config) {
+    cluster = new SimCluster(simulation, config);
+    client = cluster.client("client", TIMEOUT);
     cluster.bootstrap();
     cluster.awaitLatestLevel();
   }
