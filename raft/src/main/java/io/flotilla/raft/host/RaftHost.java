@@ -287,6 +287,14 @@ public final class RaftHost {
     zones.prefer(preferred);
   }
 
+  /**
+   * The shortest round trip to the farthest peer, up to 300 ms. Load does not raise it, so limits
+   * that depend on the length of the links can be derived from it.
+   */
+  public long distanceNanos() {
+    return slow.distanceNanos();
+  }
+
   /** Groups that have a log here but are not open yet. */
   public List<GroupId> unopened() {
     return closed.groups();

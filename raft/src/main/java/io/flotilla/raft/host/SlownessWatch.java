@@ -66,6 +66,10 @@ final class SlownessWatch {
     return disk.slowness().or(link::slowness);
   }
 
+  long distanceNanos() {
+    return speeds.farthestNanos();
+  }
+
   /** A peer of an older release has no verdict, but its frames show a slow disk. */
   boolean isSlow(int peer) {
     return speeds

@@ -72,6 +72,17 @@ public final class PeerSpeeds {
     return own.getZone().isEmpty() && peer.report.getZone().isEmpty();
   }
 
+  /** The shortest round trip so far to the farthest peer; 0 before any was timed. */
+  public long farthestNanos() {
+    long farthest = 0;
+    for (Peer peer : peers.values()) {
+      if (loop.nanoTime() - peer.heardNanos < freshNanos) {
+        farthest = Math.max(farthest, Math.min(peer.distanceNanos, peer.tripNanos));
+      }
+    }
+    return farthest;
+  }
+
   private long lagNanos(Peer peer) {
     boolean isNear = !own.getZone().isEmpty() && peer.report.getZone().equals(own.getZone());
     return isNear ? peer.tripNanos : Math.max(0, peer.tripNanos - peer.distanceNanos);

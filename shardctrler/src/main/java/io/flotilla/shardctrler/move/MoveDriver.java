@@ -52,7 +52,7 @@ public final class MoveDriver {
   private final GroupCalls calls;
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
-  private final MoveLimits limits;
+  private final Supplier<MoveLimits> limits;
   private final TreeMap<Long, Track> tracks = new TreeMap<>();
   private final ShardBackoff shardBackoff = new ShardBackoff();
 
@@ -76,7 +76,7 @@ public final class MoveDriver {
       Rpc rpc,
       Supplier<ControllerState> state,
       Decisions decisions,
-      MoveLimits limits) {
+      Supplier<MoveLimits> limits) {
     this.loop = loop;
     this.calls = new GroupCalls(loop, rpc, 500_000_000L);
     this.state = state;
@@ -255,7 +255,7 @@ public final class MoveDriver {
             live,
             state.get().leaving(),
             shardBackoff.now(now),
-            limits.scaledTo(state.get().nodes().size()));
+            limits.get().scaledTo(state.get().nodes().size()));
     if (!isStarting && !shards.isEmpty()) {
       isStarting = true;
       propose(new CtrlCommand.StartMoves(shards), List.of());

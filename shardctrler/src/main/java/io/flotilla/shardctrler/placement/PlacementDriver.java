@@ -130,7 +130,9 @@ public final class PlacementDriver {
       WarmUp.groupsToHold(facts, plan.steps()).forEach(this::hold);
     }
     List<PlacementStep> next =
-        plan.next().stream().takeWhile(step -> isAllowed(step, facts)).toList();
+        Planner.next(facts, plan, node.host().distanceNanos()).stream()
+            .takeWhile(step -> isAllowed(step, facts))
+            .toList();
     if (!next.isEmpty()) {
       begin(next);
     } else if (plan.isBalanced()

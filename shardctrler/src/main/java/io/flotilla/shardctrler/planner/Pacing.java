@@ -4,31 +4,34 @@ import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.rebalance.CopyLimits;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Selects the steps that start now: a few at a time, and one incoming copy for each node. */
+/** Selects the steps that start now: a few at a time, and only so many copies to each node. */
 final class Pacing {
   private final ClusterFacts facts;
   private final TreeSet<Integer> busyGroups = new TreeSet<>();
-  private final TreeSet<Integer> receivers = new TreeSet<>();
+  private final int perNode;
+  private final List<Integer> receivers = new ArrayList<>();
   private final TreeMap<Integer, Integer> stalledRefills = new TreeMap<>();
 
-  private Pacing(ClusterFacts facts) {
+  private Pacing(ClusterFacts facts, int perNode) {
     this.facts = facts;
+    this.perNode = perNode;
     // A change of a group without a leader copies nothing and must not block the others.
     facts.groups().stream()
         .filter(group -> group.leader() != 0)
         .forEach(group -> group.change().ifPresent(change -> occupy(group.gid(), change)));
   }
 
-  static List<PlacementStep> next(ClusterFacts facts, List<PlacementStep> steps) {
+  static List<PlacementStep> next(ClusterFacts facts, List<PlacementStep> steps, int perNode) {
     if (steps.isEmpty()) {
       return steps;
     }
-    Pacing pacing = new Pacing(facts);
+    Pacing pacing = new Pacing(facts, perNode);
     return steps.get(0).isRepair() ? pacing.repairs(steps) : pacing.balancing(steps);
   }
 
@@ -110,7 +113,7 @@ final class Pacing {
   private boolean admit(PlacementStep step) {
     if (receivers.size() >= CopyLimits.replicas(facts.nodes().size())
         || busyGroups.contains(step.gid())
-        || receivers.contains(step.target())
+        || Collections.frequency(receivers, step.target()) >= perNode
         || facts.node(step.target()).health() != Health.UP) {
       return false;
     }

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.planner;
 
+import io.flotilla.shardctrler.rebalance.CopyLimits;
 import java.util.List;
 
 /**
@@ -33,8 +34,13 @@ public final class Planner {
     return paced(facts, layout);
   }
 
+  /** The steps of {@code plan} that start now. Over long links, a node takes several copies. */
+  public static List<PlacementStep> next(ClusterFacts facts, Plan plan, long distanceNanos) {
+    return Pacing.next(facts, plan.steps(), CopyLimits.overlap(distanceNanos));
+  }
+
   private static Plan paced(ClusterFacts facts, PlannedPlacement layout) {
     List<PlacementStep> steps = layout.steps();
-    return new Plan(steps, Pacing.next(facts, steps), Pacing.waiting(facts, steps));
+    return new Plan(steps, Pacing.next(facts, steps, 1), Pacing.waiting(facts, steps));
   }
 }

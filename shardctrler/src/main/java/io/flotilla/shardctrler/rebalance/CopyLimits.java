@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.rebalance;
 
 /**
- * How the limits on concurrent copies grow with the cluster. With fixed limits, the repair of a
- * zone would take time in proportion to the number of nodes.
+ * How the limits on concurrent copies grow with the cluster and with its distances. With fixed
+ * limits, the repair of a zone would take time in proportion to the number of nodes.
  */
 public final class CopyLimits {
   private static final int REPLICAS = 4;
@@ -11,7 +11,26 @@ public final class CopyLimits {
   /** The controller's leader polls every copy, so their number needs a bound. */
   private static final int FACTOR_MAX = 16;
 
+  /** A step of a copy takes about this long within one zone. */
+  private static final long NEAR_STEP_NANOS = 2_000_000;
+
+  /** So many pieces of 256 KiB are what a group's log may have under way to a follower. */
+  private static final int OVERLAP_MAX = 16;
+
+  /** Up to this round trip, which covers the zones of one region, copies do not overlap. */
+  private static final long NEAR_NANOS_MAX = 10_000_000;
+
   private CopyLimits() {}
+
+  /**
+   * How many copies take the place of one. Over long links a copy mostly waits, so these together
+   * make no more work in a second than one does nearby.
+   */
+  public static int overlap(long distanceNanos) {
+    return distanceNanos <= NEAR_NANOS_MAX
+        ? 1
+        : (int) Math.min(OVERLAP_MAX, distanceNanos / NEAR_STEP_NANOS);
+  }
 
   /** The most replicas that a cluster of so many nodes copies at a time. */
   public static int replicas(int nodes) {

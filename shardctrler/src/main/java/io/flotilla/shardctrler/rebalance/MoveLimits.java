@@ -23,4 +23,10 @@ public record MoveLimits(int moves, int perGroup, int stalled) {
     int factor = CopyLimits.factor(nodes);
     return new MoveLimits(moves * factor, perGroup, stalled * factor);
   }
+
+  /** These limits where a round trip between nodes takes {@code distanceNanos}. */
+  public MoveLimits over(long distanceNanos) {
+    int overlap = CopyLimits.overlap(distanceNanos);
+    return new MoveLimits(Math.max(moves, overlap), perGroup * overlap, stalled);
+  }
 }

@@ -142,7 +142,12 @@ final class ControllerReplica {
     VoterChanges own = new VoterChanges();
     Drivers started =
         new Drivers(
-            new MoveDriver(term, rpc, this::state, log, config.limits()),
+            new MoveDriver(
+                term,
+                rpc,
+                this::state,
+                log,
+                () -> config.limits().over(node.host().distanceNanos())),
             new ReplacementDriver(term, rpc, wanted -> own.ask(group, wanted), this::state, log),
             new SeatPublisher(
                 term, rpc, node.identity().cluster(), this::state, log, this::founders),

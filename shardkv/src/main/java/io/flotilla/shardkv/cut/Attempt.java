@@ -51,6 +51,7 @@ final class Attempt {
   private final Nodes nodes;
   private final ShardMap map;
   private final long id;
+  private final long limitNanosMax;
   private final List<PinOrder> orders;
   private final TreeMap<Integer, NodeAddress> addresses = new TreeMap<>();
 
@@ -83,7 +84,9 @@ final class Attempt {
       ShardMap map,
       long id,
       List<PinOrder> orders,
-      long limitNanos) {
+      long limitNanos,
+      long limitNanosMax) {
+    this.limitNanosMax = limitNanosMax;
     this.loop = loop;
     this.clocks = clocks;
     this.nodes = nodes;
@@ -164,7 +167,7 @@ final class Attempt {
 
   /** The limit for the next attempt: twice what this one needed, or was allowed in vain. */
   long nextLimitNanos() {
-    return Math.min(LeaderRounds.LIMIT_NANOS_MAX, 2 * neededNanos);
+    return Math.min(limitNanosMax, 2 * neededNanos);
   }
 
   /**
@@ -193,7 +196,7 @@ final class Attempt {
   private void send(int node, List<GroupLook> led) {
     Round sent = round;
     boolean pauses = sent == Round.DRAIN || sent == Round.HOLD;
-    long limit = pauses ? limitNanos : LeaderRounds.LIMIT_NANOS_MAX;
+    long limit = pauses ? limitNanos : limitNanosMax;
     awaitedNodes.add(node);
     nodes.send(
         addressOf(node),
@@ -233,9 +236,7 @@ final class Attempt {
       groups.put(group.getGid(), placed(group.toBuilder().clearShards().build(), node));
     }
     limitNanos =
-        Math.min(
-            LeaderRounds.LIMIT_NANOS_MAX,
-            Math.max(limitNanos, LIMIT_TRIPS * response.getTripNanos()));
+        Math.min(limitNanosMax, Math.max(limitNanos, LIMIT_TRIPS * response.getTripNanos()));
     Optional<Obstacle> rest =
         unfound.values().stream().filter(known -> known.cause() == Cause.RESTING).findFirst();
     if (unfound.isEmpty() || foundShards.cardinality() == map.shardCount()) {

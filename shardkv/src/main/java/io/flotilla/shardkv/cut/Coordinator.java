@@ -120,7 +120,8 @@ final class Coordinator {
             operations.map().orElseThrow(),
             seams.random().nextLong(),
             served.stream().flatMap(request -> request.order.stream()).toList(),
-            limitNanos);
+            limitNanos,
+            LeaderRounds.limitNanosMax(operations.distanceNanos()));
     running = Optional.of(attempt);
     // This has the clocks read during the first rounds.
     now();

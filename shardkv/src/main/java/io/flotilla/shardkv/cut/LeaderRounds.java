@@ -26,8 +26,11 @@ import java.util.function.IntConsumer;
  * the loop.
  */
 final class LeaderRounds {
-  /** No round may wait, or make others wait, for longer. */
+  /** No round may wait, or make others wait, for longer, unless the links are long. */
   static final long LIMIT_NANOS_MAX = 1_000_000_000L;
+
+  /** A drain applies, resolves and forgets decisions, and then waits for the next round. */
+  private static final int LIMIT_ROUND_TRIPS = 8;
 
   private static final double SECOND_NANOS = 1e9;
 
@@ -126,8 +129,14 @@ final class LeaderRounds {
     return rest.leftNanos(loop.nanoTime());
   }
 
-  private static long limitOf(CutRoundRequest request) {
-    return Math.max(0, Math.min(LIMIT_NANOS_MAX, request.getLimitNanos()));
+  /** The longest limit of a round, on a node with this round trip to its peers. */
+  static long limitNanosMax(long distanceNanos) {
+    return Math.max(LIMIT_NANOS_MAX, LIMIT_ROUND_TRIPS * distanceNanos);
+  }
+
+  private long limitOf(CutRoundRequest request) {
+    return Math.max(
+        0, Math.min(limitNanosMax(operations.distanceNanos()), request.getLimitNanos()));
   }
 
   private static CutRoundResponse.Builder refusal(List<Integer> gids, Cause cause) {

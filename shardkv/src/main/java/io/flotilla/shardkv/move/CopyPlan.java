@@ -43,7 +43,7 @@ final class CopyPlan {
   private static final int RESTS = 12;
 
   /** A round trip and its rest take at most this long, so that load cannot starve a copy. */
-  private static final long SHARE_NANOS = 20_000_000;
+  static final long SHARE_NANOS = 20_000_000;
 
   /** Pieces grow with round trips above this. Calls then wait so long that a piece adds little. */
   private static final long SLOW_TRIP_NANOS = 10_000_000;

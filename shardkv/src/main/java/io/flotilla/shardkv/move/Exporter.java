@@ -39,6 +39,9 @@ import java.util.function.IntSupplier;
  *
  * <p>It keeps no state that a new leader needs: every response carries the destination's durable
  * cursor. It never unfreezes a shard.
+ *
+ * <p>Over a long link it sends pieces ahead, each from the end of the one before. The destination
+ * ignores a piece that is out of order, and the copy then goes on from its cursor.
  */
 final class Exporter {
   private static final long RETRY_NANOS = 50_000_000;
@@ -62,8 +65,10 @@ final class Exporter {
   private final GroupCalls calls;
   private final Meter meter;
   private final IntSupplier level;
+
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
+  private final PieceWindow window;
   private final TokenBucket pace = new TokenBucket();
   private final Portion portion = new Portion(Integer.MAX_VALUE, TRIP_NANOS_MAX);
   private final TreeMap<ShardPlace, ShardExport> driven = new TreeMap<>();
@@ -72,11 +77,11 @@ final class Exporter {
   private long usualTripNanos;
 
   /**
-   * The cursor that a destination reported.
+   * The cursor that a destination reported, or will report after the pieces under way.
    *
    * @param move the move that the cursor belongs to; it is invalid for any other
    */
-  private record Heard(long move, ByteString cursor) {}
+  record Heard(long move, ByteString cursor) {}
 
   /**
    * @param onNoLeader called when no leader of the destination is found. Its replicas may have
@@ -96,6 +101,8 @@ final class Exporter {
     this.calls = calls;
     this.meter = meter;
     this.level = level;
+    this.window = new PieceWindow(operations::distanceNanos);
+
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
   }
@@ -168,14 +175,20 @@ final class Exporter {
       again(export, restNanos, Optional.of(heard));
       return;
     }
+    if (state.phase() == Phase.EXPORTING && window.isFull()) {
+      again(export, CopyPlan.SHARE_NANOS, Optional.of(heard));
+      return;
+    }
     Optional<KvCommand.Piece> piece = cut(export, group, heard, stride.bytes());
     if (piece.isEmpty()) {
       // Either the copy is complete and the controller decides, or this leader is still behind.
       later(export);
       return;
     }
-    trim(export, group, state, at);
-    switch (CopyPlan.next(state, piece.get(), export.tripNanos, usualTripNanos, export.refusals)) {
+    trim(export, group, at);
+    // The average begins at 0, and no wait makes a piece faster than its two round trips.
+    long usualNanos = Math.max(usualTripNanos, 2 * operations.distanceNanos());
+    switch (CopyPlan.next(state, piece.get(), export.tripNanos, usualNanos, export.refusals)) {
       case FREEZE -> freeze(export, group, state, heard);
       case SEND -> sendPaced(export, group, to, heard, piece.get());
       case WAIT -> {
@@ -206,7 +219,8 @@ final class Exporter {
   }
 
   /** Trims the changes that the destination has, on all replicas of the source. */
-  private void trim(ShardExport export, OpenGroup group, ShardState state, PieceCursor at) {
+  private void trim(ShardExport export, OpenGroup group, PieceCursor at) {
+    ShardState state = group.machine().shard(export.place.shard());
     OptionalLong upTo = CopyPlan.trim(state, at, group.machine().sizes());
     if (upTo.isPresent() && !export.isTrimming) {
       export.isTrimming = true;
@@ -255,6 +269,47 @@ final class Exporter {
     meter.count("flotilla_move_pieces_total", 1);
     meter.count("flotilla_move_sent_bytes_total", request.getSerializedSize());
     send(export, heard.move(), to, request);
+    if (window.isLong() && state.phase() == Phase.EXPORTING) {
+      Heard end = new Heard(heard.move(), piece.to());
+      export.ahead = Optional.of(end);
+      Runnable next = () -> sendAheadLater(export, end);
+      if (!readAhead(export, group, PieceCursor.decode(piece.to()).orElseThrow(), end, next)) {
+        next.run();
+      }
+    }
+  }
+
+  /** The gap keeps the copy to its share, and keeps a small piece from overtaking a large one. */
+  private void sendAheadLater(ShardExport export, Heard from) {
+    loop.schedule(
+        CopyPlan.SHARE_NANOS,
+        () ->
+            exporting(export, from.move())
+                .filter(group -> export.ahead.equals(Optional.of(from)))
+                .ifPresent(group -> sendAhead(export, group, from)));
+  }
+
+  /** Near the end nothing goes ahead, because the freeze must know what the destination has. */
+  private void sendAhead(ShardExport export, OpenGroup group, Heard from) {
+    if (window.isFull() || pace.debtNanos(loop.nanoTime()) > 0) {
+      sendAheadLater(export, from);
+      return;
+    }
+    ShardState state = group.machine().shard(export.place.shard());
+    PieceCursor at = PieceCursor.decode(from.cursor()).orElseThrow();
+    cut(export, group, from, stride(export, group, at).bytes())
+        .filter(piece -> !CopyPlan.isNearEnd(state, piece))
+        .ifPresent(
+            piece -> destination(state).ifPresent(to -> sendPaced(export, group, to, from, piece)));
+  }
+
+  /** The source, if it is still led here and in this move. */
+  private Optional<OpenGroup> exporting(ShardExport export, long move) {
+    int shard = export.place.shard();
+    return operations
+        .group(export.place.gid())
+        .filter(group -> isOurs(export.place.gid(), shard))
+        .filter(group -> group.machine().shard(shard).transit().move() == move);
   }
 
   private KvCommand.Piece withOutages(KvCommand.Piece piece, OpenGroup group, ShardState state) {
@@ -274,8 +329,13 @@ final class Exporter {
 
   private void send(ShardExport export, long move, GroupMembers to, PieceRequest piece) {
     long sentNanos = loop.nanoTime();
+    export.underWay++;
+    if (!piece.getTo().isEmpty()) {
+      window.sent(piece.getSerializedSize());
+    }
     Consumer<Optional<PieceResponse>> heard =
         answer -> {
+          export.underWay--;
           export.heardAtNanos = loop.nanoTime();
           export.tripNanos = export.heardAtNanos - sentNanos;
           if (answer.isPresent()) {
@@ -314,7 +374,17 @@ final class Exporter {
             .isEmpty();
     Optional<PieceCursor> at =
         isOver ? Optional.empty() : PieceCursor.decode(answer.get().getCursor());
-    if (at.isEmpty()) {
+    boolean isTaken = at.isPresent() && answer.get().getCursor().equals(sent.getTo());
+    if (!sent.getTo().isEmpty()) {
+      window.ended(sent.getSerializedSize(), export.tripNanos, isTaken);
+    }
+    if (!isTaken || export.underWay == 0) {
+      export.ahead = Optional.empty();
+    }
+    if (export.underWay > 0) {
+      at.ifPresent(
+          reached -> exporting(export, move).ifPresent(group -> trim(export, group, reached)));
+    } else if (at.isEmpty()) {
       later(export);
     } else {
       cameTo(export, sent, at.get(), new Heard(move, answer.get().getCursor()));

@@ -27,6 +27,12 @@ final class ShardExport {
 
   boolean isTrimming;
 
+  /** The pieces that are not answered yet. */
+  int underWay;
+
+  /** The end of the last piece under way; empty if no piece may follow before the answers. */
+  Optional<Exporter.Heard> ahead = Optional.empty();
+
   ShardExport(ShardPlace place) {
     this.place = place;
   }

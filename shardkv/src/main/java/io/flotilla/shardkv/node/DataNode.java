@@ -94,7 +94,8 @@ public final class DataNode {
             seams.meter(),
             node.level()::value,
             clocks,
-            shortages(node.host().space(), stores));
+            shortages(node.host().space(), stores),
+            node.host()::distanceNanos);
     this.usage = new UsageService(scope, seams.random(), operations);
     this.stored = new StoredBytes(operations, usage);
     this.time = new TimeCheck(seams.meter(), steady, operations);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
  * Holds writes that a lock would refuse, in one queue for each shard. When the shard's locks
@@ -57,12 +58,18 @@ public final class LockQueues {
 
   private long turns;
 
-  LockQueues(EventLoop loop, WaitQueue waits, Meter meter, Admission admission, ExpiryGate expiry) {
+  LockQueues(
+      EventLoop loop,
+      WaitQueue waits,
+      Meter meter,
+      Admission admission,
+      ExpiryGate expiry,
+      LongSupplier distance) {
     this.expiry = expiry;
     this.loop = loop;
     this.meter = meter;
     this.admission = admission;
-    this.priorities = new Priorities(loop);
+    this.priorities = new Priorities(loop, distance);
     this.waits = waits;
     // This finds the calls whose leader or shard has gone, or that were behind a refused one.
     waits.afterReview(() -> List.copyOf(queued.keySet()).forEach(this::release));

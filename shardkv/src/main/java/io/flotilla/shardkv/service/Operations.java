@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Holds this node's open groups and admits client calls to them. A valid call that passes the gates
@@ -37,6 +38,7 @@ public final class Operations {
   private final WriteBrake brake;
   private final SpaceGate space;
   private final Shortages shortages;
+  private final LongSupplier distance;
   private final Traffic traffic;
   private final OperationStats stats;
   private final ExpiryGate expiry;
@@ -51,7 +53,13 @@ public final class Operations {
   private Runnable beforeWrite = () -> {};
 
   public Operations(
-      EventLoop loop, Meter meter, IntSupplier level, GroupTime time, Shortages shortages) {
+      EventLoop loop,
+      Meter meter,
+      IntSupplier level,
+      GroupTime time,
+      Shortages shortages,
+      LongSupplier distance) {
+    this.distance = distance;
     this.level = level;
     this.shortages = shortages;
     this.loop = loop;
@@ -64,7 +72,7 @@ public final class Operations {
     this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
     this.expiry =
         new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), traffic, admission);
-    this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry);
+    this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry, distance);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
     Scans scans = new Scans(loop, room, traffic, level);
     this.reads = new Reads(loop, shards, expiry, scans, lockedReads, level);
@@ -127,6 +135,11 @@ public final class Operations {
   /** The feature level that proposals may use. */
   public int level() {
     return level.getAsInt();
+  }
+
+  /** The round trip to the farthest peer without load, up to 300 ms. */
+  public long distanceNanos() {
+    return distance.getAsLong();
   }
 
   /** The newest map this node has seen. */

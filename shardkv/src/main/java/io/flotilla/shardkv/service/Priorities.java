@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * The keys and prefixes that are kept for a caller that has lost several conflicts, and the ranges
@@ -24,20 +25,25 @@ final class Priorities {
   /** Each write looks at all kept ranges and prefixes. */
   private static final int RANGES_MAX = 64;
 
+  /** A holder still has to get its other keys, read them and prepare, perhaps from another zone. */
+  private static final int HOLDER_ROUND_TRIPS = 8;
+
   private record Priority(Part.Claim claim, long holder, Timeout expiry, Runnable onEnd) {}
 
   /** A range that is kept for the range delete of one session. */
   private record KeptRange(Part.Claim claim, long session, Runnable onEnd) {}
 
   private final EventLoop loop;
+  private final LongSupplier distance;
   private final List<KeptRange> ranges = new ArrayList<>();
   private final TreeMap<ByteString, Priority> byKey = new TreeMap<>(KeyOrder.UNSIGNED);
 
   /** Those of {@link #byKey} that are for a prefix. */
   private final List<Priority> prefixes = new ArrayList<>();
 
-  Priorities(EventLoop loop) {
+  Priorities(EventLoop loop, LongSupplier distance) {
     this.loop = loop;
+    this.distance = distance;
   }
 
   boolean isEmpty() {
@@ -56,7 +62,7 @@ final class Priorities {
     if (ranges.size() < RANGES_MAX && kept(claim, session).isEmpty()) {
       KeptRange kept = new KeptRange(claim, session, onEnd);
       ranges.add(kept);
-      loop.schedule(TransactionLimits.PRIORITY_MILLIS_MAX * MILLI_NANOS, () -> release(kept));
+      loop.schedule(nanosMax(), () -> release(kept));
     }
   }
 
@@ -111,13 +117,19 @@ final class Priorities {
       return;
     }
     ByteString key = claim.key().bytes();
-    long nanos = Math.min(millis, TransactionLimits.PRIORITY_MILLIS_MAX) * MILLI_NANOS;
+    long nanos = millis < TransactionLimits.PRIORITY_MILLIS_MAX ? millis * MILLI_NANOS : nanosMax();
     Priority priority =
         new Priority(claim, holder, loop.schedule(nanos, () -> end(key, holder)), onEnd);
     byKey.put(key, priority);
     if (isPrefix) {
       prefixes.add(priority);
     }
+  }
+
+  private long nanosMax() {
+    return Math.max(
+        TransactionLimits.PRIORITY_MILLIS_MAX * MILLI_NANOS,
+        HOLDER_ROUND_TRIPS * distance.getAsLong());
   }
 
   /** Ends the priority if {@code holder} still has it. */

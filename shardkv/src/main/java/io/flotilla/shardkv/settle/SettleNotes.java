@@ -42,7 +42,9 @@ final class SettleNotes {
     // A count would start again after a restart, and could meet a response to the earlier process.
     long id = node.seams().random().nextLong();
     Runnable giveUp = () -> answered(id, SettleResponse.getDefaultInstance());
-    asked.put(id, new Asked(then, node.seams().loop().schedule(ANSWER_NANOS, giveUp)));
+    // One round trip reaches the leader, and one its followers.
+    long nanos = ANSWER_NANOS + 2 * node.host().distanceNanos();
+    asked.put(id, new Asked(then, node.seams().loop().schedule(nanos, giveUp)));
     notes.send(
         peer,
         SettleNote.newBuilder().setId(id).setRequest(request).build().toByteString(),

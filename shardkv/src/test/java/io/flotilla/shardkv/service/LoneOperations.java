@@ -24,7 +24,7 @@ public final class LoneOperations {
   static Operations on(
       EventLoop loop, Meter meter, IntSupplier level, WallClock clock, DoubleSupplier pressure) {
     Shortages room = new Shortages(group -> Optional.empty(), group -> Optional.empty(), pressure);
-    return new Operations(loop, meter, level, new OneClock(clock), room);
+    return new Operations(loop, meter, level, new OneClock(clock), room, () -> 0);
   }
 
   private record OneClock(WallClock clock) implements GroupTime {

@@ -69,7 +69,8 @@ final class WaitingRoomTest {
           Meter.NONE,
           () -> FeatureLevel.LATEST,
           new Clocks(),
-          new Shortages(any -> Optional.empty(), any -> Optional.empty(), () -> pressure));
+          new Shortages(any -> Optional.empty(), any -> Optional.empty(), () -> pressure),
+          () -> 0);
   private final SoloGroup log = new SoloGroup(1, loop);
   private final OpenGroup group = log.open(operations.room());
 

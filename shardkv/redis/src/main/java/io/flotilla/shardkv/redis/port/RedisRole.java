@@ -91,7 +91,10 @@ public final class RedisRole implements NodeRole {
     topology.ifPresent(it -> it.bind(new LoopServer(seams.loop(), seams.server())));
     ScriptSources scripts =
         new ScriptSources(
-            seams, options.lanes(), () -> Topology.otherNodes(operations, node.identity().node()));
+            seams,
+            options.lanes(),
+            () -> Topology.otherNodes(operations, node.identity().node()),
+            operations::distanceNanos);
     scripts.bind(new LoopServer(seams.loop(), seams.server()));
     MissingCommands missing = new MissingCommands(seams.meter(), log);
     running =

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,6 +39,10 @@ final class ScriptSources {
   private static final int ENTRY_BYTES = 256;
   private static final int SHA_CHARS = 40;
   private static final long ASK_NANOS_MAX = 250_000_000;
+
+  /** The first call to a node also opens a connection, with TLS. */
+  private static final int ASK_ROUND_TRIPS = 4;
+
   private static final Reply MISSING =
       new Reply.Failure("NOSCRIPT No matching script. Please use EVAL.");
   private static final Reply TOO_LONG =
@@ -46,6 +51,7 @@ final class ScriptSources {
   private final EventLoop loop;
   private final Caller caller;
   private final ScriptLanes lanes;
+  private final LongSupplier distance;
   private final Supplier<Map<Integer, String>> otherNodes;
   private final Map<String, ByteString> loaded = newCache();
 
@@ -54,7 +60,12 @@ final class ScriptSources {
    */
   private final Map<String, ByteString> evaluated = newCache();
 
-  ScriptSources(Seams seams, ScriptLanes lanes, Supplier<Map<Integer, String>> otherNodes) {
+  ScriptSources(
+      Seams seams,
+      ScriptLanes lanes,
+      Supplier<Map<Integer, String>> otherNodes,
+      LongSupplier distance) {
+    this.distance = distance;
     this.loop = seams.loop();
     this.caller = Caller.on(loop, seams.rpc());
     this.lanes = lanes;
@@ -168,7 +179,7 @@ final class ScriptSources {
         otherNodes.get(),
         RedisScripts.SHARE,
         request,
-        ASK_NANOS_MAX,
+        ASK_NANOS_MAX + ASK_ROUND_TRIPS * distance.getAsLong(),
         results -> {
           Caller.Result.responses(results).values().stream()
               .filter(SharedScript::hasSource)

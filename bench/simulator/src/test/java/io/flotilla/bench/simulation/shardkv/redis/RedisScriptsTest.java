@@ -317,6 +317,27 @@ class RedisScriptsTest {
   }
 
   @Test
+  void aScriptIsFetchedFromANodeThatIsFarAway() {
+    redis.scene.cluster().nodes().forEach(node -> node.process().crash(false));
+    redis
+        .simulation
+        .network()
+        .thinLink(
+            node(2).process()::equals,
+            redis.scene.cluster().machines()::contains,
+            100_000_000,
+            290 * MILLI);
+    redis.scene.cluster().nodes().forEach(ClusterNode::restart);
+    redis.scene.pass(10_000 * MILLI);
+    String call = "EVALSHA " + redis.ask(redis.connect(1), "SCRIPT LOAD `return 7`") + " 0";
+    node(2).process().crash(false);
+    node(2).restart();
+    redis.scene.pass(10_000 * MILLI);
+
+    assertThat(redis.ask(redis.connect(2), call)).isEqualTo("7");
+  }
+
+  @Test
   void manyDifferentScriptsEvictEachOtherButNoLoadedOne() {
     String loaded = ask("SCRIPT LOAD `return 7`");
     String first = Programs.sha(RedisScene.bytes("return 8"));
