@@ -36,6 +36,11 @@ public final class Settler {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /**
+   * Each second of a lock lasts at least so many round trips, or its decide would come too late.
+   */
+  private static final int ROUND_TRIPS_PER_SECOND = 6;
+
   /** The progress of one decision. */
   private static final class Push {
     private final Progress group;
@@ -223,7 +228,9 @@ public final class Settler {
   private void endIfOld(Progress progress, Lock lock) {
     long now = scope.nanoTime();
     long age = now - progress.firstSeenNanos.computeIfAbsent(lock.id(), id -> now);
-    if (age >= lock.prepare().holdMillis() * NANOS_PER_MILLI && progress.ending.add(lock.id())) {
+    long nanosPerMilli =
+        Math.max(NANOS_PER_MILLI, ROUND_TRIPS_PER_SECOND * operations.distanceNanos() / 1_000);
+    if (age >= lock.prepare().holdMillis() * nanosPerMilli && progress.ending.add(lock.id())) {
       sender.add(lock.end(), verdict -> ended(progress, lock.id(), verdict));
     }
   }

@@ -7,6 +7,7 @@ import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.transport.Frame;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -16,9 +17,11 @@ import java.util.random.RandomGenerator;
 final class InterruptedCopies implements Activity {
   private static final long SECOND = 1_000_000_000L;
   private static final String REACHED = "snapshot interrupted halfway";
+  private static final String OVERLAP = "snapshot chunk sent ahead";
   private static final int CHUNKS_PER_STRIKE = 3;
 
   private final RandomGenerator random;
+  private final TreeMap<String, Long> wantedOffsets = new TreeMap<>();
   private long endNanos;
   private long nextStrikeNanos;
 
@@ -38,6 +41,7 @@ final class InterruptedCopies implements Activity {
   }
 
   private void sent(Run run, Frame.Item item) {
+    countOverlap(run, item);
     long now = run.simulation.now();
     if (item.message() instanceof Message.SnapshotChunk chunk
         && chunk.offset() > chunk.length() / 2
@@ -47,6 +51,15 @@ final class InterruptedCopies implements Activity {
         && random.nextInt(CHUNKS_PER_STRIKE) == 0) {
       nextStrikeNanos = now + SECOND;
       run.simulation.at(0, "a snapshot is interrupted", () -> strike(run, item, chunk));
+    }
+  }
+
+  private void countOverlap(Run run, Frame.Item item) {
+    if (item.message() instanceof Message.SnapshotReply reply) {
+      wantedOffsets.put(item.group() + " " + item.from(), reply.nextOffset());
+    } else if (item.message() instanceof Message.SnapshotChunk chunk
+        && chunk.offset() > wantedOffsets.getOrDefault(item.group() + " " + item.to(), 0L)) {
+      run.reached(OVERLAP, 1);
     }
   }
 
@@ -78,5 +91,6 @@ final class InterruptedCopies implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     run.reached(REACHED, 0);
+    run.reached(OVERLAP, 0);
   }
 }

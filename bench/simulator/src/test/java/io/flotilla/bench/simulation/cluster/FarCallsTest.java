@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.scene.FarCluster;
 import io.flotilla.client.Transaction;
 import io.flotilla.sim.SimNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,6 +68,19 @@ final class FarCallsTest {
       far.simulation.runFor(30 * SECOND);
       far.await(far.await(far.client.backupView()).view().release());
     }
+  }
+
+  @Test
+  void theLocksOfANewClientLastUntilItsDecideArrives() {
+    far.stretch(300 * MILLI, FAST);
+    Transaction wide = Transaction.always();
+    for (int i = 0; i < 64; i++) {
+      wide = wide.then(Transaction.put(ByteString.copyFromUtf8("key" + i), first));
+    }
+
+    far.await(far.cluster.client("new", Duration.ofSeconds(10)).transact(wide));
+
+    assertThat(far.counted("flotilla_txn_recovered_locks_total")).isZero();
   }
 
   /** The mean of calls that follow each other at once. */
