@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.routing.ShardRouter.Route;
 import io.flotilla.v1.Outcome;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -87,7 +88,7 @@ final class NearReads {
     if (isLedHere || call.nearGroup == gid || call.attempts() >= ATTEMPTS_MAX) {
       return Optional.empty();
     }
-    TreeMap<Integer, Long> avoided = asideFor(call);
+    Map<Integer, Long> avoided = asideFor(call);
     if (call.probedNode != 0) {
       return router.firstOf(call.shard(), node -> node == call.probedNode);
     }
@@ -149,11 +150,11 @@ final class NearReads {
     asideForStale.clear();
   }
 
-  private TreeMap<Integer, Long> asideFor(PendingCall call) {
+  private Map<Integer, Long> asideFor(PendingCall call) {
     return call.isForAnyReplica() ? asideForStale : aside;
   }
 
-  private void probe(PendingCall call, TreeMap<Integer, Long> nodes, long nowNanos) {
+  private void probe(PendingCall call, Map<Integer, Long> nodes, long nowNanos) {
     router
         .firstOf(call.shard(), node -> nowNanos - nodes.getOrDefault(node, nowNanos) >= PROBE_NANOS)
         .ifPresent(
