@@ -17,6 +17,9 @@ import java.util.ArrayDeque;
  */
 final class Backlogs {
 
+  /** A stream may have so many calls outstanding without waiting. */
+  private static final int FREE_CALLS = 256;
+
   private static final int SLICE_CALLS = 128;
 
   /** The slices of one turn. */
@@ -83,7 +86,7 @@ final class Backlogs {
       }
       arrivals++;
       this.isShared = isShared;
-      if (waiting.isEmpty() && (!isShared || window.running() < CallWindow.SIZE_MIN)) {
+      if (waiting.isEmpty() && (!isShared || window.running() < FREE_CALLS)) {
         start(operation);
         return;
       }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * as answers come no later, as that of TCP Vegas does. Pure.
  */
 final class CallWindow {
-  static final int SIZE_MIN = 256;
+  private static final int SIZE_MIN = 96;
   private static final int SIZE_MAX = 1 << 16;
 
   private final LongSupplier clock;
@@ -73,10 +73,11 @@ final class CallWindow {
    * group that later calls do not need. So they no longer count, and twice as many may follow.
    */
   void passStuckCalls() {
+    int stuck = running;
     countedFrom = started;
     running = 0;
     timedAnswers = 0;
-    resize(2 * size);
+    resize(2 * Math.max(size, stuck));
   }
 
   private void resize(int wanted) {
