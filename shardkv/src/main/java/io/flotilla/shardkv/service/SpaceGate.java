@@ -9,6 +9,7 @@ import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.service.message.OperationTable;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.ReservedStepRequest;
@@ -30,7 +31,7 @@ final class SpaceGate {
   private final Admission admission;
   private final Meter meter;
 
-  /** The writes that add data, from their proposal until its result. */
+  /** The writes that may be refused here, from their proposal until its result. */
   private final Multiset<WriteId> proposed = LinkedHashMultiset.create();
 
   private record WriteId(int shard, long session, long seq) {
@@ -52,7 +53,7 @@ final class SpaceGate {
       return true;
     }
     Operation request = operation.request();
-    Optional<String> shortage = addsData(request) ? shortageOf(group, request) : Optional.empty();
+    Optional<String> shortage = shortageOf(group, request);
     if (shortage.isEmpty()) {
       Optional<String> fullLog = shortages.ofLog(group.raft());
       if (fullLog.isEmpty()) {
@@ -73,29 +74,50 @@ final class SpaceGate {
 
   /** The write was proposed. */
   void began(Operation request) {
-    if (addsData(request)) {
+    if (addsData(request) || request.hasTouch()) {
       proposed.add(WriteId.of(request));
     }
   }
 
   /** The proposal has its result. */
   void ended(Operation request) {
-    if (addsData(request)) {
+    if (addsData(request) || request.hasTouch()) {
       proposed.remove(WriteId.of(request));
     }
   }
 
   private Optional<String> shortageOf(OpenGroup group, Operation request) {
-    return request.getOverQuota().isEmpty() || isClaim(request.getPutWith())
-        ? shortages.of(group.raft())
-        : Optional.of(request.getOverQuota());
+    if (!request.getOverQuota().isEmpty()
+        && (addsData(request) ? !isClaim(request.getPutWith()) : keepsClaim(group, request))) {
+      return Optional.of(request.getOverQuota());
+    }
+    return addsData(request) ? shortages.of(group.raft()) : Optional.empty();
   }
 
   /** The workers of a queue claim each job before they delete it, and claims soon end. */
   private static boolean isClaim(PutWithRequest put) {
-    return put.getValue().isEmpty()
-        && put.getExpiry().hasTtlMs()
-        && put.getExpiry().getTtlMs() <= CLAIM_MILLIS_MAX;
+    return put.getValue().isEmpty() && isBrief(put.getExpiry());
+  }
+
+  private static boolean isBrief(Expiry expiry) {
+    return expiry.hasTtlMs() && expiry.getTtlMs() <= CLAIM_MILLIS_MAX;
+  }
+
+  /** Whether a touch would make a lasting key of one that has passed the quota as a claim. */
+  private static boolean keepsClaim(OpenGroup group, Operation request) {
+    if (!request.hasTouch() || isBrief(request.getTouch().getExpiry())) {
+      return false;
+    }
+    try {
+      return group
+          .machine()
+          .reads()
+          .get(request.getShard(), request.getTouch().getKey())
+          .filter(row -> row.value().isEmpty() && row.lifetime().expiresAt() != 0)
+          .isPresent();
+    } catch (StoreDamage damage) {
+      return false;
+    }
   }
 
   private void confirmed(ReadResult read, OpenGroup group, PendingOperation operation, String why) {

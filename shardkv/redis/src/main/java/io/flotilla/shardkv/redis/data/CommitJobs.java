@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The jobs that share a {@link Commit}, their keys and their memory. Owned by the loop. */
@@ -11,6 +12,7 @@ final class CommitJobs {
   final HeldValues held;
   private final Store store;
   private List<ByteString> keys;
+  private BooleanSupplier addsNothing = () -> false;
 
   /**
    * @param all those of one key, or those of one connection. A job with absent keys is alone.
@@ -41,6 +43,11 @@ final class CommitJobs {
     }
   }
 
+  /** Names the draft that is about to be written. */
+  void willWrite(Draft draft) {
+    addsNothing = draft.rows()::addsNothing;
+  }
+
   /** Whether these are several commands of one connection, which need not be atomic. */
   boolean isPipeline() {
     return all.size() > 1 && keys.size() > 1;
@@ -64,7 +71,7 @@ final class CommitJobs {
     for (Job job : all) {
       Optional<String> reason = job.isRead() ? Optional.empty() : job.access().overQuota();
       if (reason.isPresent()) {
-        return timed.overQuota(reason.get());
+        return addsNothing.getAsBoolean() ? timed : timed.overQuota(reason.get());
       }
     }
     return timed;

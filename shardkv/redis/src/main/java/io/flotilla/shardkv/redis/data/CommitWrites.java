@@ -23,6 +23,7 @@ record CommitWrites(
     Store store, CommitJobs jobs, CommitReads reads, CommitEnd end, Runnable onConflict) {
 
   void apply(Draft draft, KeyPriorities priorities) {
+    jobs.willWrite(draft);
     List<Compare> compares = draft.rows().compares();
     List<Write> writes = draft.rows().writes(store.level().getAsInt());
     if (jobs.isPipeline() && writes.isEmpty() && compares.size() > 1) {

@@ -240,6 +240,20 @@ final class Rows {
     return bytes;
   }
 
+  /**
+   * Whether each write removes a key, or replaces a value that was read by one that is no longer.
+   * An empty value does not count, because it may have passed the user's quota as a brief claim.
+   */
+  boolean addsNothing() {
+    return written.entrySet().stream()
+        .allMatch(write -> write.getValue().map(entry -> fits(write.getKey(), entry)).orElse(true));
+  }
+
+  private boolean fits(ByteString key, Entry entry) {
+    int oldBytes = versionsRead.containsKey(key) ? read(key).getValue().size() : 0;
+    return oldBytes > 0 && entry.value().size() <= oldBytes;
+  }
+
   boolean isStored(ByteString key) {
     return stored.containsKey(key);
   }

@@ -136,6 +136,15 @@ final class UserQuotasTest {
     assertThat(failureOf(ada.put(claim, ByteString.EMPTY, PutOptions.ttl(Duration.ofHours(1)))))
         .hasMessageContaining("above its quota");
     assertThat(scene.await(ada.put(claim, ByteString.EMPTY, brief)).stored()).isTrue();
+
+    Access access = logIn(1);
+    for (String command :
+        List.of("EXPIRE a/claim 601", "EXPIRE a/claim 9999 GT", "PERSIST a/claim")) {
+      assertThat(redis.execute(command, access, CallerMemory.UNLIMITED))
+          .as(command)
+          .startsWith("OOM");
+    }
+    assertThat(redis.execute("EXPIRE a/claim 600", access, CallerMemory.UNLIMITED)).isEqualTo("1");
   }
 
   @Test
@@ -206,7 +215,14 @@ final class UserQuotasTest {
           .startsWith("OOM user ada is above its quota");
     }
     assertThat(redis.execute("DEL a/00 a/01", access, CallerMemory.UNLIMITED)).isEqualTo("2");
-    assertThat(redis.execute("EXPIRE a/02 100", access, CallerMemory.UNLIMITED)).isEqualTo("1");
+    for (String command :
+        List.of(
+            "EXPIRE a/02 100",
+            "EXPIRE a/02 9999 GT",
+            "EVAL `return redis.call('PEXPIRE', KEYS[1], 30000)` 1 a/02",
+            "PERSIST a/02")) {
+      assertThat(redis.execute(command, access, CallerMemory.UNLIMITED)).as(command).isEqualTo("1");
+    }
     List<RedisScene.Caller> callers =
         Stream.of(Access.FULL, Access.FULL, access, Access.FULL)
             .map(each -> new RedisScene.Caller(RedisScene.request("APPEND a/x y"), each))
