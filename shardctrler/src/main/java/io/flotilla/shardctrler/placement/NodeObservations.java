@@ -76,6 +76,8 @@ final class NodeObservations {
         track.isPaused = reports.profile(node.node()).getPaused();
       } else {
         track.health = duration >= replaceAfterNanos ? Health.LOST : Health.SILENT;
+        // A node that stops hands its groups over, which is no fault of its disk or its address.
+        track.failure = "was stopped lately, so placement waits before it gives it more";
       }
     }
   }

@@ -27,6 +27,8 @@ import java.util.function.Supplier;
  * keeps no plan: each round starts from the replicated state. Owned by the loop.
  */
 public final class PlacementDriver {
+  private static final String ADVICE = "check its disk and its advertise.peer";
+
   private static final long BUSY_ROUND_NANOS = 500_000_000L;
   private static final long IDLE_ROUND_NANOS = 5_000_000_000L;
 
@@ -152,10 +154,13 @@ public final class PlacementDriver {
     nodes.record(state.get(), reports, loop.nanoTime());
     leaders
         .record(groups, state.get()::leaderRank, loop.nanoTime())
-        .forEach(failed -> nodes.backOff(failed, "did not keep a leadership"));
+        .forEach(
+            failed ->
+                nodes.backOff(
+                    failed, "did not keep a leadership; unless it was slow then, " + ADVICE));
     for (Replacement each : state.get().replacements().ended()) {
       if (each.isGivenUp() && !ended.contains(each)) {
-        nodes.backOff(each.to(), "did not take a replica (" + each.reason() + ")");
+        nodes.backOff(each.to(), "did not take a replica (" + each.reason() + "); " + ADVICE);
       }
     }
     ended = List.copyOf(state.get().replacements().ended());

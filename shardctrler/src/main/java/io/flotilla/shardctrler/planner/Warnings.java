@@ -88,7 +88,7 @@ public final class Warnings {
           "%s is slow, so other nodes lead its groups; check it, or run 'ctl drain %d'",
           node.slowPart(), id);
     } else if (!node.backoff().isEmpty()) {
-      add("node %d %s; check its disk and its advertise.peer", id, node.backoff());
+      add("node %d %s", id, node.backoff());
     }
   }
 
