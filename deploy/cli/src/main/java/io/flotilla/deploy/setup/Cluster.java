@@ -4,6 +4,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.LeaderZones;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,7 @@ record Cluster(
     Optional<String> backupSecrets,
     Optional<Path> otherSite) {
   static final int CLIENT_PORT = 7101;
+  private static final int ZONES_MIN = 3;
 
   /** A machine, by its name or IP address. Its zone may be empty. */
   record Host(String name, String zone) {
@@ -55,7 +57,7 @@ record Cluster(
   }
 
   /** What is allowed, but is more likely a slip. */
-  List<String> doubts() {
+  List<String> doubts(List<Member> controllers) {
     List<String> doubts = new ArrayList<>();
     Map<String, Host> byZone = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     boolean hasZones = hosts.stream().anyMatch(host -> !host.zone().isEmpty());
@@ -74,11 +76,30 @@ record Cluster(
                 host.zone()));
       }
     }
+    if (hasZones && replicas > 2) {
+      weakZone(controllers).ifPresent(doubts::add);
+    }
     doubts.addAll(leaderZones.absentFrom(hosts.stream().map(Host::zone).toList()));
     backup
         .filter(target -> target.contains("$"))
         .ifPresent(target -> doubts.add("'backup' expands no variable, and is taken as " + target));
     return doubts;
+  }
+
+  private Optional<String> weakZone(List<Member> controllers) {
+    if (hosts.stream().map(Host::zone).distinct().count() < ZONES_MIN) {
+      return Optional.of(
+          "the hosts are in fewer than three zones, so the loss of one can stop the cluster");
+    }
+    List<String> zones = controllers.stream().map(member -> member.host().zone()).toList();
+    return zones.stream()
+        .filter(zone -> 2 * Collections.frequency(zones, zone) >= zones.size())
+        .findFirst()
+        .map(
+            zone ->
+                "the controller starts on the first hosts, and would lose its majority with the zone '"
+                    + zone
+                    + "'; in a new cluster, list one host of each zone first");
   }
 
   /** The oldest members, so that neither a new host nor another order of the file changes them. */

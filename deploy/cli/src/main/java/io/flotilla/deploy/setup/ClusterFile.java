@@ -128,7 +128,7 @@ final class ClusterFile {
     }
     List<String> names = new ArrayList<>();
     for (Node each : list.getValue()) {
-      names.add(top.text("leader-zones", each));
+      names.add(top.text("leader-zones", each).strip());
     }
     LeaderZones zones = new LeaderZones(names);
     if (zones.mistake().isPresent()) {
@@ -175,7 +175,7 @@ final class ClusterFile {
       throw document.wrong(node, "a host is a name or {name: db1, zone: a}, not %s", form(node));
     }
     Section section = new Section(keys, HOST_KEYS);
-    String zone = section.text("zone").orElse("");
+    String zone = section.text("zone").orElse("").strip();
     if (zone.length() > ZONE_CHARS_MAX) {
       throw section.wrong("zone", "takes at most " + ZONE_CHARS_MAX + " characters");
     }

@@ -78,7 +78,7 @@ public final class SetupCommand extends FlotillaCommand {
       throws IOException {
     List<Member> controllers = cluster.controllers(members);
     boolean isNew = members.stream().noneMatch(each -> Files.exists(folder.of(each.host())));
-    cluster.doubts().forEach(doubt -> shell().warn(file + ": " + doubt));
+    cluster.doubts(controllers).forEach(doubt -> shell().warn(file + ": " + doubt));
     if (cluster.otherSite().isPresent()) {
       folder.shareAuthority(new ClusterFolder(cluster.otherSite().get()));
     }
@@ -108,6 +108,9 @@ public final class SetupCommand extends FlotillaCommand {
     }
     shell().say("%s", steps.isEmpty() ? "every host has its folder already" : "run these next:");
     steps.forEach(shell().out()::println);
+    if (!isNew && !cluster.leaderZones().names().isEmpty()) {
+      shell().say("changed leader zones take effect with --init");
+    }
     return Exit.DONE;
   }
 

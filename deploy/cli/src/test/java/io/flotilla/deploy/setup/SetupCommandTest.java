@@ -3,6 +3,7 @@ package io.flotilla.deploy.setup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.flotilla.base.tls.Pem;
@@ -120,7 +121,25 @@ final class SetupCommandTest {
     setup(zoned + "leader-zones: [a, a]").refused("'a' is named twice");
     assertThat(setup(zoned + "leader-zones: [a, d]").succeeded().err())
         .contains("no node is in the leader zone 'd'")
-        .doesNotContain("zone 'a'");
+        .doesNotContain("zone 'a'", "three zones", "majority");
+    assertThat(setup(zoned + "leader-zones: ['b ']").succeeded().err())
+        .contains("take effect with --init")
+        .doesNotContain("no node is in");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a b a, fewer than three zones",
+    "a a b c, would lose its majority with the zone 'a'"
+  })
+  void aLayoutThatDependsOnOneZoneGetsAWarning(String zones, String warning) throws Exception {
+    StringBuilder file = new StringBuilder("cluster: prod\nhosts:\n");
+    int number = 0;
+    for (String zone : Splitter.on(' ').split(zones)) {
+      file.append("- {name: db").append(++number).append(", zone: ").append(zone).append("}\n");
+    }
+
+    assertThat(setup(file.toString()).succeeded().err()).contains(warning);
   }
 
   @Test

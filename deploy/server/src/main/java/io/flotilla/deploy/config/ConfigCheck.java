@@ -147,7 +147,7 @@ final class ConfigCheck {
   }
 
   private String zone() throws ConfigException {
-    String zone = settings.name(Keys.NODE_ZONE);
+    String zone = settings.name(Keys.NODE_ZONE).strip();
     if (zone.length() > ZONE_CHARS_MAX) {
       throw settings.wrong(
           Keys.NODE_ZONE, "'node.zone' has more than %d characters", ZONE_CHARS_MAX);
