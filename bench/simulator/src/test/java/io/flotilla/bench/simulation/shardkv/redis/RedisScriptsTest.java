@@ -318,23 +318,25 @@ class RedisScriptsTest {
 
   @Test
   void aScriptIsFetchedFromANodeThatIsFarAway() {
-    redis.scene.cluster().nodes().forEach(node -> node.process().crash(false));
-    redis
-        .simulation
+    // The other tests share a cluster and a connection, which must outlive this one.
+    RedisScene far = new RedisScene();
+    ClusterNode distant = far.scene.cluster().nodes().get(1);
+    far.scene.cluster().nodes().forEach(node -> node.process().crash(false));
+    far.simulation
         .network()
         .thinLink(
-            node(2).process()::equals,
-            redis.scene.cluster().machines()::contains,
+            distant.process()::equals,
+            far.scene.cluster().machines()::contains,
             100_000_000,
             290 * MILLI);
-    redis.scene.cluster().nodes().forEach(ClusterNode::restart);
-    redis.scene.pass(10_000 * MILLI);
-    String call = "EVALSHA " + redis.ask(redis.connect(1), "SCRIPT LOAD `return 7`") + " 0";
-    node(2).process().crash(false);
-    node(2).restart();
-    redis.scene.pass(10_000 * MILLI);
+    far.scene.cluster().nodes().forEach(ClusterNode::restart);
+    far.scene.pass(10_000 * MILLI);
+    String call = "EVALSHA " + far.ask(far.connect(1), "SCRIPT LOAD `return 7`") + " 0";
+    distant.process().crash(false);
+    distant.restart();
+    far.scene.pass(10_000 * MILLI);
 
-    assertThat(redis.ask(redis.connect(2), call)).isEqualTo("7");
+    assertThat(far.ask(far.connect(2), call)).isEqualTo("7");
   }
 
   @Test
