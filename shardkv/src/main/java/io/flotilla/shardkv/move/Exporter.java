@@ -65,7 +65,6 @@ final class Exporter {
   private final GroupCalls calls;
   private final Meter meter;
   private final IntSupplier level;
-
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
   private final PieceWindow window;
@@ -102,7 +101,6 @@ final class Exporter {
     this.meter = meter;
     this.level = level;
     this.window = new PieceWindow(operations::distanceNanos);
-
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
   }

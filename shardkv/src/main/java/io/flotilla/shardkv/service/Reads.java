@@ -32,7 +32,6 @@ final class Reads {
   private final EventLoop loop;
   private final ShardGate gate;
   private final ExpiryGate expiry;
-
   private final Scans scans;
   private final LockedReads locked;
   private final IntSupplier level;
@@ -49,7 +48,6 @@ final class Reads {
     this.loop = loop;
     this.gate = gate;
     this.expiry = expiry;
-
     this.scans = scans;
   }
 

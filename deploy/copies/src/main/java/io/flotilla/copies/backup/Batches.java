@@ -23,7 +23,6 @@ final class Batches {
   private final CopySeams seams;
   private final Destination destination;
   private final Tally stored;
-
   private final Portion portion;
   private Map<ByteString, JsonLine.Change> next = new LinkedHashMap<>();
   private long nextBytes;
@@ -37,7 +36,6 @@ final class Batches {
     this.seams = seams;
     this.destination = destination;
     this.stored = stored;
-
     this.portion = Portion.growingTo(destination.isReserved() ? RESERVED_BYTES_MAX : BYTES_MAX);
   }
 
