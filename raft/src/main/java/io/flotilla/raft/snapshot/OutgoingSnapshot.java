@@ -86,13 +86,14 @@ public final class OutgoingSnapshot {
     }
     resendsInPlace = 0;
     quietTicks = 0;
-    adaptToTrip();
+    adaptToTrip(next - window.stagedOffset());
     window.staged(next, loops.loop().nanoTime());
     sendNext();
   }
 
-  private void adaptToTrip() {
-    if (tripTicks < TRIP_TICKS) {
+  private void adaptToTrip(long stagedBytes) {
+    // The answer may be for an earlier, smaller chunk, which says nothing of a larger one.
+    if (tripTicks < TRIP_TICKS && stagedBytes >= chunkBytes) {
       chunkBytes = Math.min(CHUNK_BYTES_MAX, 2 * chunkBytes);
     } else if (tripTicks > 2 * TRIP_TICKS) {
       chunkBytes = Math.max(CHUNK_BYTES_MIN, chunkBytes / 2);
