@@ -33,10 +33,7 @@ final class LeaderChoice {
 
   /** One of the best candidates, for a leader that must go. {@code gid} spreads the groups. */
   static Optional<Integer> best(int gid, List<Candidate> candidates) {
-    List<Candidate> best =
-        candidates.stream()
-            .filter(one -> candidates.stream().allMatch(other -> RANK.compare(one, other) <= 0))
-            .toList();
+    List<Candidate> best = candidates.stream().filter(one -> isBest(one, candidates)).toList();
     return best.isEmpty()
         ? Optional.empty()
         : Optional.of(best.get(Math.floorMod(gid, best.size())).node());
@@ -47,9 +44,22 @@ final class LeaderChoice {
     return best(gid, candidates.stream().filter(other -> !other.isSlow()).toList());
   }
 
-  /** The best candidate that is well and in a better zone than the leader. */
-  static Optional<Integer> betterPlaced(int gid, List<Candidate> candidates) {
-    return healthier(gid, candidates.stream().filter(other -> other.zoneRank() < 0).toList());
+  /**
+   * The best candidate that is well and in a better zone than the leader. Among equals it is the
+   * group's home node, because the group would otherwise move a second time.
+   */
+  static Optional<Integer> betterPlaced(int gid, int home, List<Candidate> candidates) {
+    List<Candidate> better =
+        candidates.stream().filter(other -> other.zoneRank() < 0 && !other.isSlow()).toList();
+    return better.stream()
+        .filter(one -> one.node() == home && isBest(one, better))
+        .findFirst()
+        .map(Candidate::node)
+        .or(() -> best(gid, better));
+  }
+
+  private static boolean isBest(Candidate one, List<Candidate> candidates) {
+    return candidates.stream().allMatch(other -> RANK.compare(one, other) <= 0);
   }
 
   /**

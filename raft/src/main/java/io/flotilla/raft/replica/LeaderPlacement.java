@@ -87,7 +87,7 @@ public final class LeaderPlacement {
 
   /** See {@link LeaderChoice#betterPlaced}. */
   Optional<Integer> betterPlaced(int gid, RaftCore core) {
-    return LeaderChoice.betterPlaced(gid, fitToLead(core));
+    return LeaderChoice.betterPlaced(gid, home, fitToLead(core));
   }
 
   private List<LeaderChoice.Candidate> fitToLead(RaftCore core) {

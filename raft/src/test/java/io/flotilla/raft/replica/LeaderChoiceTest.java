@@ -40,8 +40,8 @@ class LeaderChoiceTest {
     List<Candidate> all = List.of(worse, WELL, better, slowInBest);
 
     assertThat(IntStream.range(0, 4).mapToObj(gid -> best(gid, all).orElseThrow())).containsOnly(5);
-    assertThat(LeaderChoice.betterPlaced(0, all)).contains(5);
-    assertThat(LeaderChoice.betterPlaced(0, List.of(worse, WELL, slowInBest))).isEmpty();
+    assertThat(LeaderChoice.betterPlaced(0, 0, all)).contains(5);
+    assertThat(LeaderChoice.betterPlaced(0, 0, List.of(worse, WELL, slowInBest))).isEmpty();
     assertThat(home(RETURN_HOME_MILLIS, 6, all)).as("its zone is worse").isEmpty();
   }
 
