@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the round trips of calls, and looks for limits that assume a short one. */
@@ -48,19 +47,20 @@ final class FarCallsTest {
     assertThat(trips(millis, this::transfer)).isBetween(3.0, 3.1);
   }
 
-  /** At 300 ms, a transfer can still lose its third run, which ends after its deadline. */
   @ParameterizedTest
-  @CsvSource({"150, 0", "300, 1"})
-  void contendedTransfersAndCutsSucceed(long millis, int failuresMax) {
+  @ValueSource(longs = {150, 300})
+  void contendedTransfersAndCutsSucceed(long millis) {
     far.stretch(millis * MILLI, FAST);
+    // Priorities end with their leadership, so each leader is told not to return to its home node.
+    for (int gid = 1; gid <= GROUPS; gid++) {
+      far.await(far.admin.transferLeader(gid, gid));
+    }
     List<Throwable> failures = new ArrayList<>();
     keepTransferring(failures);
     keepTransferring(failures);
     far.simulation.runFor(200 * millis * MILLI);
 
-    assertThat(failures)
-        .as("a priority lasts until the commit")
-        .hasSizeLessThanOrEqualTo(failuresMax);
+    assertThat(failures).as("a priority lasts until the commit").isEmpty();
     assertThat(commits).isGreaterThan(15);
     assertThat(far.counted("flotilla_txn_settle_calls_total"))
         .as("a note that is not answered in time is repeated as a call")
