@@ -64,6 +64,22 @@ public final class KeySlot {
     return ByteString.copyFrom(new byte[] {(byte) (bits >>> 8), (byte) bits});
   }
 
+  /**
+   * {@code start} with two more bytes, which give the whole the checksum of {@code slot}. Neither
+   * is a closing brace, so they make no tag.
+   */
+  static ByteString completed(ByteString start, int slot) {
+    int crc = crc16(start, 0, start.size());
+    // Four checksums give the slot, and their corrections differ in both bytes. So two of them fit.
+    for (int wanted = slot; ; wanted += SLOTS) {
+      ByteString alone = keyIn(wanted);
+      byte[] end = {(byte) (alone.byteAt(0) ^ (crc >>> 8)), (byte) (alone.byteAt(1) ^ crc)};
+      if (end[0] != '}' && end[1] != '}') {
+        return start.concat(ByteString.copyFrom(end));
+      }
+    }
+  }
+
   /** Whether a cluster may have this many shards. */
   public static boolean isValidShardCount(int shardCount) {
     return shardCount >= 1 && shardCount <= SLOTS && Integer.bitCount(shardCount) == 1;

@@ -1,0 +1,34 @@
+package io.flotilla.base.shard;
+
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+
+/**
+ * What all parts of the product know about the collections of the Redis port. A collection is a
+ * <i>head</i> at its own key, and a large one also has rows at {@link PageKey}s. The head's value
+ * starts with the id of those pages, or with 0 if it has none. Only the port reads the rest. Pure.
+ */
+public final class CollectionRows {
+  /** The refusal of an append or increment. */
+  public static final String WRONG_TYPE =
+      "the key holds a collection, which only the Redis port can change";
+
+  private CollectionRows() {}
+
+  /** The value of a head. */
+  public static ByteString head(long id, ByteString rest) {
+    return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(id).flip()).concat(rest);
+  }
+
+  /** The id of the pages of a head with this value; 0 if it has none. */
+  public static long idOf(ByteString head) {
+    return head.size() < Long.BYTES
+        ? 0
+        : head.substring(0, Long.BYTES).asReadOnlyByteBuffer().getLong();
+  }
+
+  /** What follows the id in the value of a head. */
+  public static ByteString rest(ByteString head) {
+    return head.substring(Math.min(head.size(), Long.BYTES));
+  }
+}
