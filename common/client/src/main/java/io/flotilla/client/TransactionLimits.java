@@ -1,7 +1,9 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.request.WriteOptions;
 import io.flotilla.v1.Compare;
@@ -79,7 +81,7 @@ public final class TransactionLimits {
       problem = problem.or(() -> compareProblem(compare));
     }
     for (ByteString key : keys) {
-      if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
+      if (!KeyLimits.isKey(key)) {
         return problem.or(
             () ->
                 Optional.of(
@@ -234,6 +236,13 @@ public final class TransactionLimits {
         || !isKnown(write)
         || !isKnown(write.getExpiry())) {
       return unknown("a write");
+    }
+    if (PageKey.is(write.getKey())
+        && (!write.getCollection() || PageKey.parse(write.getKey()).isEmpty())) {
+      return Optional.of(CollectionRows.RESERVED_KEY);
+    }
+    if (write.getCollection() && !write.hasPut() && !write.hasDelete()) {
+      return Optional.of("only a put or a delete can have 'collection'");
     }
     if (write.hasExpiry()) {
       return write.hasPut()

@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.v1.UserChange;
@@ -100,7 +101,7 @@ public final class Login implements Access, BackupAccess {
     Optional<RpcFailure> refusal = checkLogin();
     if (refusal.isPresent()
         || users.table().isEmpty()
-        || UserTable.allows(user().orElseThrow(), role, prefix)) {
+        || UserTable.allows(user().orElseThrow(), role, PageKey.ownerOf(prefix))) {
       return refusal;
     }
     meter.count("flotilla_users_denied_total", 1);
@@ -112,7 +113,7 @@ public final class Login implements Access, BackupAccess {
                 + " needs the role "
                 + role.name().toLowerCase(Locale.ROOT)
                 + " on "
-                + shown(prefix)));
+                + shown(PageKey.ownerOf(prefix))));
   }
 
   /** Checks the login, and that the user has a role on some keys, or the backup right. */

@@ -325,9 +325,7 @@ public final class BackupService {
   private <R extends MessageLite> void begin(
       Read<R> read, Reply<R> reply, Consumer<MessageLite> over) {
     Optional<PinnedGroup> group = pins.groupOf(read.backup, read.shard);
-    if (group.isPresent()
-        && group.get().holds(read.shard)
-        && read.after.size() <= KeyLimits.KEY_BYTES_MAX) {
+    if (group.isPresent() && group.get().holds(read.shard) && !KeyLimits.exceeds(read.after, 0)) {
       node.seams().fileLoop().execute(() -> answer(group.get(), read.reader, reply, over));
       return;
     }

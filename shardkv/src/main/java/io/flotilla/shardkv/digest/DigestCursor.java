@@ -22,7 +22,7 @@ public record DigestCursor(int shard, RowKind kind, ByteString after) {
   private static final int HEAD_BYTES = Integer.BYTES + 1;
 
   /** The maximum encoded length. */
-  public static final int BYTES_MAX = HEAD_BYTES + KeyLimits.KEY_BYTES_MAX;
+  public static final int BYTES_MAX = HEAD_BYTES + KeyLimits.STORED_KEY_BYTES_MAX;
 
   /** The position that follows all rows of this kind. */
   DigestCursor nextTable() {

@@ -53,6 +53,9 @@ public final class EffectChain {
     if (lifetime.isRewritten()) {
       mix(lifetime.writtenVersion());
     }
+    if (lifetime.isCollection()) {
+      mix(-1);
+    }
   }
 
   /** Reads a byte string without copying it. */

@@ -231,6 +231,6 @@ final class ExpiryCodec {
   }
 
   private static boolean isKey(ByteString key) {
-    return !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX;
+    return KeyLimits.isKey(key);
   }
 }

@@ -183,6 +183,7 @@ public final class MoveMessages {
         .setLease(row.lifetime().lease())
         .setProvisionalTtlMs(row.lifetime().provisionalTtl())
         .setWrittenVersion(row.lifetime().writtenVersion())
+        .setCollection(row.lifetime().isCollection())
         .build();
   }
 
@@ -269,9 +270,12 @@ public final class MoveMessages {
   }
 
   private static Lifetime lifetime(MovedRow row) {
-    return row.getLease() == 0 && row.getExpiresAtMs() != 0
-        ? new Lifetime(row.getExpiresAtMs(), 0, row.getProvisionalTtlMs(), row.getWrittenVersion())
-        : new Lifetime(0, row.getLease());
+    Lifetime end =
+        row.getLease() == 0 && row.getExpiresAtMs() != 0
+            ? new Lifetime(
+                row.getExpiresAtMs(), 0, row.getProvisionalTtlMs(), row.getWrittenVersion())
+            : new Lifetime(0, row.getLease());
+    return end.ofCollection(row.getCollection());
   }
 
   private static boolean fits(MovedRow row) {
@@ -283,7 +287,7 @@ public final class MoveMessages {
     }
     int key = row.getKey().size();
     int value = row.getValue().size();
-    boolean isKey = key >= 1 && key <= KeyLimits.KEY_BYTES_MAX;
+    boolean isKey = KeyLimits.isKey(row.getKey());
     return switch (row.getKind()) {
       case DATA -> isKey && value <= KeyLimits.VALUE_BYTES_MAX;
       case DELETED -> isKey && value == 0;

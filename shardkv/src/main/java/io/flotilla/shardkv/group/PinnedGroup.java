@@ -260,7 +260,8 @@ public final class PinnedGroup implements AutoCloseable {
   /** A backup has no leases, so it needs the time at which a leased key would end. */
   private Row withDeadline(int shard, Row row) throws StoreDamage {
     long deadline = LeaseRows.deadline(rows, states.namespace(shard), row.lifetime());
-    return Row.of(row.value(), row.counter(), new Lifetime(deadline, row.lifetime().lease()));
+    Lifetime end = new Lifetime(deadline, row.lifetime().lease());
+    return Row.of(row.value(), row.counter(), end.ofCollection(row.lifetime().isCollection()));
   }
 
   @Override

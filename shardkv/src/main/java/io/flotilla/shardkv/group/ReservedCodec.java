@@ -106,15 +106,15 @@ public final class ReservedCodec {
   private static Optional<ReservedStep> write(List<ReservedRow> rows) {
     List<ReservedStep.Entry> entries = new ArrayList<>(rows.size());
     for (ReservedRow row : rows) {
-      if (row.getKey().isEmpty()
-          || row.getKey().size() > KeyLimits.KEY_BYTES_MAX
+      if (!KeyLimits.isKey(row.getKey())
           || row.getValue().size() > KeyLimits.VALUE_BYTES_MAX
           || !isTime(row.getExpiresAtMs())) {
         return Optional.empty();
       }
       Optional<ByteString> value =
           row.getDeleted() ? Optional.empty() : Optional.of(row.getValue());
-      entries.add(new ReservedStep.Entry(row.getKey(), value, row.getExpiresAtMs()));
+      entries.add(
+          new ReservedStep.Entry(row.getKey(), value, row.getExpiresAtMs(), row.getCollection()));
     }
     return Optional.of(new ReservedStep.Write(entries));
   }
@@ -166,6 +166,7 @@ public final class ReservedCodec {
         .setKey(entry.key())
         .setValue(entry.value().orElse(ByteString.EMPTY))
         .setExpiresAtMs(entry.expiresAt())
+        .setCollection(entry.isCollection())
         .setDeleted(entry.value().isEmpty())
         .build();
   }

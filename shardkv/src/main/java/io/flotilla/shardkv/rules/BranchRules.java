@@ -20,7 +20,7 @@ import java.util.TreeMap;
  */
 final class BranchRules {
   /** A key after the earlier writes of its branch. */
-  private record Planned(int valueBytes, long lease) {}
+  private record Planned(int valueBytes, long lease, boolean isCollection) {}
 
   private final ShardStates states;
   private final KeyRules keys;
@@ -44,13 +44,16 @@ final class BranchRules {
     TreeMap<ByteString, Planned> planned = new TreeMap<>(KeyOrder.UNSIGNED);
     for (Part.Write write : writes) {
       Planned before = planned.getOrDefault(write.key().bytes(), stored(write.key()));
-      Planned after = new Planned(write.value().size(), write.lease());
+      if (before.isCollection() && needsString(write)) {
+        return Optional.of(Kind.WRONG_TYPE);
+      }
+      Planned after = new Planned(write.value().size(), write.lease(), write.isCollection());
       if (write.change() instanceof Change.Append) {
-        after = new Planned(before.valueBytes() + after.valueBytes(), before.lease());
+        after = new Planned(before.valueBytes() + after.valueBytes(), before.lease(), false);
       } else if (write.change() instanceof Change.Replace) {
-        after = new Planned(after.valueBytes(), before.lease());
+        after = new Planned(after.valueBytes(), before.lease(), write.isCollection());
       } else if (write.isIncrement()) {
-        after = new Planned(DecimalValue.BYTES_MAX, before.lease());
+        after = new Planned(DecimalValue.BYTES_MAX, before.lease(), false);
       }
       Optional<Kind> obstacle =
           after.valueBytes() > KeyLimits.VALUE_BYTES_MAX
@@ -66,6 +69,10 @@ final class BranchRules {
       return NetWrites.of(started(writes), this::row).obstacle();
     }
     return Optional.empty();
+  }
+
+  private static boolean needsString(Part.Write write) {
+    return write.change() instanceof Change.Append || write.isIncrement();
   }
 
   private static boolean hasIncrement(List<Part.Write> writes) {
@@ -120,7 +127,7 @@ final class BranchRules {
     reaping.advance(shard, timed.now().earliest());
     Now now = new Now(states.time(shard).now(), timed.now().latest());
     Term term = Term.of(lifetime(shard, timed));
-    return new Part.Write(write.key(), new Change.PutWith(now, term, write.value()));
+    return write.as(new Change.PutWith(now, term, write.value()));
   }
 
   void apply(List<Part.Write> writes) throws StoreDamage {
@@ -152,7 +159,14 @@ final class BranchRules {
     ByteString key = write.key().bytes();
     if (write.change() instanceof Change.Timed timed) {
       // A row that has become due under its lock is written too. Its next user removes it.
-      keys.put(shard, key, keys.get(shard, key), write.value(), lifetime(shard, timed));
+      Lifetime lifetime = lifetime(shard, timed).ofCollection(write.isCollection());
+      keys.put(shard, key, keys.get(shard, key), write.value(), lifetime);
+    } else if (write.isCollection()) {
+      Lifetime lifetime =
+          write.change() instanceof Change.Replace
+              ? Lifetime.of(keys.get(shard, key))
+              : Lifetime.FOREVER;
+      keys.put(shard, key, write.value(), lifetime.ofCollection(true));
     } else {
       changes.apply(shard, key, write.change());
     }
@@ -167,8 +181,7 @@ final class BranchRules {
   /** Whether the writes succeed whatever their keys hold. */
   private static boolean isPlain(List<Part.Write> writes) {
     for (Part.Write write : writes) {
-      if (write.change() instanceof Change.Append
-          || write.isIncrement()
+      if (needsString(write)
           || write.lease() != 0
           || write.value().size() > KeyLimits.VALUE_BYTES_MAX) {
         return false;
@@ -179,7 +192,11 @@ final class BranchRules {
 
   private Planned stored(Part.Key key) throws StoreDamage {
     Optional<Row> row = row(key);
-    return new Planned(row.map(found -> found.value().size()).orElse(0), Lifetime.of(row).lease());
+    Lifetime lifetime = Lifetime.of(row);
+    return new Planned(
+        row.map(found -> found.value().size()).orElse(0),
+        lifetime.lease(),
+        lifetime.isCollection());
   }
 
   private Optional<Kind> leaseObstacle(Part.Write write, long holder, List<Part.Write> branch)

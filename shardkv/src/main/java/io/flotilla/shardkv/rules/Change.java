@@ -51,6 +51,9 @@ public sealed interface Change {
   record Append(ByteString value) implements Change {
     @Override
     public Answer apply(Place place) throws StoreDamage {
+      if (Lifetime.of(place.row()).isCollection()) {
+        return Answer.of(Kind.WRONG_TYPE);
+      }
       ByteString old = place.row().map(Row::value).orElse(ByteString.EMPTY);
       if ((long) old.size() + value.size() > KeyLimits.VALUE_BYTES_MAX) {
         return Answer.of(Kind.VALUE_LIMIT);
@@ -112,7 +115,7 @@ public sealed interface Change {
     public Answer apply(Place place) throws StoreDamage {
       long version = place.version();
       return ifVersion.orElse(version) == version
-          ? place.write(value, Lifetime.of(place.row()), Kind.STORED)
+          ? place.write(value, Lifetime.of(place.row()).ofCollection(false), Kind.STORED)
           : new Answer(Kind.NOT_STORED, version);
     }
   }

@@ -32,7 +32,7 @@ final class ChangeRules {
 
   /** A timed change first advances the shard's time, and removes its key and lease if due. */
   KvResult apply(int shard, ByteString key, Change change) throws StoreDamage {
-    if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
+    if (!KeyLimits.isKey(key)) {
       return new KvResult.Answered(Answer.of(Kind.KEY_LIMIT));
     }
     if (change instanceof Change.Timed timed) {
@@ -113,6 +113,9 @@ final class ChangeRules {
 
     /** Adds to a decimal number. A key that this creates gets {@code ifNew}. */
     Answer add(long delta, Lifetime ifNew) throws StoreDamage {
+      if (Lifetime.of(row()).isCollection()) {
+        return Answer.of(Kind.WRONG_TYPE);
+      }
       OptionalLong old =
           row().isPresent() ? DecimalValue.parse(row.get().value()) : OptionalLong.of(0);
       if (old.isEmpty()) {
@@ -170,7 +173,9 @@ final class ChangeRules {
         }
         return Answer.of(Kind.STORED);
       }
-      return write(isTouch ? row.orElseThrow().value() : value.get(), lifetime, Kind.STORED);
+      boolean isCollection = isTouch && Lifetime.of(row).isCollection();
+      ByteString kept = isTouch ? row.orElseThrow().value() : value.get();
+      return write(kept, lifetime.ofCollection(isCollection), Kind.STORED);
     }
 
     Answer grant(Change.Grant grant) {

@@ -32,6 +32,7 @@ final class DecisionRules {
           Answer.Kind.VALUE_LIMIT,
           Answer.Kind.NOT_A_NUMBER,
           Answer.Kind.OVERFLOW,
+          Answer.Kind.WRONG_TYPE,
           Answer.Kind.NO_LEASE,
           Answer.Kind.OTHER_LEASE,
           Answer.Kind.LEASE_FULL,

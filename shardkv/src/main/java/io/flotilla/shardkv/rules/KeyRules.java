@@ -81,7 +81,8 @@ final class KeyRules {
   void rewrite(int shard, ByteString key, Row row, Lifetime deadline, boolean isMarked)
       throws StoreDamage {
     long written = isMarked ? row.head().writtenVersion() : 0;
-    replace(shard, key, Optional.of(row.head()), row.value(), deadline.writtenAt(written));
+    Lifetime lifetime = deadline.writtenAt(written).ofCollection(row.lifetime().isCollection());
+    replace(shard, key, Optional.of(row.head()), row.value(), lifetime);
   }
 
   /** The head of a key's row; empty if the key is absent. */

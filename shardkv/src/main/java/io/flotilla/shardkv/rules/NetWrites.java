@@ -51,7 +51,7 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
       } else if (before.isPresent() && change instanceof Change.Append) {
         change = appended(before.get(), write.value());
       }
-      net.put(write.key(), new Part.Write(write.key(), change));
+      net.put(write.key(), write.as(change));
     }
     return new NetWrites(net.values(), Optional.empty());
   }

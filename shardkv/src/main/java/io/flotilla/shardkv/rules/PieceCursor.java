@@ -89,7 +89,7 @@ public record PieceCursor(Stage stage, ByteString after, long counter) {
 
   private boolean isSound() {
     return switch (stage) {
-      case ROWS -> !after.isEmpty() && after.size() <= KeyLimits.KEY_BYTES_MAX;
+      case ROWS -> KeyLimits.isKey(after);
       case SESSIONS -> after.isEmpty() || SessionRows.isKeyLength(after.size());
       case CHANGES, END -> after.isEmpty();
     };

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -62,7 +63,7 @@ final class RangeRules {
       }
       List<KeyHead> found = keys.first(shard, step.range(), step.rowsMax() + 1);
       if (found.size() > step.rowsMax()) {
-        next = found.get(step.rowsMax()).key();
+        next = after(step.range(), found.get(step.rowsMax()));
         found = found.subList(0, step.rowsMax());
       }
       long before = counter(shard);
@@ -79,10 +80,13 @@ final class RangeRules {
 
     private Answer remove(KvCommand.DeleteRange step, List<KeyHead> found) throws StoreDamage {
       List<KeyHead> old = new ArrayList<>(found);
+      // The heads of these pages may lie outside the range.
+      old.removeIf(RangeRules::isPage);
+      int selected = old.size();
       // SAFETY late-steps-spare-new-keys: the caller may have given up before the key was written
       old.removeIf(each -> each.head().writtenVersion() > step.ceiling());
       // SAFETY small-ranges-go-at-once: a key that stays may depend on one that would go
-      if (step.ifUnchanged() && old.size() < found.size()) {
+      if (step.ifUnchanged() && old.size() < selected) {
         return new Answer(Answer.Kind.RANGE_CHANGED, counter(step.shard()));
       }
       for (KeyHead each : old) {
@@ -91,6 +95,19 @@ final class RangeRules {
       return new Answer(
           next.isEmpty() ? Answer.Kind.RANGE_ENDED : Answer.Kind.RANGE_GOES_ON, old.size());
     }
+  }
+
+  /** Where a step goes on that has not looked at {@code unseen}; empty if nothing is left. */
+  private static ByteString after(KeyRange range, KeyHead unseen) {
+    if (!isPage(unseen)) {
+      return unseen.key();
+    }
+    return range.isBelowEnd(PageKey.END) ? PageKey.END : ByteString.EMPTY;
+  }
+
+  /** It asks for the type too, so that the rule stays the same for all rows of older levels. */
+  private static boolean isPage(KeyHead row) {
+    return row.head().lifetime().isCollection() && PageKey.is(row.key());
   }
 
   private long counter(int shard) {

@@ -149,15 +149,15 @@ final class ReservationRules {
     }
     if (runs.isNext(shard, entries)) {
       for (ReservedStep.Entry entry : entries) {
-        Lifetime lifetime = new Lifetime(entry.expiresAt(), 0);
-        keys.put(shard, entry.key(), Optional.empty(), entry.value().orElseThrow(), lifetime);
+        keys.put(
+            shard, entry.key(), Optional.empty(), entry.value().orElseThrow(), entry.lifetime());
       }
       runs.extend(shard, entries.get(entries.size() - 1).key());
       return DONE;
     }
     for (ReservedStep.Entry entry : entries) {
       if (entry.value().isPresent()) {
-        keys.put(shard, entry.key(), entry.value().get(), new Lifetime(entry.expiresAt(), 0));
+        keys.put(shard, entry.key(), entry.value().get(), entry.lifetime());
       } else {
         keys.remove(shard, entry.key());
       }

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Lifetime;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +20,16 @@ public sealed interface ReservedStep {
   record Write(List<Entry> entries) implements ReservedStep {}
 
   /** The new state of one key; without a value, the key is removed. */
-  record Entry(ByteString key, Optional<ByteString> value, long expiresAt) {}
+  record Entry(ByteString key, Optional<ByteString> value, long expiresAt, boolean isCollection) {
+    /** The state of a string. */
+    public Entry(ByteString key, Optional<ByteString> value, long expiresAt) {
+      this(key, value, expiresAt, false);
+    }
+
+    Lifetime lifetime() {
+      return Lifetime.until(expiresAt).ofCollection(isCollection);
+    }
+  }
 
   /** Replaces the memo and the moment, and says whether the keys are exactly at that moment. */
   record Remember(ByteString memo, long momentMillis, boolean isMoment) implements ReservedStep {}

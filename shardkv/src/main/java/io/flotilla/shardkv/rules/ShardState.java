@@ -3,6 +3,7 @@ package io.flotilla.shardkv.rules;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.store.row.Namespace;
 
 /**
@@ -134,7 +135,8 @@ public record ShardState(
    * @param sessions session rows
    * @param time the replicated time
    * @param eras the history to which the counter belongs
-   * @param lockKeys how many of the rows are {@link LockKeys}; negative if they are not counted
+   * @param lockKeys how many of the rows are {@link LockKeys} or pages, which scans leave out;
+   *     negative if they are not counted
    */
   public record Tally(
       long counter,
@@ -196,7 +198,9 @@ public record ShardState(
      */
     private long lockKeysAfter(int era, ByteString key, long rowsMore) {
       long before = rows == 0 && era != 0 ? 0 : lockKeys;
-      return rowsMore != 0 && before != UNCOUNTED && LockKeys.is(key) ? before + rowsMore : before;
+      return rowsMore != 0 && before != UNCOUNTED && (LockKeys.is(key) || PageKey.is(key))
+          ? before + rowsMore
+          : before;
     }
 
     Tally withLockKeys(long count) {

@@ -80,6 +80,10 @@ public final class ShardStates {
       if (omitted == ShardState.Tally.UNCOUNTED) {
         return OptionalInt.empty();
       }
+      // The tally has one sum for the keys of locks and for pages.
+      if (omitted > 0 && !range.omitsPages()) {
+        return OptionalInt.empty();
+      }
       keys += tally.rows() - omitted;
     }
     return keys > Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of((int) keys);

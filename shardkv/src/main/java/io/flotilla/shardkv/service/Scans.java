@@ -94,6 +94,7 @@ public final class Scans {
     if (scan.getWithLockKeys()) {
       range = range.omittingLockKeys(false);
     }
+    range = range.omittingPages(!scan.getWithPages());
     if (!scan.getAfter().isEmpty()) {
       range = scan.getReverse() ? range.below(scan.getAfter()) : range.after(scan.getAfter());
     }

@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.internal.v1.Heat;
 import io.flotilla.internal.v1.TopRequest;
 import io.flotilla.internal.v1.TopResponse;
@@ -98,6 +99,10 @@ public final class HotKeys {
   }
 
   private void count(Heat use, long times, boolean isKey) {
+    // Each command on a collection uses its head too.
+    if (PageKey.is(use.getName())) {
+      return;
+    }
     ByteString key = HeavyNames.nameOf(use.getName());
     Optional<ByteString> tag = KeySlot.tag(use.getName()).map(HeavyNames::nameOf);
     for (Asker asker : askers) {

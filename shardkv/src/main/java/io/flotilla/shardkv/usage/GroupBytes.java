@@ -2,6 +2,7 @@ package io.flotilla.shardkv.usage;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.internal.v1.UsageRequest;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.store.row.Row;
@@ -114,15 +115,16 @@ final class GroupBytes {
     long grown = machine.shard(shard).tally().bytes() - tallies[shard];
     tallies[shard] += grown;
     // The prefixes of several users may be nested. They are found from the longest on.
-    Map.Entry<ByteString, PrefixBytes> below = prefixes.floorEntry(key);
+    ByteString owner = PageKey.ownerOf(key);
+    Map.Entry<ByteString, PrefixBytes> below = prefixes.floorEntry(owner);
     while (below != null) {
-      if (key.startsWith(below.getKey())) {
+      if (owner.startsWith(below.getKey())) {
         below
             .getValue()
             .changed(shard, grown, after.isPresent() ? key.size() + after.get().value().size() : 0);
         below = prefixes.lowerEntry(below.getKey());
       } else {
-        below = prefixes.floorEntry(sharedStart(key, below.getKey()));
+        below = prefixes.floorEntry(sharedStart(owner, below.getKey()));
       }
     }
   }

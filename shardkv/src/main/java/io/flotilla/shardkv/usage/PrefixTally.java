@@ -2,6 +2,7 @@ package io.flotilla.shardkv.usage;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.internal.v1.PrefixUsage;
 import io.flotilla.internal.v1.PrefixUsage.Amount;
 import io.flotilla.internal.v1.UsageRequest;
@@ -52,7 +53,9 @@ final class PrefixTally {
         long size = (long) row.key().size() + row.head().valueBytes();
         bytes += size;
         squares += (double) size * size;
-        offer(row.key(), row.head().valueBytes());
+        if (!PageKey.is(row.key())) {
+          offer(row.key(), row.head().valueBytes());
+        }
       }
       add(
           PrefixUsage.newBuilder()
@@ -117,7 +120,8 @@ final class PrefixTally {
   }
 
   /** A separator at the start of a key ends nothing, as in the paths of files. */
-  private ByteString prefixOf(ByteString key) {
+  private ByteString prefixOf(ByteString stored) {
+    ByteString key = PageKey.ownerOf(stored);
     for (int i = Math.max(1, prefixBytes); i < key.size(); i++) {
       if (separators.get(Byte.toUnsignedInt(key.byteAt(i)))) {
         return key.substring(0, i + 1);

@@ -1,11 +1,13 @@
 package io.flotilla.shardkv.usage;
 
 import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.UsageRequest;
 import io.flotilla.internal.v1.UsageResponse;
@@ -138,13 +140,7 @@ public final class UsageService {
         nextShard();
         return;
       }
-      KeyRange range = KeyRange.ofPrefix(request.getPrefix());
-      machine
-          .reads()
-          .sample(
-              new KvStore.SampleQuery(
-                  namespace, range, Math.max(SHARD_BLOCKS_MIN, blocks), random.nextDouble()),
-              new ShardCount(namespace, blocks));
+      new ShardCount(namespace, blocks).read(request.getPrefix());
     }
 
     /** Its rows join the others only when the sample is whole. */
@@ -153,14 +149,29 @@ public final class UsageService {
       private final int blocks;
       private final PrefixTally own = new PrefixTally(request);
 
+      /** The pages of collections lie apart from their heads, and are sampled after those. */
+      private boolean isAtPages;
+
       ShardCount(Namespace namespace, int blocks) {
         this.namespace = namespace;
         this.blocks = blocks;
       }
 
+      void read(ByteString prefix) {
+        KeyRange range = KeyRange.ofPrefix(prefix);
+        int drawn = Math.max(SHARD_BLOCKS_MIN, blocks);
+        machine
+            .reads()
+            .sample(new KvStore.SampleQuery(namespace, range, drawn, random.nextDouble()), this);
+      }
+
       @Override
       public void found(List<KeyHead> rows, double weight) {
-        own.add(rows, weight);
+        own.add(rows.stream().filter(row -> isCounted(row.key())).toList(), weight);
+      }
+
+      private boolean isCounted(ByteString key) {
+        return isAtPages ? PageKey.ownerOf(key).startsWith(request.getPrefix()) : !PageKey.is(key);
       }
 
       @Override
@@ -177,6 +188,11 @@ public final class UsageService {
           return;
         }
         ShardState.Tally exact = machine.shard(shard).tally();
+        if (!isAtPages && exact.lockKeys() != 0) {
+          isAtPages = true;
+          read(PageKey.below(request.getPrefix()));
+          return;
+        }
         tally.add(
             own.response()
                 .addShards(shard)

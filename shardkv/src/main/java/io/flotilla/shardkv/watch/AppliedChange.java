@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param value the new value; empty if the key was removed
  * @param deadline when the key or its lease is due; 0 for never
  * @param isRewrite whether the server has changed only the key's deadline
+ * @param isCollection whether the new value is a head or a page
  * @param isJoined whether the shard's previous change is of the same log entry
  * @param eraBefore the era of the shard's previous version
  */
@@ -20,6 +21,7 @@ record AppliedChange(
     long deadline,
     boolean isExpired,
     boolean isRewrite,
+    boolean isCollection,
     boolean isJoined,
     int eraBefore,
     int era) {

@@ -23,6 +23,7 @@ final class HistoryPage {
   private static final int JOINED = 8;
   private static final int HAS_ERAS = 16;
   private static final int REWRITE = 32;
+  private static final int COLLECTION = 64;
   private static final int ERAS_BYTES = 2 * Integer.BYTES;
 
   /** The segments that have changes here. */
@@ -71,6 +72,7 @@ final class HistoryPage {
             | (change.isExpired() ? EXPIRED : 0)
             | (change.deadline() == 0 ? 0 : HAS_DEADLINE)
             | (change.isRewrite() ? REWRITE : 0)
+            | (change.isCollection() ? COLLECTION : 0)
             | (change.isJoined() ? JOINED : 0)
             | (change.hasEras() ? HAS_ERAS : 0);
     buffer
@@ -136,6 +138,7 @@ final class HistoryPage {
         .setDeleted(has(offset, DELETED))
         .setExpired(has(offset, EXPIRED))
         .setRewritten(has(offset, REWRITE))
+        .setCollection(has(offset, COLLECTION))
         .setCreated(previous(offset) == 0)
         .setExpiresAtMs(has(offset, HAS_DEADLINE) ? buffer.getLong(valueEnd(offset)) : 0)
         .build();

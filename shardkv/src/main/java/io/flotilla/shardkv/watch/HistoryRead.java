@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.watch;
 
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.history.StoredRun;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.PollResponse;
@@ -160,7 +161,11 @@ final class HistoryRead {
   private void add(KeyEvent event) {
     // An omitted change has been copied too, so it counts towards the work of a response.
     bytes += event.getSerializedSize();
-    if (!omitsLockKeys || !LockKeys.is(event.getKey())) {
+    boolean isOmitted =
+        PageKey.is(event.getKey())
+            ? !poll.hasPages()
+            : omitsLockKeys && LockKeys.is(event.getKey());
+    if (!isOmitted) {
       stats.changesSent++;
       response.addChanges(event);
     }

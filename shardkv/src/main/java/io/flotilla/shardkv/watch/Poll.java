@@ -91,6 +91,11 @@ final class Poll {
         && LockKeys.areLeftOut(request.getKey(), level);
   }
 
+  /** Whether it gets the changes of pages. Its rights cover them only if it is for all keys. */
+  boolean hasPages() {
+    return request.getWithPages() && request.getKey().isEmpty();
+  }
+
   boolean mayWait() {
     return request.getMode() == PollRequest.Mode.WAIT && !hasWaited;
   }

@@ -171,6 +171,7 @@ final class WatchedReplica {
                 deadline,
                 isExpired,
                 lifetime.isRewritten(),
+                lifetime.isCollection(),
                 isJoined,
                 eras.at(version - 1).orElse(0),
                 eras.current()));

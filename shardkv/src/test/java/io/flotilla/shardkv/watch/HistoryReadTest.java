@@ -29,6 +29,7 @@ final class HistoryReadTest {
                 0,
                 false,
                 false,
+                false,
                 change % 5 != 0,
                 0,
                 0));

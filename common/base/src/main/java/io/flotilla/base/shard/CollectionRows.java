@@ -13,6 +13,9 @@ public final class CollectionRows {
   public static final String WRONG_TYPE =
       "the key holds a collection, which only the Redis port can change";
 
+  /** The refusal of an ordinary write to a {@link PageKey}. */
+  public static final String RESERVED_KEY = "the key is reserved for the pages of collections";
+
   private CollectionRows() {}
 
   /** The value of a head. */

@@ -5,6 +5,7 @@ import static io.flotilla.base.shard.KeyLimits.SCAN_ROWS_MAX;
 import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Range;
@@ -138,16 +139,16 @@ public final class Requests {
     if (scan.getLimitBytes() < 0) {
       throw invalid("a scan's limit of bytes is 0 to " + Integer.MAX_VALUE);
     }
-    if (scan.getFrom().size() > KEY_BYTES_MAX + 1) {
+    if (KeyLimits.exceeds(scan.getFrom(), 1)) {
       throw invalid("the start of a scan has at most " + (KEY_BYTES_MAX + 1) + " bytes");
     }
-    if (scan.getTo().size() > KEY_BYTES_MAX + 1) {
+    if (KeyLimits.exceeds(scan.getTo(), 1)) {
       throw invalid("the end of a scan has at most " + (KEY_BYTES_MAX + 1) + " bytes");
     }
-    if (scan.getPrefix().size() > KEY_BYTES_MAX) {
+    if (KeyLimits.exceeds(scan.getPrefix(), 0)) {
       throw invalid("a prefix has at most " + KEY_BYTES_MAX + " bytes");
     }
-    if (scan.getAfter().size() > KEY_BYTES_MAX) {
+    if (KeyLimits.exceeds(scan.getAfter(), 0)) {
       throw invalid("a token is the key of a row, which has at most " + KEY_BYTES_MAX + " bytes");
     }
     if (scan.getLimit() < 1 || scan.getLimit() > SCAN_ROWS_MAX) {
@@ -167,7 +168,7 @@ public final class Requests {
   }
 
   public static void checkKey(ByteString key) {
-    if (key.isEmpty() || key.size() > KEY_BYTES_MAX) {
+    if (!KeyLimits.isKey(key)) {
       throw invalid("a key has 1 to " + KEY_BYTES_MAX + " bytes, this one has " + key.size());
     }
   }

@@ -44,8 +44,22 @@ public record Part(
   /** A key and its shard. */
   public record Key(int shard, ByteString bytes) {}
 
-  /** An unconditional change of a key. */
-  public record Write(Key key, Change change) {
+  /**
+   * An unconditional change of a key.
+   *
+   * @param isCollection whether it puts the head or a page of a collection; from feature level 6
+   */
+  public record Write(Key key, Change change, boolean isCollection) {
+    /** A change of a string. */
+    public Write(Key key, Change change) {
+      this(key, change, false);
+    }
+
+    /** Another change that leaves the same row. */
+    public Write as(Change other) {
+      return new Write(key, other, isCollection);
+    }
+
     /** What it puts or appends. */
     public ByteString value() {
       if (change instanceof Change.Put put) {

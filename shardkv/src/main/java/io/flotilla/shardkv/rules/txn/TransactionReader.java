@@ -149,11 +149,21 @@ public final class TransactionReader {
   }
 
   private Part.Write write() throws IOException {
-    return new Part.Write(key(), change());
+    Part.Key key = key();
+    int code = in.readUInt32();
+    if (code != TransactionWriter.OF_COLLECTION) {
+      return new Part.Write(key, change(code));
+    }
+    Change put = change(in.readUInt32());
+    require(
+        put instanceof Change.Put
+            || put instanceof Change.PutWith
+            || put instanceof Change.Replace);
+    return new Part.Write(key, put, true);
   }
 
-  private Change change() throws IOException {
-    return switch (in.readUInt32()) {
+  private Change change(int code) throws IOException {
+    return switch (code) {
       case TransactionWriter.PUT -> new Change.Put(in.readBytes());
       case TransactionWriter.APPEND -> new Change.Append(in.readBytes());
       case TransactionWriter.DELETE -> new Change.Delete();
@@ -188,7 +198,7 @@ public final class TransactionReader {
 
   private Part.Key key() throws IOException {
     Part.Key key = new Part.Key(shard(), in.readBytes());
-    require(!key.bytes().isEmpty() && key.bytes().size() <= KeyLimits.KEY_BYTES_MAX);
+    require(KeyLimits.isKey(key.bytes()));
     return key;
   }
 

@@ -30,6 +30,9 @@ public final class TransactionWriter {
   static final int INCREMENT = 5;
   static final int REPLACE = 6;
 
+  /** Comes before the code of a put. */
+  static final int OF_COLLECTION = 7;
+
   static final int RESOLVE = 1;
   static final int END = 2;
   static final int FORGET = 3;
@@ -163,6 +166,9 @@ public final class TransactionWriter {
 
   private void write(Part.Write write) {
     key(write.key());
+    if (write.isCollection()) {
+      number(OF_COLLECTION);
+    }
     if (write.change() instanceof Change.Put put) {
       number(PUT);
       bytes(put.value());

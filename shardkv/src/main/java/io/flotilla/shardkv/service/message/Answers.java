@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.ScanPage;
@@ -41,6 +42,7 @@ public final class Answers {
           NOT_STORED ->
           written(operation, answer);
       case NOT_A_NUMBER -> Refusals.invalid("the key's value is not a decimal 64-bit integer");
+      case WRONG_TYPE -> Refusals.invalid(CollectionRows.WRONG_TYPE);
       case OVERFLOW -> Refusals.invalid("the sum does not fit a signed 64-bit integer");
       case NO_LEASE -> operation.hasLease() ? written(operation, answer) : Refusals.leaseExpired();
       case OTHER_LEASE -> Refusals.invalid("the key already has another lease");
@@ -76,6 +78,7 @@ public final class Answers {
                 .setFound(true)
                 .setValue(found.value())
                 .setVersion(found.counter())
+                .setCollection(found.lifetime().isCollection())
                 .setExpiresAtMs(found.lifetime().expiresAt())
                 .setLease(found.lifetime().lease()));
     return Outcome.newBuilder().setGet(response).build();
@@ -120,6 +123,7 @@ public final class Answers {
               .setExpiresAtMs(each.row().lifetime().expiresAt())
               .setLease(each.row().lifetime().lease())
               .setWrittenVersion(each.row().lifetime().writtenVersion())
+              .setCollection(each.row().lifetime().isCollection())
               .setOmittedBytes(each.omittedBytes()));
     }
     return Outcome.newBuilder().setScan(response).build();

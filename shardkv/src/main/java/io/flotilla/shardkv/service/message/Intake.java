@@ -3,8 +3,10 @@ package io.flotilla.shardkv.service.message;
 import static io.flotilla.base.shard.KeyLimits.SCAN_ROWS_MAX;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
@@ -14,7 +16,9 @@ import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PriorityKey;
+import io.flotilla.v1.ScanRequest;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Validates client operations and converts them to commands. Pure. */
 public final class Intake {
@@ -56,9 +60,12 @@ public final class Intake {
       return RangeSteps.problemOf(operation.getDeleteRange()).or(() -> opProblem(operation));
     }
     ByteString key = keyOf(operation);
-    if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
+    if (!KeyLimits.isKey(key)) {
       return Optional.of(
           "a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes, this one has " + key.size());
+    }
+    if (OperationTable.isWrite(operation) && PageKey.is(key)) {
+      return Optional.of(CollectionRows.RESERVED_KEY);
     }
     if (KeySlot.shard(key, shardCount) != shard) {
       return Optional.of("the key does not belong to shard " + shard);
@@ -115,7 +122,7 @@ public final class Intake {
     return operation.getPriorityKeysCount() <= TransactionLimits.KEYS_MAX
         && operation.getPriorityKeysList().stream()
             .map(PriorityKey::getKey)
-            .allMatch(key -> !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX);
+            .allMatch(KeyLimits::isKey);
   }
 
   private static Optional<String> scanProblem(Operation operation, int shardCount) {
@@ -123,11 +130,9 @@ public final class Intake {
     if (limit < 1 || limit > SCAN_ROWS_MAX) {
       return Optional.of("a scan's limit is 1 to " + SCAN_ROWS_MAX);
     }
-    int keyBytes =
-        Math.max(
-            Math.max(operation.getScan().getPrefix().size(), operation.getScan().getFrom().size()),
-            Math.max(operation.getScan().getAfter().size(), operation.getScan().getTo().size()));
-    if (keyBytes > KeyLimits.KEY_BYTES_MAX + 1) {
+    ScanRequest scan = operation.getScan();
+    if (Stream.of(scan.getPrefix(), scan.getFrom(), scan.getAfter(), scan.getTo())
+        .anyMatch(bound -> KeyLimits.exceeds(bound, 1))) {
       return Optional.of("a scan's prefix and bounds must not be longer than keys");
     }
     if (operation.getScan().getShardsCount() == 0) {

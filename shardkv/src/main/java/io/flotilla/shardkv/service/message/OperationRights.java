@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.shardkv.rules.OpId;
@@ -113,8 +114,11 @@ public final class OperationRights {
     // A backward scan continues below its token, so the token is no lower bound there.
     boolean startsAtToken =
         !scan.getReverse() && KeyOrder.compare(scan.getAfter(), scan.getFrom()) > 0;
-    return RangeRequests.sharedPrefix(
-        scan.getPrefix(), startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
+    ByteString shared =
+        RangeRequests.sharedPrefix(
+            scan.getPrefix(), startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
+    // A range around all pages has those of every key.
+    return scan.getWithPages() && !PageKey.is(shared) ? ByteString.EMPTY : shared;
   }
 
   private static ByteString prefixOf(DeleteRangeRequest range) {

@@ -13,6 +13,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ReservedStepRequest;
 import io.flotilla.v1.ReservedStepResponse;
 import java.util.Optional;
@@ -45,6 +46,9 @@ public final class ReservedCalls {
 
   /** The lowest feature level at which a step is admitted. */
   public static int levelOf(ReservedStepRequest step) {
+    if (step.getWrite().getRowsList().stream().anyMatch(ReservedRow::getCollection)) {
+      return FeatureLevel.SIXTH;
+    }
     return step.hasLineage()
             || step.hasEndLeases()
             || step.getReserve().getPurpose() == Purpose.DEMOTED

@@ -82,7 +82,8 @@ public final class TransactionAnswers {
             KeyValue.newBuilder()
                 .setKey(part.getReads(i))
                 .setValue(row.get().value())
-                .setVersion(row.get().counter()));
+                .setVersion(row.get().counter())
+                .setCollection(row.get().lifetime().isCollection()));
       }
     }
     return response;

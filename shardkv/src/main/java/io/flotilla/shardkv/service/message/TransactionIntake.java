@@ -56,7 +56,9 @@ public final class TransactionIntake {
 
   /** The lowest {@link FeatureLevel} at which every node can execute {@code request}. */
   public static int levelOf(TransactRequest request) {
-    if (Iterables.any(request.getThenList(), WriteOptions::hasAny)) {
+    if (Iterables.any(request.getThenList(), WriteOptions::hasAny)
+        || Iterables.any(request.getThenList(), Write::getCollection)
+        || Iterables.any(request.getOtherwiseList(), Write::getCollection)) {
       return FeatureLevel.SIXTH;
     }
     if (TransactionLimits.isWide(request)
@@ -259,7 +261,8 @@ public final class TransactionIntake {
           case INCREMENT -> new Change.Increment(write.getIncrement());
           case CHANGE_NOT_SET -> throw new AssertionError("an unknown write was admitted");
         };
-    return new Part.Write(key(write.getKey(), shards), change);
+    return new Part.Write(
+        key(write.getKey(), shards), change, write.hasPut() && write.getCollection());
   }
 
   private static Change put(Write write, Now now) {

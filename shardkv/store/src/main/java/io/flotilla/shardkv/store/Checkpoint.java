@@ -1,7 +1,10 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyPrefixes;
@@ -27,6 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * An immutable checkpoint: layers of memory-mapped sorted tables. The newest layer with a key wins.
@@ -35,6 +39,8 @@ import java.util.Set;
 final class Checkpoint {
   /** The checkpoint of a new store. */
   static final Checkpoint NONE = new Checkpoint(SnapshotHeader.NONE, ByteString.EMPTY, List.of());
+
+  private static final KeyRange PAGES = KeyRange.ofPrefix(PageKey.MARK);
 
   private final Manifest manifest;
   private final List<Layer> layers;
@@ -214,11 +220,18 @@ final class Checkpoint {
   LayerWalk walk(RangeSet<RowKey> gaps, Namespace namespace, KeyRange range, Direction direction)
       throws StoreDamage {
     List<Layer> needed = layersFor(namespace, range);
+    RowKey start = new RowKey(namespace, RowKind.DATA, direction.start(range));
+    Function<ByteString, LayerWalk> merged =
+        key -> new MergedWalk(walks(needed, namespace, RowKind.DATA, key, direction), direction);
+    if (!range.omitsPages() || !range.overlaps(PAGES)) {
+      return new GapWalk(gaps, start, direction, merged);
+    }
+    // One collection may have a million pages, so they are one more gap for this walk.
     return new GapWalk(
-        gaps,
-        new RowKey(namespace, RowKind.DATA, direction.start(range)),
+        ImmutableRangeSet.of(Range.closedOpen(start.at(PAGES.from()), start.at(PAGES.to()))),
+        start,
         direction,
-        key -> new MergedWalk(walks(needed, namespace, RowKind.DATA, key, direction), direction));
+        key -> new GapWalk(gaps, start.at(key), direction, merged));
   }
 
   /** One walk for each layer that is visible for the namespace, starting at a key. */

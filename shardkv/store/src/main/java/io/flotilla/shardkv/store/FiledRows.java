@@ -118,7 +118,7 @@ final class FiledRows {
     try {
       return newest
           .head(row)
-          .filter(head -> !head.lifetime().isLimited())
+          .filter(head -> !head.lifetime().hasHeader())
           .map(
               head ->
                   new HeadHint(index, row.namespace().epoch(), head.counter(), head.valueBytes()));

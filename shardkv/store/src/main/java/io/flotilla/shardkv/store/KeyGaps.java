@@ -7,6 +7,7 @@ import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.store.FiledPage.FiledRow;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -96,7 +97,11 @@ final class KeyGaps {
     List<FiledRow> shown(FiledPage page, KeyRange range) {
       List<FiledRow> rows = new ArrayList<>(page.entries().size());
       for (FiledPage.Entry entry : page.entries()) {
-        if (!isSkipped(entry.namespace(), entry.key(), entry.row().isEmpty(), entry.shadowed())
+        if (range.omitsPages() && PageKey.is(entry.key())) {
+          // The walk has jumped over the pages, which other walks must still find.
+          endRun(entry.namespace());
+        } else if (!isSkipped(
+                entry.namespace(), entry.key(), entry.row().isEmpty(), entry.shadowed())
             && !range.omits(entry.key())) {
           rows.add(new FiledRow(entry.namespace(), entry.key(), entry.row().orElseThrow()));
         }
@@ -127,6 +132,10 @@ final class KeyGaps {
         keep(namespace, runs.remove(namespace));
       }
       return isSkipped;
+    }
+
+    private void endRun(Namespace namespace) {
+      Optional.ofNullable(runs.remove(namespace)).ifPresent(run -> keep(namespace, run));
     }
 
     private void report() {

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 public interface KvStore {
   /** Longest key. */
-  int KEY_BYTES_MAX = KeyLimits.KEY_BYTES_MAX;
+  int KEY_BYTES_MAX = KeyLimits.STORED_KEY_BYTES_MAX;
 
   /** Longest value: the client limit plus headroom for session rows. */
   int VALUE_BYTES_MAX = KeyLimits.VALUE_BYTES_MAX + (64 << 10);

@@ -32,6 +32,11 @@ final class HeadHintTest {
   void fileSomeRows() throws Exception {
     store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), "store");
     store.put(SHARD, RowKind.DATA, KEY, Row.of(bytes("value"), FILED_VERSION));
+    store.put(
+        SHARD,
+        RowKind.DATA,
+        bytes("head"),
+        Row.of(bytes("v"), 1, Lifetime.FOREVER.ofCollection(true)));
     store.put(SHARD, RowKind.DATA, bytes("brief"), Row.of(bytes("v"), 1, Lifetime.until(99)));
     world.checkpoint(store, CHECKPOINT, "");
     reopen(StoreSizes.DEFAULT.warmAfter(0));
@@ -46,6 +51,7 @@ final class HeadHintTest {
   void onlyAFiledRowWithoutALifetimeGetsAHint() {
     assertThat(store.hint(SHARD, KEY, 12)).contains(new HeadHint(12, 1, FILED_VERSION, 5));
     assertThat(store.hint(SHARD, bytes("brief"), 12)).isEmpty();
+    assertThat(store.hint(SHARD, bytes("head"), 12)).isEmpty();
     assertThat(store.hint(SHARD, bytes("absent"), 12)).isEmpty();
     store.put(SHARD, RowKind.DATA, KEY, Row.of(bytes("new"), 9));
     assertThat(store.hint(SHARD, KEY, 13)).isEmpty();

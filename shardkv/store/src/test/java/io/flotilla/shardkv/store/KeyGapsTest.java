@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -136,6 +138,26 @@ final class KeyGapsTest {
     assertThat(counted("read_merges_total")).isZero();
   }
 
+  @ParameterizedTest
+  @EnumSource(Direction.class)
+  void aScanJumpsOverPagesAndLearnsNoGapThatHidesThem(Direction direction) throws Exception {
+    Row page = Row.of(bytes("page"), 1, Lifetime.FOREVER.ofCollection(true));
+    List<ByteString> pages =
+        IntStream.rangeClosed(1, QUEUE).mapToObj(n -> new PageKey(key(0), 1, n).bytes()).toList();
+    pages.forEach(key -> store.put(SHARD, RowKind.DATA, key, page));
+    IntStream.range(0, 100).forEach(job -> store.put(SHARD, RowKind.DATA, above(job), page));
+    fill(100, 0);
+    IntStream.range(1, 100).forEach(this::remove);
+    IntStream.range(0, 99).forEach(job -> store.remove(SHARD, RowKind.DATA, above(job)));
+    pages.subList(0, 1_000).forEach(key -> store.remove(SHARD, RowKind.DATA, key));
+    KeyRange all = KeyRange.ofPrefix(ByteString.EMPTY);
+
+    assertThat(page(all.omittingPages(true), direction, 9)).containsOnly(key(0), above(99));
+    assertThat(counted("skipped_rows_total")).isEqualTo(2 * 99);
+    assertThat(page(all, direction, 2 * QUEUE)).hasSize(QUEUE - 1_000 + 2);
+    assertThat(store.get(SHARD, RowKind.DATA, pages.get(1_000))).contains(page);
+  }
+
   @Test
   void aSnapshotMayHaveRowsInAGap() throws Exception {
     fill(100, 0);
@@ -210,8 +232,17 @@ final class KeyGapsTest {
   }
 
   private List<ByteString> page(Direction direction, int rows) {
+    return page(JOBS, direction, rows);
+  }
+
+  private static ByteString above(int job) {
+    return PageKey.END.concat(key(job));
+  }
+
+  private List<ByteString> page(KeyRange range, Direction direction, int rows) {
     Keys keys = new Keys();
-    store.page(List.of(SHARD), query(direction, rows), keys);
+    store.page(
+        List.of(SHARD), new PageQuery(range, direction, rows, 1 << 20, Long.MAX_VALUE), keys);
     world.simulation.runUntil(keys.found::isDone, 1_000_000_000);
     world.simulation.runFor(1_000_000);
     return keys.found.getNow(List.of());

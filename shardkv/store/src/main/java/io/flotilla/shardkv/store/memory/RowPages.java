@@ -267,7 +267,7 @@ final class RowPages {
     long counter = 0;
     if (slot.row().isPresent()) {
       Row row = slot.row().get();
-      int present = row.lifetime().isLimited() ? TYPED : PRESENT;
+      int present = row.lifetime().hasHeader() ? TYPED : PRESENT;
       state = row.isTombstone() ? TOMBSTONE : present;
       counter = row.counter();
     }
@@ -357,7 +357,7 @@ final class RowPages {
       return ByteString.EMPTY;
     }
     Row row = slot.row().get();
-    return row.lifetime().isLimited() ? row.lifetime().header().concat(row.value()) : row.value();
+    return row.lifetime().hasHeader() ? row.lifetime().header().concat(row.value()) : row.value();
   }
 
   private byte[] page(int address) {

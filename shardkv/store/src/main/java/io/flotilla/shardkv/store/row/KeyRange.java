@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.row;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.base.shard.PageKey;
 
 /**
  * A half-open range of keys in unsigned order.
@@ -10,9 +11,15 @@ import io.flotilla.base.shard.LockKeys;
  * @param from the inclusive lower bound
  * @param to the exclusive upper bound; empty for none
  * @param omitsLockKeys whether a walk of its rows passes over the {@link LockKeys}
+ * @param omitsPages the same for each {@link PageKey}. Only scans do that, so it is in no command
  */
-public record KeyRange(ByteString from, ByteString to, boolean omitsLockKeys) {
+public record KeyRange(ByteString from, ByteString to, boolean omitsLockKeys, boolean omitsPages) {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  /** A range with the pages between its bounds. */
+  public KeyRange(ByteString from, ByteString to, boolean omitsLockKeys) {
+    this(from, to, omitsLockKeys, false);
+  }
 
   /** All keys between two bounds. */
   public KeyRange(ByteString from, ByteString to) {
@@ -45,12 +52,17 @@ public record KeyRange(ByteString from, ByteString to, boolean omitsLockKeys) {
 
   /** The same bounds, with or without the keys of locks. */
   public KeyRange omittingLockKeys(boolean omits) {
-    return new KeyRange(from, to, omits);
+    return new KeyRange(from, to, omits, omitsPages);
+  }
+
+  /** The same bounds, with or without pages. */
+  public KeyRange omittingPages(boolean omits) {
+    return new KeyRange(from, to, omitsLockKeys, omits);
   }
 
   /** Whether a walk of this range passes over {@code key}. */
   public boolean omits(ByteString key) {
-    return omitsLockKeys && LockKeys.is(key);
+    return (omitsLockKeys && LockKeys.is(key)) || (omitsPages && PageKey.is(key));
   }
 
   /** Whether a key can be in both ranges. */
@@ -62,12 +74,14 @@ public record KeyRange(ByteString from, ByteString to, boolean omitsLockKeys) {
   public KeyRange after(ByteString key) {
     return KeyOrder.compare(key, from) < 0
         ? this
-        : new KeyRange(key.concat(ZERO), to, omitsLockKeys);
+        : new KeyRange(key.concat(ZERO), to, omitsLockKeys, omitsPages);
   }
 
   /** The part of this range from {@code key} on. */
   public KeyRange atOrAfter(ByteString key) {
-    return KeyOrder.compare(key, from) <= 0 ? this : new KeyRange(key, to, omitsLockKeys);
+    return KeyOrder.compare(key, from) <= 0
+        ? this
+        : new KeyRange(key, to, omitsLockKeys, omitsPages);
   }
 
   /** The part of this range up to and including {@code key}. */
@@ -77,7 +91,7 @@ public record KeyRange(ByteString from, ByteString to, boolean omitsLockKeys) {
 
   /** The part of this range below {@code key}. */
   public KeyRange below(ByteString key) {
-    return isBelowEnd(key) ? new KeyRange(from, key, omitsLockKeys) : this;
+    return isBelowEnd(key) ? new KeyRange(from, key, omitsLockKeys, omitsPages) : this;
   }
 
   /** Whether {@code key} is between the bounds. */

@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * When a row ends: never, at a time, or with a lease.
+ * When a row ends: never, at a time, or with a lease. It also has the row's type, because both are
+ * stored in one header, and travel together.
  *
  * @param expiresAt the shard's time at which the row is due, in milliseconds since 1970; 0 for none
  * @param lease the lease that the row ends with; 0 for none
@@ -14,8 +15,10 @@ import java.util.Optional;
  *     deadline may be too late; otherwise 0
  * @param writtenVersion if the server has set this deadline by itself, the version of the write
  *     that the row stems from; otherwise 0
+ * @param isCollection whether the row is the head or a page of a collection; from feature level 6
  */
-public record Lifetime(long expiresAt, long lease, long provisionalTtl, long writtenVersion) {
+public record Lifetime(
+    long expiresAt, long lease, long provisionalTtl, long writtenVersion, boolean isCollection) {
   /** The lifetime of a plain row, which is stored without a header. */
   public static final Lifetime FOREVER = new Lifetime(0, 0);
 
@@ -30,6 +33,14 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl, long wri
 
   /** Added to the type if the written version follows. */
   private static final byte REWRITTEN = 4;
+
+  /** Added to the type of a head or page. */
+  private static final byte COLLECTION = 8;
+
+  /** The lifetime of a string. */
+  public Lifetime(long expiresAt, long lease, long provisionalTtl, long writtenVersion) {
+    this(expiresAt, lease, provisionalTtl, writtenVersion, false);
+  }
 
   /** A lifetime that a write has asked for. */
   public Lifetime(long expiresAt, long lease, long provisionalTtl) {
@@ -70,7 +81,19 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl, long wri
   public Lifetime writtenAt(long version) {
     return version == writtenVersion
         ? this
-        : new Lifetime(expiresAt, lease, provisionalTtl, version);
+        : new Lifetime(expiresAt, lease, provisionalTtl, version, isCollection);
+  }
+
+  /** The same end, for a row of a collection or for a string. */
+  public Lifetime ofCollection(boolean is) {
+    return is == isCollection
+        ? this
+        : new Lifetime(expiresAt, lease, provisionalTtl, writtenVersion, is);
+  }
+
+  /** Whether the row is stored with a {@link #header}. */
+  public boolean hasHeader() {
+    return isLimited() || isCollection;
   }
 
   /** The length of {@link #header}. */
@@ -83,9 +106,12 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl, long wri
     return Math.max(0, expiresAt - provisionalTtl);
   }
 
-  /** The bytes that precede the stored value of a row with a limited lifetime. */
+  /** The bytes that precede the stored value of a row that is not plain. */
   public ByteString header() {
-    int type = (isProvisional() ? PROVISIONAL_STRING : STRING) | (isRewritten() ? REWRITTEN : 0);
+    int type =
+        (isProvisional() ? PROVISIONAL_STRING : STRING)
+            | (isRewritten() ? REWRITTEN : 0)
+            | (isCollection ? COLLECTION : 0);
     ByteBuffer out = ByteBuffer.allocate(headerBytes());
     out.put((byte) type).putLong(expiresAt).putLong(isProvisional() ? provisionalTtl : lease);
     if (isRewritten()) {
@@ -97,13 +123,14 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl, long wri
   /** Reads a {@link #header} whose checksum was verified. */
   public static Lifetime read(ByteBuffer in) {
     byte stored = in.get();
-    int type = stored & ~REWRITTEN;
+    int type = stored & ~(REWRITTEN | COLLECTION);
     Check.that(type == STRING || type == PROVISIONAL_STRING, "a row has type %d", stored);
     long expiresAt = in.getLong();
     long leaseOrTtl = in.getLong();
-    long writtenVersion = type == stored ? 0 : in.getLong();
+    long writtenVersion = (stored & REWRITTEN) == 0 ? 0 : in.getLong();
+    boolean isCollection = (stored & COLLECTION) != 0;
     return type == STRING
-        ? new Lifetime(expiresAt, leaseOrTtl, 0, writtenVersion)
-        : new Lifetime(expiresAt, 0, leaseOrTtl, writtenVersion);
+        ? new Lifetime(expiresAt, leaseOrTtl, 0, writtenVersion, isCollection)
+        : new Lifetime(expiresAt, 0, leaseOrTtl, writtenVersion, isCollection);
   }
 }

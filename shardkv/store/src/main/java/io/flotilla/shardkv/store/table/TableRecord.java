@@ -52,7 +52,7 @@ record TableRecord(Slot slot, Optional<Place> large) {
   /** The record after so many free bytes. */
   byte[] encode(int at) {
     Row row = slot.row().orElse(Row.tombstone(0));
-    ByteString header = row.lifetime().isLimited() ? row.lifetime().header() : ByteString.EMPTY;
+    ByteString header = row.lifetime().hasHeader() ? row.lifetime().header() : ByteString.EMPTY;
     boolean isPacked = large.isPresent() && large.get().storedBytes() != large.get().length();
     int largeBytes = LARGE_BYTES + (isPacked ? Integer.BYTES : 0);
     int plainBytes = large.isPresent() ? largeBytes : HEAD_BYTES + row.value().size();
@@ -80,7 +80,7 @@ record TableRecord(Slot slot, Optional<Place> large) {
     return (byte)
         ((slot.row().get().isTombstone() ? TOMBSTONE : 0)
             | (large.isPresent() ? LARGE : 0)
-            | (slot.row().get().lifetime().isLimited() ? TYPED : 0));
+            | (slot.row().get().lifetime().hasHeader() ? TYPED : 0));
   }
 
   /** Empty if the record is corrupt. */
