@@ -10,8 +10,13 @@ import java.util.List;
  * @param hasMore whether there are rows after the last of these
  */
 public record BackupPage(List<Row> rows, boolean hasMore) {
-  /** A key and its value, with the deadline of {@link ChangePage.Row#expiresAtMillis}. */
-  public record Row(ByteString key, ByteString value, long expiresAtMillis) {
+  /** A key and its value, with the deadline and the type of a {@link ChangePage.Row}. */
+  public record Row(ByteString key, ByteString value, long expiresAtMillis, boolean isCollection) {
+    /** The row of a string. */
+    public Row(ByteString key, ByteString value, long expiresAtMillis) {
+      this(key, value, expiresAtMillis, false);
+    }
+
     /** A row that does not expire. */
     public Row(ByteString key, ByteString value) {
       this(key, value, 0);

@@ -17,9 +17,19 @@ public record ChangePage(List<Row> rows, boolean hasMore, long version) {
    * A key with its value, or with the value's {@link ChangePage#fingerprint} if the row is old.
    *
    * @param expiresAtMillis when the key or its lease is due, since 1970; 0 for never
+   * @param isCollection whether it is the head or a page of a collection
    */
   public record Row(
-      ByteString key, Optional<ByteString> value, long fingerprint, long expiresAtMillis) {
+      ByteString key,
+      Optional<ByteString> value,
+      long fingerprint,
+      long expiresAtMillis,
+      boolean isCollection) {
+    /** The row of a string. */
+    public Row(ByteString key, Optional<ByteString> value, long fingerprint, long expiresAtMillis) {
+      this(key, value, fingerprint, expiresAtMillis, false);
+    }
+
     /** A row that does not expire. */
     public Row(ByteString key, Optional<ByteString> value, long fingerprint) {
       this(key, value, fingerprint, 0);

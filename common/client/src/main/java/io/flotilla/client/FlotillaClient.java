@@ -384,7 +384,10 @@ public final class FlotillaClient implements KeyValueStore {
         Feed::close);
   }
 
-  /** A feed for a copy of the cluster, which began with the keys of locks and must see them go. */
+  /**
+   * A feed for a copy of the cluster, which also has the keys of locks and the pages of
+   * collections.
+   */
   @Internal
   public CompletableFuture<Feed> feedWithLockKeys(FeedSpec spec) {
     long deadlineNanos = options.deadlineNanos();

@@ -474,7 +474,9 @@ public interface KeyValueStore extends AutoCloseable {
 
   private static Optional<VersionedValue> versioned(GetResponse response) {
     return response.getFound()
-        ? Optional.of(new VersionedValue(response.getValue(), response.getVersion()))
+        ? Optional.of(
+            new VersionedValue(
+                response.getValue(), response.getVersion(), response.getCollection()))
         : Optional.empty();
   }
 

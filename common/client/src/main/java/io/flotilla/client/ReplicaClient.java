@@ -146,7 +146,10 @@ public final class ReplicaClient {
                         .map(
                             row ->
                                 new BackupPage.Row(
-                                    row.key(), row.value().orElseThrow(), row.expiresAtMillis()))
+                                    row.key(),
+                                    row.value().orElseThrow(),
+                                    row.expiresAtMillis(),
+                                    row.isCollection()))
                         .toList(),
                     page.hasMore()));
   }
@@ -171,6 +174,7 @@ public final class ReplicaClient {
             .setBackup(backup.id())
             .setShard(shard)
             .setAfter(after)
+            .setWithCollections(true)
             .setSinceVersion(sinceVersion);
     CompletableFuture<ChangePage> page = seams.loop().newFuture();
     return pending.submit(page, () -> askForPage(backup.keeper(), request, bytes.getAsInt(), page));
@@ -298,7 +302,8 @@ public final class ReplicaClient {
                             row.getKey(),
                             row.hasFingerprint() ? Optional.empty() : Optional.of(row.getValue()),
                             row.getFingerprint(),
-                            row.getExpiresAtMs()))
+                            row.getExpiresAtMs(),
+                            row.getCollection()))
                 .toList(),
             response.getMore(),
             response.getVersion()));

@@ -69,7 +69,7 @@ public record TransactionResult(
     return rows.stream()
         .filter(row -> row.getKey().equals(key))
         .findFirst()
-        .map(row -> new VersionedValue(row.getValue(), row.getVersion()));
+        .map(row -> new VersionedValue(row.getValue(), row.getVersion(), row.getCollection()));
   }
 
   @Override

@@ -55,7 +55,8 @@ public interface View extends AutoCloseable {
         getResponse(key),
         got ->
             got.getFound()
-                ? Optional.of(new VersionedValue(got.getValue(), got.getVersion()))
+                ? Optional.of(
+                    new VersionedValue(got.getValue(), got.getVersion(), got.getCollection()))
                 : Optional.empty());
   }
 

@@ -2,6 +2,8 @@
  * What backups, the archive and restores share. They are blocking code, which reaches threads,
  * clocks and the user only through {@link io.flotilla.copies.CopySeams}, so that the simulator can
  * run it. It ends with a {@link io.flotilla.copies.CopyFailure} if it cannot do its work. {@link
- * io.flotilla.copies.Rewrites} tells them and the mirror when a key was last written.
+ * io.flotilla.copies.Rewrites} tells them and the mirror when a key was last written. {@link
+ * io.flotilla.copies.LiveWriter} puts saved records into a cluster that serves, and {@link
+ * io.flotilla.copies.CollectionLevel} knows whether a cluster can take collections.
  */
 package io.flotilla.copies;

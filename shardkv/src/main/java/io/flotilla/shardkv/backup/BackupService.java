@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.ChangePage;
 import io.flotilla.internal.v1.BackupCloseRequest;
@@ -316,7 +317,16 @@ public final class BackupService {
 
   /** Reads one page, on the file loop. */
   private interface PageReader<R> {
-    R read(PinnedGroup group) throws StoreDamage;
+    R read(PinnedGroup group) throws StoreDamage, OldCaller;
+  }
+
+  /** The caller would save a collection as a string. */
+  private static final class OldCaller extends Exception {
+    private static final long serialVersionUID = 1;
+
+    OldCaller() {
+      super(CollectionRows.OLD_COPIER);
+    }
   }
 
   private record Read<R>(long backup, int shard, ByteString after, PageReader<R> reader) {}
@@ -343,14 +353,18 @@ public final class BackupService {
       R page = reader.read(group);
       reply.answer(page);
       node.seams().loop().execute(() -> over.accept(page));
-    } catch (StoreDamage damage) {
-      reply.fail(RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
+    } catch (StoreDamage | OldCaller failure) {
+      reply.fail(
+          failure instanceof OldCaller
+              ? RpcFailure.Code.INVALID_ARGUMENT
+              : RpcFailure.Code.UNAVAILABLE,
+          String.valueOf(failure.getMessage()));
       node.seams().loop().execute(() -> over.accept(NO_PAGE));
     }
   }
 
   private static BackupPageResponse readPage(PinnedGroup group, BackupPageRequest request)
-      throws StoreDamage {
+      throws StoreDamage, OldCaller {
     ScanPage page = group.page(request.getShard(), request.getAfter(), request.getLimitBytes());
     BackupPageResponse.Builder response =
         BackupPageResponse.newBuilder()
@@ -358,7 +372,13 @@ public final class BackupService {
             .setVersion(group.shard(request.getShard()).tally().counter());
     for (PageRow row : page.rows()) {
       BackupRow.Builder sent =
-          BackupRow.newBuilder().setKey(row.key()).setExpiresAtMs(row.row().lifetime().expiresAt());
+          BackupRow.newBuilder()
+              .setKey(row.key())
+              .setExpiresAtMs(row.row().lifetime().expiresAt())
+              .setCollection(row.row().lifetime().isCollection());
+      if (sent.getCollection() && !request.getWithCollections()) {
+        throw new OldCaller();
+      }
       ByteString value = row.row().value();
       response.addRows(
           row.row().counter() > request.getSinceVersion()

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.watch;
 
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.watch.PollLinks;
 import io.flotilla.raft.ReadResult;
@@ -13,6 +14,7 @@ import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
 import java.util.List;
@@ -187,6 +189,10 @@ final class Polls {
   }
 
   private PollResponse finish(Poll poll, PollResponse.Builder response) {
+    boolean isOldCopy = poll.request.getWithLockKeys() && !poll.request.getWithPages();
+    if (isOldCopy && response.getChangesList().stream().anyMatch(KeyEvent::getCollection)) {
+      return PollLinks.failure(RpcFailure.Code.INVALID_ARGUMENT, CollectionRows.OLD_COPIER);
+    }
     for (int i = 0; i < response.getPositionsCount(); i++) {
       OptionalInt era = eraAt(poll, i, response.getPositions(i));
       if (era.isPresent()) {

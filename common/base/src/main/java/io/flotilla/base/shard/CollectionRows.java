@@ -16,6 +16,10 @@ public final class CollectionRows {
   /** The refusal of an ordinary write to a {@link PageKey}. */
   public static final String RESERVED_KEY = "the key is reserved for the pages of collections";
 
+  /** The refusal of a backup, an archiver or a mirror that would take collections for strings. */
+  public static final String OLD_COPIER =
+      "the cluster has collections, which only release 0.6.0 or later can copy; upgrade this command";
+
   private CollectionRows() {}
 
   /** The value of a head. */

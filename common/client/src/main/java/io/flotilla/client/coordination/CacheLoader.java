@@ -172,7 +172,11 @@ final class CacheLoader {
     WatchToken read = Objects.requireNonNull(pages.lowerEntry(change.key())).getValue();
     // SAFETY cache-never-goes-back: a later page may hold a newer state than this change
     if (!read.includes(change.key(), change.version())) {
-      set(change.key(), change.value().map(value -> new VersionedValue(value, change.version())));
+      set(
+          change.key(),
+          change
+              .value()
+              .map(value -> new VersionedValue(value, change.version(), change.isCollection())));
     }
   }
 

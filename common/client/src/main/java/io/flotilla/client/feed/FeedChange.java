@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param isExpired whether it was deleted because its time to live or lease ended
  * @param isRewrite whether nobody wrote the key, and the server has changed only its deadline
  * @param isCreation whether the key was absent before; always false from nodes of release 0.5
+ * @param isCollection whether the key now holds a collection of the Redis port
  */
 public record FeedChange(
     ByteString key,
@@ -23,7 +24,8 @@ public record FeedChange(
     Optional<Instant> deadline,
     boolean isExpired,
     boolean isRewrite,
-    boolean isCreation) {
+    boolean isCreation,
+    boolean isCollection) {
   /** A change that is neither a rewrite nor known to be a creation. */
   public FeedChange(
       ByteString key,
@@ -31,7 +33,7 @@ public record FeedChange(
       long version,
       Optional<Instant> deadline,
       boolean isExpired) {
-    this(key, value, version, deadline, isExpired, false, false);
+    this(key, value, version, deadline, isExpired, false, false, false);
   }
 
   /** The change that a message describes. */
@@ -44,7 +46,8 @@ public record FeedChange(
         millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis)),
         event.getExpired(),
         event.getRewritten(),
-        event.getCreated());
+        event.getCreated(),
+        event.getCollection());
   }
 
   /** This change as a message, for storing or sending it. */
@@ -57,6 +60,7 @@ public record FeedChange(
         .setExpired(isExpired)
         .setRewritten(isRewrite)
         .setCreated(isCreation)
+        .setCollection(isCollection)
         .setExpiresAtMs(deadline.map(Instant::toEpochMilli).orElse(0L))
         .build();
   }

@@ -138,7 +138,9 @@ public final class ScanRows {
     List<ScanPage.Row> page = new ArrayList<>(rows.size());
     for (KeyValue row : rows.values()) {
       page.add(
-          new ScanPage.Row(row.getKey(), new VersionedValue(row.getValue(), row.getVersion())));
+          new ScanPage.Row(
+              row.getKey(),
+              new VersionedValue(row.getValue(), row.getVersion(), row.getCollection())));
     }
     return new ScanPage(page, end);
   }

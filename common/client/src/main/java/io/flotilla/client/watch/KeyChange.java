@@ -11,10 +11,22 @@ import java.util.Optional;
  * @param version its new version; a deletion has one too
  * @param isExpired whether it was deleted because its time to live or lease ended
  * @param token resumes the watch after this change
+ * @param isCollection whether the key now holds a collection of the Redis port
  */
 public record KeyChange(
     ByteString key,
     Optional<ByteString> value,
     long version,
     boolean isExpired,
-    WatchToken token) {}
+    WatchToken token,
+    boolean isCollection) {
+  /** A change that leaves no collection. */
+  public KeyChange(
+      ByteString key,
+      Optional<ByteString> value,
+      long version,
+      boolean isExpired,
+      WatchToken token) {
+    this(key, value, version, isExpired, token, false);
+  }
+}

@@ -114,7 +114,13 @@ final class Positions {
       Optional<ByteString> value =
           event.getDeleted() ? Optional.empty() : Optional.of(event.getValue());
       changes.add(
-          new KeyChange(event.getKey(), value, event.getVersion(), event.getExpired(), token));
+          new KeyChange(
+              event.getKey(),
+              value,
+              event.getVersion(),
+              event.getExpired(),
+              token,
+              event.getCollection()));
     }
     for (int i = 0; i < response.getPositionsCount(); i++) {
       raise(shards.get(i), response.getPositions(i), marks);

@@ -300,7 +300,8 @@ public final class Watcher {
   }
 
   PollRequest.Builder poll(PollRequest.Mode mode, int gid, List<Integer> shards) {
-    PollRequest.Builder poll = spec.poll(mode, gid, shards).setWithLockKeys(withLockKeys);
+    PollRequest.Builder poll =
+        spec.poll(mode, gid, shards).setWithLockKeys(withLockKeys).setWithPages(withLockKeys);
     shards.forEach(
         shard -> poll.addPositions(positions().of(shard)).addEras(positions().eraOf(shard)));
     return poll;

@@ -101,7 +101,11 @@ public final class RecoveryDirectory implements SaveDirectory {
       for (MovedRow row : page.rows()) {
         if (row.getKind() == MovedRow.Kind.DATA) {
           run.write(
-              new JsonLine.Change(row.getKey(), Optional.of(row.getValue()), row.getExpiresAtMs()));
+              new JsonLine.Change(
+                  row.getKey(),
+                  Optional.of(row.getValue()),
+                  row.getExpiresAtMs(),
+                  row.getCollection()));
         }
       }
       offset = page.next();

@@ -20,7 +20,14 @@ final class ChangeLine {
     write(
         out,
         new FeedChange(
-            change.key(), change.value(), change.version(), Optional.empty(), change.isExpired()),
+            change.key(),
+            change.value(),
+            change.version(),
+            Optional.empty(),
+            change.isExpired(),
+            false,
+            false,
+            change.isCollection()),
         Optional.of(change.token()));
   }
 
@@ -39,6 +46,9 @@ final class ChangeLine {
         JsonLine.field(json, "value", change.value().get());
       } else {
         json.writeBooleanField("deleted", true);
+      }
+      if (change.isCollection()) {
+        json.writeBooleanField(JsonLine.COLLECTION, true);
       }
       if (change.isExpired()) {
         json.writeBooleanField("expired", true);

@@ -1,5 +1,7 @@
 package io.flotilla.deploy.data;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -14,6 +16,7 @@ import io.flotilla.deploy.command.FileFailures;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedPath;
+import io.flotilla.deploy.view.KeyText;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -22,12 +25,18 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Writes every record as jsonl, sorted by the unsigned bytes of its key. */
+/**
+ * Writes every record as jsonl, sorted by the unsigned bytes of its key. Large collections come
+ * last.
+ */
 @Command(
     name = "export",
     header = "Write the keys of one moment as JSON Lines.",
@@ -92,7 +101,7 @@ public final class ExportCommand extends DataCommand {
       throws IOException {
     Range range = Range.prefix(Arguments.key(prefix)).pageSize(PAGE_ROWS);
     try (RangeSource source = open(client, range)) {
-      return write(source, range.request().toBuilder(), out, progress);
+      return write(source, range.request(), new Lines(out, progress));
     }
   }
 
@@ -109,29 +118,108 @@ public final class ExportCommand extends DataCommand {
     }
   }
 
-  private static long write(
-      RangeSource source, ScanRequest.Builder scan, OutputStream out, Progress progress)
+  /**
+   * The heads of large collections follow their pages, so a file that was cut off has no half one.
+   */
+  private long write(RangeSource source, ScanRequest keys, Lines lines) throws IOException {
+    List<JsonLine.Change> heads = new ArrayList<>();
+    scan(
+        source,
+        keys,
+        lines,
+        record -> {
+          if (record.pagesId() == 0) {
+            lines.write(record);
+          } else if (isLive) {
+            throw CommandFailure.of(
+                Exit.NO,
+                "%s is a large collection, which cannot be exported with --no-consistent",
+                KeyText.of(record.key()));
+          } else {
+            // The copy lets go of the message that holds the other rows.
+            heads.add(
+                new JsonLine.Change(
+                    copy(record.key()),
+                    record.value().map(ExportCommand::copy),
+                    record.expiresAt(),
+                    true));
+          }
+        });
+    if (!heads.isEmpty()) {
+      writePages(source, keys, heads, lines);
+    }
+    for (JsonLine.Change head : heads) {
+      lines.write(head);
+    }
+    lines.flush();
+    return lines.records;
+  }
+
+  private static ByteString copy(ByteString part) {
+    return ByteString.copyFrom(part.toByteArray());
+  }
+
+  /** Pages that no head names are left out. */
+  private static void writePages(
+      RangeSource source, ScanRequest keys, List<JsonLine.Change> heads, Lines lines)
       throws IOException {
-    long records = 0;
-    CompletableFuture<ScanResponse> next = source.scan(scan.build());
+    Set<PageKey> named = new HashSet<>();
+    heads.forEach(head -> named.add(new PageKey(head.key(), head.pagesId(), 0)));
+    ScanRequest pages =
+        keys.toBuilder().setPrefix(PageKey.below(keys.getPrefix())).setWithPages(true).build();
+    scan(
+        source,
+        pages,
+        lines,
+        record -> {
+          if (PageKey.parse(record.key())
+              .filter(page -> named.contains(page.claim()))
+              .isPresent()) {
+            lines.write(record);
+          }
+        });
+  }
+
+  private static void scan(RangeSource source, ScanRequest first, Lines lines, JsonLine.Sink sink)
+      throws IOException {
+    CompletableFuture<ScanResponse> next = source.scan(first);
     boolean more = true;
     while (more) {
       ScanResponse page = source.await(next);
       more = page.getMore();
       if (more) {
         // Fetch the next page while this one is written.
-        next = source.scan(scan.setAfter(page.getRows(page.getRowsCount() - 1).getKey()).build());
+        next =
+            source.scan(
+                first.toBuilder().setAfter(page.getRows(page.getRowsCount() - 1).getKey()).build());
       }
       for (KeyValue row : page.getRowsList()) {
-        JsonLine.write(
-            out,
-            new JsonLine.Change(row.getKey(), Optional.of(row.getValue()), row.getExpiresAtMs()));
-        out.write('\n');
+        sink.write(JsonLine.Change.of(row));
       }
+      lines.flush();
+    }
+  }
+
+  /** Writes records, and counts them. */
+  private static final class Lines {
+    private final OutputStream out;
+    private final Progress progress;
+    private long records;
+
+    Lines(OutputStream out, Progress progress) {
+      this.out = out;
+      this.progress = progress;
+    }
+
+    void write(JsonLine.Change record) throws IOException {
+      JsonLine.write(out, record);
+      out.write('\n');
+      records++;
+    }
+
+    void flush() throws IOException {
       out.flush();
-      records += page.getRowsCount();
       progress.at(records, 0);
     }
-    return records;
   }
 }

@@ -60,6 +60,11 @@ public final class GetCommand extends DataCommand {
     if (!row.getFound()) {
       return Exit.NO;
     }
+    if (row.getCollection() && format != ValueFormat.JSON) {
+      shell()
+          .warn(
+              "the key holds a collection, so its value is an internal encoding; read it through the Redis port");
+    }
     ByteString result = format == ValueFormat.JSON ? json(name, row) : row.getValue();
     if (target.isPresent()) {
       try {
@@ -83,6 +88,9 @@ public final class GetCommand extends DataCommand {
               json.writeStartObject();
               JsonLine.field(json, "key", key);
               JsonLine.field(json, "value", row.getValue());
+              if (row.getCollection()) {
+                json.writeBooleanField(JsonLine.COLLECTION, true);
+              }
               json.writeNumberField("version", row.getVersion());
               if (row.getTtlMs() > 0) {
                 json.writeNumberField("ttl_ms", row.getTtlMs());

@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,7 +43,9 @@ public final class GetManyCommand extends DataCommand {
     Map<ByteString, VersionedValue> rows = Await.end(client.getAll(names));
     RowPrinter printer = new RowPrinter(shell(), format);
     for (Map.Entry<ByteString, VersionedValue> row : rows.entrySet()) {
-      printer.row(row.getKey(), row.getValue().value());
+      VersionedValue found = row.getValue();
+      printer.row(
+          new JsonLine.Change(row.getKey(), Optional.of(found.value()), 0, found.isCollection()));
     }
     printer.end();
     return rows.size() == names.size() ? Exit.DONE : Exit.NO;

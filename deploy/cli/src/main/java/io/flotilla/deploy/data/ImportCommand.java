@@ -13,6 +13,7 @@ import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.data.LostReplay.OnConflict;
+import io.flotilla.deploy.view.KeyText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
@@ -76,6 +77,7 @@ public final class ImportCommand extends DataCommand {
       if (checked.lost.isPresent()) {
         return replay(client, file, checked.lost.get());
       }
+      checked.collections.requireLevel(client);
       try (InputStream in = input.again()) {
         RecordReader records = options.reader(file, in, (warning, line) -> {});
         if (isDryRun) {
@@ -89,7 +91,7 @@ public final class ImportCommand extends DataCommand {
   }
 
   /** A file has either plain records or lost writes. */
-  private record Checked(long records, Optional<LostFile> lost) {}
+  private record Checked(long records, ImportedCollections collections, Optional<LostFile> lost) {}
 
   /** Reads the whole file. Each kind of warning is given once. */
   private Checked check(InputFile file, InputStream in) throws IOException {
@@ -105,7 +107,9 @@ public final class ImportCommand extends DataCommand {
       TextLines lines = options.lines(in);
       Optional<String> first = lines.nextNonBlank();
       Optional<LostFile> lost = LostFile.read(first, lines, isLostWrites);
-      return lost.isPresent() ? new Checked(0, lost) : count(new JsonLinesReader(lines, first));
+      return lost.isPresent()
+          ? new Checked(0, new ImportedCollections(), lost)
+          : count(new JsonLinesReader(lines, first));
     } catch (TextException bad) {
       throw CommandFailure.usage("%s:%d: %s; nothing was imported", file, bad.line(), bad.reason());
     }
@@ -117,11 +121,14 @@ public final class ImportCommand extends DataCommand {
           "these options are for JSON lines of lost writes; if their first line is missing, give --lost-writes");
     }
     long total = 0;
+    ImportedCollections collections = new ImportedCollections();
     for (var next = records.next(); next.isPresent(); next = records.next()) {
       next.get().refuseSeconds(records.line());
+      collections.add(next.get().change(), records.line());
       total++;
     }
-    return new Checked(total, Optional.empty());
+    collections.requirePages();
+    return new Checked(total, collections, Optional.empty());
   }
 
   private int replay(FlotillaClient client, InputFile file, LostFile lost) {
@@ -139,6 +146,15 @@ public final class ImportCommand extends DataCommand {
           .warn(
               doubtful.size()
                   + " of its keys may be older states or be made from them, and no option writes these; compare each with its 'expect', and remove 'may_be_older' from the lines that you want");
+    }
+    if (!lost.paged().isEmpty()) {
+      shell()
+          .warn(
+              "the writes to "
+                  + lost.paged().size()
+                  + " large collections, such as "
+                  + KeyText.of(lost.paged().get(0))
+                  + ", are left out, because the file has only the pages that changed");
     }
     replay.check();
     if (isDryRun) {

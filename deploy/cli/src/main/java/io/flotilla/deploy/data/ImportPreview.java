@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Shell;
@@ -32,8 +33,9 @@ final class ImportPreview {
     List<JsonLine.Change> some = new ArrayList<>();
     Optional<ImportRecord> next = records.next();
     while (next.isPresent()) {
-      ImportRecord record = next.get();
-      some.add(new JsonLine.Change(record.key(), Optional.of(record.value()), record.expiresAt()));
+      if (!PageKey.is(next.get().key())) {
+        some.add(next.get().change());
+      }
       next = records.next();
       if (next.isEmpty() || some.size() == RECORDS_AT_ONCE) {
         ImportStep.read(client, some, (key, value) -> true).forEach(this::print);

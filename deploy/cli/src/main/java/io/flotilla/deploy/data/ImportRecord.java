@@ -1,25 +1,27 @@
 package io.flotilla.deploy.data;
 
-import static io.flotilla.base.shard.KeyLimits.KEY_BYTES_MAX;
 import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.TextException;
-import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.PutOptions;
 import io.flotilla.copies.line.BadRecord;
+import io.flotilla.copies.line.JsonLine;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 
 /**
  * One key with its value, as a file has it.
  *
  * @param expiresAt in milliseconds since 1970; 0 for never
+ * @param isCollection whether it is the head or a page of a collection
  */
-public record ImportRecord(ByteString key, ByteString value, long expiresAt) {
-  /** A record that does not expire. */
+public record ImportRecord(ByteString key, ByteString value, long expiresAt, boolean isCollection) {
+  /** A string that does not expire. */
   public ImportRecord(ByteString key, ByteString value) {
-    this(key, value, 0);
+    this(key, value, 0, false);
   }
 
   /** This is the year 1973 in milliseconds, and the year 5138 in seconds. */
@@ -36,11 +38,17 @@ public record ImportRecord(ByteString key, ByteString value, long expiresAt) {
     }
   }
 
-  /** Stores the record. The servers decide whether its time has passed. */
-  CompletableFuture<?> putInto(FlotillaClient client) {
-    return expiresAt == 0
-        ? client.put(key, value)
-        : client.put(key, value, PutOptions.expiresAt(Instant.ofEpochMilli(expiresAt)));
+  /** The record of a change. That of a deletion has an empty value. */
+  static ImportRecord of(JsonLine.Change change) {
+    return new ImportRecord(
+        change.key(),
+        change.value().orElse(ByteString.EMPTY),
+        change.expiresAt(),
+        change.isCollection());
+  }
+
+  JsonLine.Change change() {
+    return new JsonLine.Change(key, Optional.of(value), expiresAt, isCollection);
   }
 
   /** Refuses what every server would refuse, before any of it is sent. */
@@ -48,8 +56,11 @@ public record ImportRecord(ByteString key, ByteString value, long expiresAt) {
     if (key.isEmpty()) {
       throw new BadRecord("the key is empty");
     }
-    if (key.size() > KEY_BYTES_MAX) {
+    if (!KeyLimits.isKey(key)) {
       throw new BadRecord("the key has " + key.size() + " bytes, at most 4 KiB are allowed");
+    }
+    if (PageKey.is(key) && (!isCollection || PageKey.parse(key).isEmpty())) {
+      throw new BadRecord(CollectionRows.RESERVED_KEY);
     }
     if (value.size() > VALUE_BYTES_MAX) {
       throw new BadRecord("the value has " + value.size() + " bytes, at most 1 MiB are allowed");

@@ -3,9 +3,9 @@ package io.flotilla.deploy.data;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.PutOptions;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.v1.Compare;
@@ -64,7 +64,8 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
     Optional<ByteString> value =
         found.getFound() ? Optional.of(found.getValue()) : Optional.empty();
     Kind kind;
-    if (wanted.equals(new JsonLine.Change(given.key(), value, found.getExpiresAtMs()))) {
+    if (wanted.equals(
+        new JsonLine.Change(given.key(), value, found.getExpiresAtMs(), found.getCollection()))) {
       kind = Kind.SAME;
     } else if (!isExpected.test(given.key(), value)) {
       kind = Kind.CONFLICT;
@@ -84,13 +85,6 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
   }
 
   Write write() {
-    if (change.value().isEmpty()) {
-      return Transaction.delete(change.key());
-    }
-    ByteString value = change.value().get();
-    return change.expiresAt() == 0
-        ? Transaction.put(change.key(), value)
-        : Transaction.put(
-            change.key(), value, PutOptions.expiresAt(Instant.ofEpochMilli(change.expiresAt())));
+    return LiveWriter.writeOf(change);
   }
 }

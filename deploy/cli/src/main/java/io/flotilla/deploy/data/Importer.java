@@ -7,10 +7,12 @@ import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
@@ -31,7 +33,7 @@ public final class Importer {
   private static final int NEAR_IN_FLIGHT_MAX = 512;
   private static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
 
-  private final FlotillaClient client;
+  private final LiveWriter writer;
   private final String file;
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
   private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
@@ -42,7 +44,7 @@ public final class Importer {
 
   /** Puts every record, overwriting existing keys. */
   public Importer(FlotillaClient client, String file) {
-    this.client = client;
+    this.writer = new LiveWriter(client, new SecureRandom().nextLong(), System::nanoTime, false);
     this.file = file;
   }
 
@@ -52,6 +54,30 @@ public final class Importer {
    * @param progress receives the number of acknowledged records
    */
   public long run(RecordReader records, LongConsumer progress) throws IOException {
+    try {
+      sendAll(records, progress);
+      finish();
+    } catch (CommandFailure failure) {
+      // The claims expire if this fails too.
+      writer.abandon().handle((done, bad) -> true).join();
+      throw failure;
+    }
+    return imported.get();
+  }
+
+  private void finish() {
+    try {
+      writer.finish().join();
+    } catch (CompletionException failure) {
+      throw CommandFailure.of(
+          Exit.afterAnEffect(exitOf(failure)),
+          "%s: %s; some large collections may be missing, so import it again",
+          file,
+          FlotillaException.reasonOf(failure));
+    }
+  }
+
+  private void sendAll(RecordReader records, LongConsumer progress) throws IOException {
     try {
       for (var next = records.next(); next.isPresent(); next = records.next()) {
         send(records.line(), next.get());
@@ -68,7 +94,6 @@ public final class Importer {
           imported.get());
     }
     drain();
-    return imported.get();
   }
 
   /** How many of the first records have been acknowledged. Any thread. */
@@ -100,7 +125,7 @@ public final class Importer {
         || bytesInFlight > portion.bytes()) {
       takeOldest();
     }
-    CompletableFuture<?> call = found.putInto(client);
+    CompletableFuture<?> call = writer.write(found.change());
     int bytes = found.key().size() + found.value().size();
     bytesInFlight += bytes;
     inFlight.add(new Sent(line, found.key(), bytes, call, bytesInFlight, System.nanoTime()));

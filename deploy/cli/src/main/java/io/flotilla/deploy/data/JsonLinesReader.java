@@ -30,9 +30,7 @@ public final class JsonLinesReader implements RecordReader {
       return Optional.empty();
     }
     try {
-      JsonLine.Change record = JsonLine.readRecord(line.get());
-      ImportRecord found =
-          new ImportRecord(record.key(), record.value().orElseThrow(), record.expiresAt());
+      ImportRecord found = ImportRecord.of(JsonLine.readRecord(line.get()));
       found.check();
       return Optional.of(found);
     } catch (BadRecord bad) {

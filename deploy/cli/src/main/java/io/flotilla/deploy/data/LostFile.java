@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
@@ -18,8 +19,12 @@ import java.util.Optional;
 /**
  * A file of lost writes, with one write for each key: the last state that it has, and the state
  * that it had before the first.
+ *
+ * @param paged the large collections that it has writes of. It lacks their unchanged pages, so
+ *     these are not among the writes
  */
-record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
+record LostFile(
+    Optional<LostLine.Header> header, List<LostLine.Write> writes, List<ByteString> paged) {
   /**
    * Reads the rest of a file; empty if it has other records.
    *
@@ -38,14 +43,20 @@ record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
       for (; line.isPresent(); line = lines.nextNonBlank()) {
         LostLine.Write write = LostLine.readWrite(line.get());
         JsonLine.Change change = write.change();
-        ImportRecord record =
-            new ImportRecord(
-                change.key(), change.value().orElse(ByteString.EMPTY), change.expiresAt());
+        ImportRecord record = ImportRecord.of(change);
         record.check();
         record.refuseSeconds(lines.line());
         byKey.merge(change.key(), write, LostFile::merged);
       }
-      return Optional.of(new LostFile(header, List.copyOf(byKey.values())));
+      byKey.keySet().removeIf(PageKey::is);
+      List<ByteString> paged =
+          byKey.values().stream()
+              .map(LostLine.Write::change)
+              .filter(change -> change.pagesId() != 0)
+              .map(JsonLine.Change::key)
+              .toList();
+      paged.forEach(byKey::remove);
+      return Optional.of(new LostFile(header, List.copyOf(byKey.values()), paged));
     } catch (BadRecord bad) {
       throw bad.at(lines.line());
     }

@@ -13,7 +13,6 @@ import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -37,22 +36,25 @@ final class RowPrinter {
     this.isJson = format == Table.Format.JSON;
   }
 
-  void row(ByteString key, ByteString value) throws IOException {
-    row(key, value, 0);
-  }
-
-  /**
-   * @param expiresAt the key's deadline in milliseconds since 1970; 0 for none
-   */
-  void row(ByteString key, ByteString value, long expiresAt) throws IOException {
+  void row(JsonLine.Change record) throws IOException {
     if (isJson) {
       separate();
-      JsonLine.write(out, new JsonLine.Change(key, Optional.of(value), expiresAt));
+      JsonLine.write(out, record);
     } else {
-      if (expiresAt != 0) {
+      if (record.isCollection()) {
+        warn(
+            "some keys hold collections, and these lines lack their elements; 'export' keeps them");
+      }
+      if (record.expiresAt() != 0) {
         warn("some keys expire, and these lines do not say when; 'export' keeps deadlines");
       }
-      String line = ByteEscapes.escaped(key) + "\t" + ByteEscapes.escaped(value) + "\n";
+      String line =
+          ByteEscapes.escaped(record.key())
+              + "\t"
+              + (record.isCollection()
+                  ? "(collection)"
+                  : ByteEscapes.escaped(record.value().orElseThrow()))
+              + "\n";
       if (line.contains("\\")) {
         warn(
             "some bytes are written as \\\\ or \\xHH; 'import --escaped' reads them back, and 'export' needs no escapes");

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.DataCommand;
@@ -128,7 +129,7 @@ public final class ScanCommand extends DataCommand {
         } else if (isKeysOnly) {
           printer.key(row.getKey());
         } else {
-          printer.row(row.getKey(), row.getValue(), row.getExpiresAtMs());
+          printer.row(JsonLine.Change.of(row));
         }
       }
       // Flush to notice a reader that has closed the pipe.

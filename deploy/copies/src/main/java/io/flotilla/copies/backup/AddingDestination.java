@@ -6,6 +6,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -15,11 +16,14 @@ import java.util.concurrent.atomic.AtomicLong;
 final class AddingDestination implements Destination {
   private final FlotillaClient client;
   private final CopySeams seams;
+  private final LiveWriter writer;
   private final boolean isOnlyMissing;
   private final boolean overwrites;
   private final AtomicLong added = new AtomicLong();
 
-  AddingDestination(FlotillaClient client, CopySeams seams, Restore.Options options) {
+  AddingDestination(
+      FlotillaClient client, CopySeams seams, LiveWriter writer, Restore.Options options) {
+    this.writer = writer;
     this.client = client;
     this.seams = seams;
     this.isOnlyMissing = options.mode() == Restore.Mode.ONLY_MISSING;
@@ -41,7 +45,7 @@ final class AddingDestination implements Destination {
   @Override
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
     if (!isOnlyMissing) {
-      return Destination.put(client, changes);
+      return writer.write(changes);
     }
     return Futures.all(
         changes.stream().filter(change -> change.isAlive(seams.now())).map(this::add).toList());
@@ -49,6 +53,7 @@ final class AddingDestination implements Destination {
 
   @Override
   public void end() {
+    added.addAndGet(seams.await(writer.finish()));
     if (isOnlyMissing) {
       seams.say("added %d keys that were missing", added.get());
     }
@@ -67,7 +72,10 @@ final class AddingDestination implements Destination {
   }
 
   private CompletableFuture<Long> add(JsonLine.Change record) {
-    PutOptions options = Destination.lifetimeOf(record);
+    if (record.isCollection()) {
+      return writer.write(record).thenApply(isWritten -> added.addAndGet(isWritten ? 1 : 0));
+    }
+    PutOptions options = LiveWriter.lifetimeOf(record);
     // SAFETY missing-keys-only: a key that a client has written since must stay as it is
     options = options.ifAbsent();
     return client

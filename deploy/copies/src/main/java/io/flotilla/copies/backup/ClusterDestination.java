@@ -9,6 +9,7 @@ import io.flotilla.client.reserve.Standing;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Purpose;
@@ -27,6 +28,7 @@ final class ClusterDestination implements Destination {
   private final CopySeams seams;
   private final Restore.Options options;
   private final SavedBackup backup;
+  private final LiveWriter unreserved;
 
   /** The archived changes that follow the backup, in a restore to a moment. */
   private final Optional<Replay> replay;
@@ -43,6 +45,7 @@ final class ClusterDestination implements Destination {
   ClusterDestination(
       FlotillaClient client,
       CopySeams seams,
+      LiveWriter unreserved,
       Restore.Options options,
       SavedBackup backup,
       Optional<Replay> replay) {
@@ -50,6 +53,7 @@ final class ClusterDestination implements Destination {
     this.seams = seams;
     this.options = options;
     this.backup = backup;
+    this.unreserved = unreserved;
     this.replay = replay;
     this.name =
         ByteString.copyFromUtf8(backup.id() + replay.map(ClusterDestination::nameOf).orElse(""));
@@ -96,11 +100,12 @@ final class ClusterDestination implements Destination {
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
     return writer.isPresent()
         ? writer.get().write(changes.stream().map(JsonLine.Change::toRow).toList())
-        : Destination.put(client, changes);
+        : unreserved.write(changes);
   }
 
   @Override
   public void end() {
+    seams.await(unreserved.finish());
     if (writer.isPresent()) {
       seams.await(writer.get().release(0));
       mayBeReserved = false;

@@ -2,14 +2,12 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanResponse;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -51,27 +49,6 @@ interface Destination {
 
   /** The state in which a failure has left the cluster, and what to do. */
   String unfinished();
-
-  /** Writes as any client does. The servers decide whether a deadline has passed. */
-  static CompletableFuture<?> put(FlotillaClient client, Collection<JsonLine.Change> changes) {
-    return CompletableFuture.allOf(
-        changes.stream().map(change -> put(client, change)).toArray(CompletableFuture<?>[]::new));
-  }
-
-  private static CompletableFuture<?> put(FlotillaClient client, JsonLine.Change change) {
-    if (change.value().isEmpty()) {
-      return client.delete(change.key());
-    }
-    return change.expiresAt() == 0
-        ? client.put(change.key(), change.value().get())
-        : client.put(change.key(), change.value().get(), lifetimeOf(change));
-  }
-
-  static PutOptions lifetimeOf(JsonLine.Change record) {
-    return record.expiresAt() == 0
-        ? PutOptions.forever()
-        : PutOptions.expiresAt(Instant.ofEpochMilli(record.expiresAt()));
-  }
 
   /** Passes the cluster's keys with {@code prefix} on, a page at a time. */
   static void scanKeys(

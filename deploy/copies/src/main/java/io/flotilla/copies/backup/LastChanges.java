@@ -3,6 +3,7 @@ package io.flotilla.copies.backup;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class LastChanges implements Restore.Sequel {
     this.changes = changes;
     changes.write(
         change -> {
-          if (change.key().startsWith(prefix) && left.add(change.key(), 1) == 0) {
+          if (PageKey.ownerOf(change.key()).startsWith(prefix) && left.add(change.key(), 1) == 0) {
             hold(change.key());
           }
         });

@@ -42,7 +42,10 @@ final class LiveDeadlines {
   /** An expired record, with the deadline of its live key if that has one. */
   JsonLine.Change renewed(JsonLine.Change expired) {
     return new JsonLine.Change(
-        expired.key(), expired.value(), deadlines.getOrDefault(expired.key(), expired.expiresAt()));
+        expired.key(),
+        expired.value(),
+        deadlines.getOrDefault(expired.key(), expired.expiresAt()),
+        expired.isCollection());
   }
 
   private void hold(KeyValue row) {

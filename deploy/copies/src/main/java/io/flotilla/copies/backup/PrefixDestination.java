@@ -5,6 +5,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.Rewrites;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
@@ -22,6 +23,7 @@ final class PrefixDestination implements Destination {
   private final CopySeams seams;
   private final ByteString prefix;
   private final SavedBackup backup;
+  private final LiveWriter writer;
   private final ShardMap map;
   private final Cut before;
   private long deleted;
@@ -30,7 +32,12 @@ final class PrefixDestination implements Destination {
   private boolean hasMissed;
 
   PrefixDestination(
-      FlotillaClient client, CopySeams seams, Restore.Options options, SavedBackup backup) {
+      FlotillaClient client,
+      CopySeams seams,
+      LiveWriter writer,
+      Restore.Options options,
+      SavedBackup backup) {
+    this.writer = writer;
     this.client = client;
     this.seams = seams;
     this.prefix = options.prefix();
@@ -46,11 +53,12 @@ final class PrefixDestination implements Destination {
 
   @Override
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
-    return Destination.put(client, changes);
+    return writer.write(changes);
   }
 
   @Override
   public void end() {
+    seams.await(writer.finish());
     if (backup.manifest().lacksShards()) {
       seams.warn("no key was deleted, because the backup lacks some shards");
       return;

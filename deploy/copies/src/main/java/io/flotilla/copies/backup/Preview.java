@@ -4,6 +4,7 @@ import com.google.common.hash.BloomFilter;
 import com.google.common.hash.Funnels;
 import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
@@ -64,7 +65,8 @@ public final class Preview implements Destination {
   @Override
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
     CompletableFuture<List<Compared>> all =
-        Futures.all(changes.stream().map(this::compare).toList());
+        Futures.all(
+            changes.stream().filter(each -> !PageKey.is(each.key())).map(this::compare).toList());
     for (Compared one : seams.await(all)) {
       if (one.exists()) {
         shared.ifPresent(keys -> keys.put(one.key().toByteArray()));
@@ -114,6 +116,7 @@ public final class Preview implements Destination {
     boolean isSame =
         change.value().orElseThrow().equals(live.getValue())
             && change.expiresAt() == live.getExpiresAtMs()
+            && change.isCollection() == live.getCollection()
             && live.getLease() == 0;
     return isSame ? Effect.NONE : Effect.CHANGE;
   }

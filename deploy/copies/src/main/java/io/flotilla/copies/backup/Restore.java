@@ -3,18 +3,22 @@ package io.flotilla.copies.backup;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CollectionLevel;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Place;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,9 +39,13 @@ public final class Restore {
   /** Each holds two batches and the buffers of its files. */
   private static final int RESERVED_THREADS_MAX = 32;
 
+  /** A failed restore tries so long to end its claims, which otherwise expire. */
+  private static final Duration ABANDON_TIME = Duration.ofSeconds(5);
+
   private final FlotillaClient client;
   private final CopySeams seams;
   private final Options options;
+  private final LiveWriter writer;
   private final AtomicLong expired = new AtomicLong();
 
   /** The records that were left out, because their live keys have leases. */
@@ -95,6 +103,7 @@ public final class Restore {
     this.client = client;
     this.seams = seams;
     this.options = options;
+    this.writer = LiveWriter.of(client, seams, options.mode() == Mode.ONLY_MISSING);
   }
 
   /** Makes this a dry run. It tells {@code listener}, on any thread, of each key to touch. */
@@ -134,6 +143,7 @@ public final class Restore {
     Destination destination =
         preview.isPresent() ? new Preview(client, seams, options, backup, preview.get()) : real;
     check(backup);
+    requireLevel(backup, sequel);
     boolean seesKeysOnce = preview.isPresent() || options.mode() == Mode.ONLY_MISSING;
     Sequel changes = seesKeysOnce ? new LastChanges(sequel, options.prefix()) : sequel;
     seams.say(
@@ -167,6 +177,7 @@ public final class Restore {
         seams.warn(destination.unfinished());
         throw failure;
       }
+      seams.awaitAtMost(writer.abandon(), ABANDON_TIME);
       throw CopyFailure.unfinished(
           failure,
           "%s; %s%s",
@@ -178,9 +189,9 @@ public final class Restore {
 
   private Destination destination(SavedBackup backup, Optional<Replay> replay) {
     return switch (options.mode()) {
-      case CLUSTER -> new ClusterDestination(client, seams, options, backup, replay);
-      case REPLACE -> new PrefixDestination(client, seams, options, backup);
-      case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, options);
+      case CLUSTER -> new ClusterDestination(client, seams, writer, options, backup, replay);
+      case REPLACE -> new PrefixDestination(client, seams, writer, options, backup);
+      case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, writer, options);
     };
   }
 
@@ -202,6 +213,24 @@ public final class Restore {
     } catch (Damaged damage) {
       throw CopyFailure.refused("%s; nothing was restored", Reasons.of(damage));
     }
+  }
+
+  /** A node of an older release would store a collection as strings. */
+  private void requireLevel(SavedBackup backup, Sequel sequel) throws IOException {
+    if (!seams.await(CollectionLevel.isTooLow(client))) {
+      return;
+    }
+    JsonLine.Sink refusing =
+        saved -> {
+          if (saved.isCollection() && saved.key().startsWith(options.prefix())) {
+            throw CopyFailure.refused(
+                "nothing was restored: the cluster %s", CollectionLevel.TOO_LOW);
+          }
+        };
+    for (List<BackupIndex.Run> part : backup.parts()) {
+      backup.read(part, refusing);
+    }
+    sequel.write(refusing);
   }
 
   /** Returns how many records and changes were written. */
@@ -259,14 +288,20 @@ public final class Restore {
     source.write(
         saved -> {
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
-          if (saved.key().startsWith(options.prefix())
+          if (PageKey.ownerOf(saved.key()).startsWith(options.prefix())
               && (destination.isReserved() || !LockKeys.is(saved.key()))
               && !isReplaced.test(saved.key())) {
-            ByteString key = options.into().concat(saved.key().substring(options.prefix().size()));
-            add(new JsonLine.Change(key, saved.value(), saved.expiresAt()), batches);
+            add(saved.at(renamed(saved.key())), batches);
           }
         });
     return batches.finish();
+  }
+
+  /** A page follows its head, which may come into another slot. */
+  private ByteString renamed(ByteString key) {
+    return PageKey.parse(key)
+        .map(page -> new PageKey(renamed(page.head()), page.id(), page.number()).bytes())
+        .orElseGet(() -> options.into().concat(key.substring(options.prefix().size())));
   }
 
   private void add(JsonLine.Change saved, Batches batches) {

@@ -74,14 +74,18 @@ final class ShardChanges {
           .filter(
               old ->
                   row.hasValue(old.value().orElseThrow())
-                      && row.expiresAtMillis() == old.expiresAt())
+                      && row.expiresAtMillis() == old.expiresAt()
+                      && row.isCollection() == old.isCollection())
           .isEmpty()) {
         if (row.value().isEmpty()) {
           fetchValues(rows.subList(i, rows.size()), i == 0 ? after : rows.get(i - 1).key());
         }
         sink.write(
             new JsonLine.Change(
-                row.key(), Optional.of(rows.get(i).value().orElseThrow()), row.expiresAtMillis()));
+                row.key(),
+                Optional.of(rows.get(i).value().orElseThrow()),
+                row.expiresAtMillis(),
+                row.isCollection()));
       }
     }
   }

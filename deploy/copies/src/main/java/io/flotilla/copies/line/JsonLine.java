@@ -8,10 +8,13 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.base.text.JsonMistake;
 import io.flotilla.client.feed.FeedChange;
+import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ReservedRow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,10 +26,12 @@ import java.util.Optional;
 /**
  * A record as one line of JSON: {@code {"key":..,"value":..}}; bytes that are not UTF-8 stand as
  * base64 under {@code key_b64} and {@code value_b64}. A key that expires also has {@code
- * expires_at_ms}.
+ * expires_at_ms}, and a row of a collection has {@code "collection":true}.
  */
 public final class JsonLine {
   public static final String EXPIRES_AT = "expires_at_ms";
+  public static final String COLLECTION = "collection";
+
   private static final String PREVIEW = "; preview such a file with import --lost-writes --dry-run";
   private static final String BEFORE_KEY = "{\"key\":\"";
   private static final String BEFORE_VALUE = "\",\"value\":\"";
@@ -41,7 +46,13 @@ public final class JsonLine {
   private JsonLine() {}
 
   /** A line of a backup. A deletion has no value, and is written as {@code "value":null}. */
-  public record Change(ByteString key, Optional<ByteString> value, long expiresAt) {
+  public record Change(
+      ByteString key, Optional<ByteString> value, long expiresAt, boolean isCollection) {
+    /** A deletion, or the record of a string. */
+    public Change(ByteString key, Optional<ByteString> value, long expiresAt) {
+      this(key, value, expiresAt, false);
+    }
+
     /** A deletion, or a record that does not expire. */
     public Change(ByteString key, Optional<ByteString> value) {
       this(key, value, 0);
@@ -50,7 +61,26 @@ public final class JsonLine {
     /** A change of a feed. */
     public static Change of(FeedChange change) {
       return new Change(
-          change.key(), change.value(), change.deadline().map(Instant::toEpochMilli).orElse(0L));
+          change.key(),
+          change.value(),
+          change.deadline().map(Instant::toEpochMilli).orElse(0L),
+          change.isCollection());
+    }
+
+    /** A row of a scan. */
+    public static Change of(KeyValue row) {
+      return new Change(
+          row.getKey(), Optional.of(row.getValue()), row.getExpiresAtMs(), row.getCollection());
+    }
+
+    /** The same change of another key. */
+    public Change at(ByteString other) {
+      return new Change(other, value, expiresAt, isCollection);
+    }
+
+    /** The id of the pages that it names, if it is a head; otherwise 0. */
+    public long pagesId() {
+      return isCollection && !PageKey.is(key) ? value.map(CollectionRows::idOf).orElse(0L) : 0;
     }
 
     /** Whether it is a record whose deadline has not passed. */
@@ -65,6 +95,7 @@ public final class JsonLine {
           .setValue(value.orElse(ByteString.EMPTY))
           .setDeleted(value.isEmpty())
           .setExpiresAtMs(expiresAt)
+          .setCollection(isCollection)
           .build();
     }
   }
@@ -98,6 +129,9 @@ public final class JsonLine {
     }
     if (change.expiresAt() != 0) {
       json.writeNumberField(EXPIRES_AT, change.expiresAt());
+    }
+    if (change.isCollection()) {
+      json.writeBooleanField(COLLECTION, true);
     }
   }
 
@@ -149,6 +183,7 @@ public final class JsonLine {
   static Change parse(String line, OtherField other) throws BadRecord, IOException {
     boolean isDeletion = false;
     long expiresAt = 0;
+    boolean isCollection = false;
     Optional<ByteString> key = Optional.empty();
     Optional<ByteString> value = Optional.empty();
     try (JsonParser json = JSON.createParser(line)) {
@@ -167,6 +202,7 @@ public final class JsonLine {
           case "key", "key_b64" -> key = once(key, "key", bytes(name, json));
           case "value", "value_b64" -> value = once(value, "value", bytes(name, json));
           case EXPIRES_AT -> expiresAt = time(json);
+          case COLLECTION -> isCollection = json.getBooleanValue();
           default -> other.read(name, json);
         }
       }
@@ -186,7 +222,7 @@ public final class JsonLine {
     if (isDeletion && value.isPresent()) {
       throw new BadRecord("two fields for the value");
     }
-    return new Change(key.get(), value, expiresAt);
+    return new Change(key.get(), value, expiresAt, isCollection && !isDeletion);
   }
 
   private static long time(JsonParser json) throws BadRecord, IOException {

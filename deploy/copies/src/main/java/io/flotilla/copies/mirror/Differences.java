@@ -33,6 +33,7 @@ final class Differences {
       List<KeyValue> both = Stream.concat(original.stream(), copy.stream()).toList();
       return both.size() == 2
           && both.get(0).getValue().equals(both.get(1).getValue())
+          && both.get(0).getCollection() == both.get(1).getCollection()
           && both.stream().allMatch(row -> row.getExpiresAtMs() != 0)
           && both.stream().anyMatch(row -> Rewrites.isRewritten(row) || row.getLease() != 0);
     }
@@ -49,8 +50,8 @@ final class Differences {
     }
 
     private JsonLine.Change changeTo(Optional<KeyValue> row) {
-      return new JsonLine.Change(
-          key, row.map(KeyValue::getValue), row.map(KeyValue::getExpiresAtMs).orElse(0L));
+      return row.map(JsonLine.Change::of)
+          .orElseGet(() -> new JsonLine.Change(key, Optional.empty()));
     }
   }
 
@@ -140,7 +141,10 @@ final class Differences {
     private final Link link;
     private final Function<ScanRequest, CompletableFuture<ScanResponse>> scan;
     private final ScanRequest.Builder next =
-        ScanRequest.newBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).setWithLockKeys(true);
+        ScanRequest.newBuilder()
+            .setLimit(KeyLimits.SCAN_ROWS_MAX)
+            .setWithLockKeys(true)
+            .setWithPages(true);
     private final ArrayDeque<KeyValue> rows = new ArrayDeque<>();
     private CompletableFuture<ScanResponse> asked = new CompletableFuture<>();
     private boolean hasMore = true;

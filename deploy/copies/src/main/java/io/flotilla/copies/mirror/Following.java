@@ -144,6 +144,7 @@ final class Following {
   private CompletableFuture<?> store(List<ReservedRow> rows) {
     if (isCopying()) {
       changes += rows.size();
+      standby.requireLevelFor(rows);
       return standby.writer.write(rows);
     }
     stage(rows);

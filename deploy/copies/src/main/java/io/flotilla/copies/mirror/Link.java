@@ -1,6 +1,8 @@
 package io.flotilla.copies.mirror;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -101,9 +103,16 @@ record Link(FlotillaClient client, CopySeams seams, String side) {
     return "at most " + (Arrays.stream(now.positions()).sum() - before) + " writes";
   }
 
-  /** Whether an application has asked for the change, and it is no step of a lock. */
+  /** Whether an application has asked for the change, and it is no housekeeping. */
   static boolean isWrite(FeedChange change) {
-    return !change.isExpired() && !change.isRewrite() && !LockKeys.is(change.key());
+    return !change.isExpired()
+        && !change.isRewrite()
+        && !isHousekeeping(change.key(), change.value());
+  }
+
+  /** Whether a change is a step of a lock, the removal of a page, or the claim on some. */
+  static boolean isHousekeeping(ByteString key, Optional<ByteString> value) {
+    return LockKeys.is(key) || (PageKey.is(key) && value.map(ByteString::isEmpty).orElse(true));
   }
 
   /** Runs {@code reading}, and returns the gap at which it has ended, if any. */

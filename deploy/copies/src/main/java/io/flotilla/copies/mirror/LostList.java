@@ -1,6 +1,5 @@
 package io.flotilla.copies.mirror;
 
-import io.flotilla.base.shard.LockKeys;
 import io.flotilla.copies.line.LostLine;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +29,10 @@ final class LostList {
   }
 
   void add(Stream<LostLine.Write> lines) {
-    List<LostLine.Write> lost = lines.filter(line -> !LockKeys.is(line.change().key())).toList();
+    List<LostLine.Write> lost =
+        lines
+            .filter(line -> !Link.isHousekeeping(line.change().key(), line.change().value()))
+            .toList();
     if (lost.isEmpty()) {
       return;
     }

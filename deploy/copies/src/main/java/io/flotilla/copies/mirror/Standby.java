@@ -7,6 +7,7 @@ import com.google.protobuf.Parser;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.copies.CollectionLevel;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
@@ -37,6 +38,7 @@ final class Standby {
   private StandbyState state;
   private long lowestCounter;
   private int notes;
+  private boolean takesCollections;
 
   Standby(ReservedWriter writer, Site taken) {
     this.link = taken.link();
@@ -171,9 +173,20 @@ final class Standby {
 
   /** Adds changes to the open interval. */
   void stage(List<ReservedRow> rows) {
+    requireLevelFor(rows);
     rows.forEach(open::add);
     if (open.isFull()) {
       put(open.takeNotes());
+    }
+  }
+
+  /** A node of an older release would store a collection as strings. */
+  void requireLevelFor(List<ReservedRow> rows) {
+    if (!takesCollections && rows.stream().anyMatch(ReservedRow::getCollection)) {
+      if (link.await(CollectionLevel.isTooLow(link.client()))) {
+        throw new StandbyRefusal("the standby %s", CollectionLevel.TOO_LOW);
+      }
+      takesCollections = true;
     }
   }
 

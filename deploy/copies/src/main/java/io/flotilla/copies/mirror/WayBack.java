@@ -181,6 +181,7 @@ final class WayBack {
                             .setValue(got.getValue())
                             .setVersion(got.getVersion())
                             .setExpiresAtMs(got.getExpiresAtMs())
+                            .setCollection(got.getCollection())
                             .build())
                     .filter(any -> got.getFound()));
   }

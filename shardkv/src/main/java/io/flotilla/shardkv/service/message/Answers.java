@@ -102,6 +102,10 @@ public final class Answers {
   }
 
   public static Outcome scanned(ScanRequest scan, ScanPage page) {
+    boolean isOldCopy = scan.getWithLockKeys() && !scan.getWithPages() && !scan.getCountOnly();
+    if (isOldCopy && page.rows().stream().anyMatch(each -> each.row().lifetime().isCollection())) {
+      return Refusals.invalid(CollectionRows.OLD_COPIER);
+    }
     ScanResponse.Builder response =
         ScanResponse.newBuilder()
             .setMore(page.more())

@@ -128,6 +128,13 @@ final class OperationRightsTest {
   }
 
   @Test
+  void aScanWithPagesThatIsNotAmongThemNeedsAllKeys() {
+    ScanRequest.Builder scan = ScanRequest.newBuilder().setPrefix(key("r/")).setWithPages(true);
+
+    assertThat(admits(Operation.newBuilder().setScan(scan))).isFalse();
+  }
+
+  @Test
   void everyUserReadsTheRoleButNotTheReservation() {
     assertThat(admits(Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()))).isTrue();
     assertThat(

@@ -187,7 +187,7 @@ final class Backups implements Activity {
       rows.putAll(ledger.rows(shard, one.cut().position(shard)));
     }
     long optional = rows.keySet().stream().filter(Coordinators::isOptionalInRanges).count();
-    rows.keySet().removeIf(Ledger::isOfLock);
+    rows.keySet().removeIf(Ledger::isHidden);
     List<ScanPage.Row> found =
         one.page().rows().stream()
             .filter(row -> !Coordinators.isOptionalInRanges(row.key()))
@@ -200,7 +200,10 @@ final class Backups implements Activity {
                     row ->
                         new ScanPage.Row(
                             row.getKey(),
-                            new VersionedValue(row.getValue().value(), row.getValue().counter())))
+                            new VersionedValue(
+                                row.getValue().value(),
+                                row.getValue().counter(),
+                                row.getValue().lifetime().isCollection())))
                 .toList();
     Check.that(
         found.equals(expected)
@@ -225,6 +228,7 @@ final class Backups implements Activity {
   /** A leased key gets the deadline of its lease. */
   private static boolean isSame(ChangePage.Row saved, Row row) {
     return saved.hasValue(row.value())
+        && saved.isCollection() == row.lifetime().isCollection()
         && (row.lifetime().lease() != 0
             ? saved.expiresAtMillis() != 0
             : saved.expiresAtMillis() == row.lifetime().expiresAt());

@@ -71,7 +71,7 @@ final class Coordinators implements Activity {
         .ledger()
         .listen(
             change -> {
-              if (change.isOfLock() && change.row().isEmpty()) {
+              if (Ledger.isOfLock(change.key()) && change.row().isEmpty()) {
                 run.simulation.at(0, "a key of a lock is gone", () -> requireLost(change.key()));
               }
             });

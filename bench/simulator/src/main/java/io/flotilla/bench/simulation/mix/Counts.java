@@ -102,7 +102,7 @@ final class Counts implements Activity {
     Set<ByteString> possible = new TreeSet<>(KeyOrder.UNSIGNED);
     for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
       for (Change change : run.applied.ledger().of(shard)) {
-        boolean exists = change.row().isPresent() && !change.isOfLock();
+        boolean exists = change.row().isPresent() && !change.isHidden();
         boolean isEarlier = change.entry() < begin;
         if (exists) {
           possible.add(change.key());

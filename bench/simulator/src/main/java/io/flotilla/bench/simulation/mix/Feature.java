@@ -47,7 +47,8 @@ public enum Feature {
   FRAMES(60),
   ARCHIVE(20),
   PROMOTION(15),
-  ZONES(17);
+  ZONES(17),
+  TYPED_ROWS(20);
 
   private final int percent;
 
@@ -88,6 +89,7 @@ public enum Feature {
       case WRONG_CLOCK -> new WrongClock(random);
       case SESSION_EXPIRY -> new ShortSessions(random);
       case OLD_LEVEL -> new OldLevel(random);
+      case TYPED_ROWS -> new TypedRows(random);
       case FRAMES -> new Frames(random);
       case REDIS -> new RedisClients(random);
       case CUTS -> new CutTakers(random);

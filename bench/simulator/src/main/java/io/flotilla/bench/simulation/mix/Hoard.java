@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.workload.WorkloadClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException.Code;
@@ -138,7 +139,7 @@ final class Hoard {
             .toList();
     long stored =
         CopiedRows.read(run, run.cluster).rows().stream()
-            .filter(row -> prefixes.stream().anyMatch(row.getKey()::startsWith))
+            .filter(row -> prefixes.stream().anyMatch(PageKey.ownerOf(row.getKey())::startsWith))
             .mapToLong(row -> (long) row.getKey().size() + row.getValue().size())
             .sum();
     QuotaUse use = users.getUsesOrDefault(own.getNumber(), QuotaUse.getDefaultInstance());

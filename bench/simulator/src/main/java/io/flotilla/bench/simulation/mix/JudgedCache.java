@@ -66,7 +66,7 @@ final class JudgedCache {
   }
 
   private static boolean isCached(Change change) {
-    return change.key().startsWith(PREFIX) && !change.isOfLock();
+    return change.key().startsWith(PREFIX) && !change.isHidden();
   }
 
   private void readLater() {

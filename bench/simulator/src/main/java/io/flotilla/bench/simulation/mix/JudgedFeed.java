@@ -124,7 +124,7 @@ final class JudgedFeed {
               .of(shard)
               .subList((int) committed.orElse(cut).position(shard), (int) cut.position(shard))
               .stream()
-              .filter(change -> change.key().startsWith(spec.prefix()) && !change.isOfLock())
+              .filter(change -> change.key().startsWith(spec.prefix()) && !change.isHidden())
               .toList();
       Check.that(
           got.size() == expected.size()

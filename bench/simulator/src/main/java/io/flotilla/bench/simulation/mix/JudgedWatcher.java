@@ -130,7 +130,7 @@ public final class JudgedWatcher {
         .filter(
             change ->
                 spec.isPrefix()
-                    ? change.key().startsWith(spec.key()) && !change.isOfLock()
+                    ? change.key().startsWith(spec.key()) && !change.isHidden()
                     : change.key().equals(spec.key()))
         .findFirst();
   }

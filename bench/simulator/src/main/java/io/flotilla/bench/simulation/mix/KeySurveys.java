@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.FlotillaClient;
@@ -93,7 +94,7 @@ record KeySurveys(RandomGenerator random) implements Activity {
     }
     Map<ByteString, UsageReport.Line> lines = new TreeMap<>(KeyOrder.UNSIGNED);
     for (KeyValue row : rows) {
-      ByteString prefix = prefixOf(row.getKey());
+      ByteString prefix = prefixOf(PageKey.ownerOf(row.getKey()));
       UsageReport.Line old = lines.getOrDefault(prefix, new UsageReport.Line(prefix, 0, 0));
       long bytes = (long) row.getKey().size() + row.getValue().size();
       lines.put(prefix, new UsageReport.Line(prefix, old.keys() + 1, old.bytes() + bytes));

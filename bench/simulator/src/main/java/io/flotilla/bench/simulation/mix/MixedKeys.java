@@ -109,7 +109,7 @@ final class MixedKeys {
   SortedMap<ByteString, Row> rows(String tag) {
     int shard = KeySlot.shard(prefix(tag), shards);
     SortedMap<ByteString, Row> rows = ledger.rows(shard, ledger.of(shard).size());
-    rows.keySet().removeIf(Ledger::isOfLock);
+    rows.keySet().removeIf(Ledger::isHidden);
     return rows;
   }
 

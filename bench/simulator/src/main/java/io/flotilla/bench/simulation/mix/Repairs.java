@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.mix;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.copies.backup.Preview.Effect;
 import io.flotilla.copies.backup.Restore;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 final class Repairs {
   private final SortedMap<ByteString, KeyValue> before;
   private final SortedMap<ByteString, Effect> effects = new TreeMap<>(KeyOrder.UNSIGNED);
-  private final SortedMap<ByteString, ByteString> wanted = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final SortedMap<ByteString, Row> wanted = new TreeMap<>(KeyOrder.UNSIGNED);
   private final TreeSet<ByteString> leftOut = new TreeSet<>(KeyOrder.UNSIGNED);
 
   /**
@@ -32,27 +33,27 @@ final class Repairs {
     before = byKey(rows);
     originals.forEach(
         (key, row) -> {
-          if (key.startsWith(options.prefix()) && !Ledger.isOfLock(key)) {
+          if (key.startsWith(options.prefix()) && !Ledger.isHidden(key)) {
             ByteString target = options.into().concat(key.substring(options.prefix().size()));
-            wanted.put(target, row.value());
+            wanted.put(target, row);
             if (row.lifetime().isLimited()) {
               leftOut.add(target);
             }
           }
         });
     wanted.forEach(
-        (key, value) -> {
+        (key, row) -> {
           KeyValue live = before.get(key);
           if (live == null) {
             effects.put(key, Effect.ADD);
-          } else if (!live.getValue().equals(value)
+          } else if (!live.getValue().equals(row.value())
               && options.mode() != Restore.Mode.ONLY_MISSING) {
             effects.put(key, Effect.CHANGE);
           }
         });
     before.forEach(
         (key, live) -> {
-          if (live.getExpiresAtMs() != 0 || Ledger.isOfLock(key)) {
+          if (live.getExpiresAtMs() != 0 || Ledger.isHidden(key)) {
             leftOut.add(key);
           } else if (options.mode() == Restore.Mode.REPLACE
               && key.startsWith(options.prefix())
@@ -82,9 +83,13 @@ final class Repairs {
   private void require(Collection<ByteString> added, CopiedRows rows) {
     SortedMap<ByteString, KeyValue> after = byKey(rows);
     for (ByteString key : added) {
-      Optional<ByteString> value = Optional.ofNullable(after.remove(key)).map(KeyValue::getValue);
+      Optional<ByteString> value =
+          Optional.ofNullable(after.remove(key))
+              .map(row -> CopiedRows.withoutId(row.getValue(), row.getCollection()));
       Check.that(
-          value.equals(Optional.ofNullable(wanted.get(key))),
+          value.equals(
+              Optional.ofNullable(wanted.get(key))
+                  .map(row -> CopiedRows.withoutId(row.value(), row.lifetime().isCollection()))),
           "repair: %s is %s, and not as at the cut",
           key.toStringUtf8(),
           value);
@@ -98,6 +103,7 @@ final class Repairs {
   private static SortedMap<ByteString, KeyValue> byKey(CopiedRows rows) {
     SortedMap<ByteString, KeyValue> byKey = new TreeMap<>(KeyOrder.UNSIGNED);
     rows.rows().forEach(row -> byKey.put(row.getKey(), row));
+    byKey.keySet().removeIf(PageKey::is);
     return byKey;
   }
 }

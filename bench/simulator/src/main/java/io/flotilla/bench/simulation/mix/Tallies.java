@@ -25,7 +25,7 @@ public final class Tallies implements Truth.Listener {
                   new Sums(
                       rows + sign,
                       bytes + (long) sign * (change.key().size() + row.value().size()),
-                      lockKeys + (change.isOfLock() ? sign : 0)))
+                      lockKeys + (change.isHidden() ? sign : 0)))
           .orElse(this);
     }
   }

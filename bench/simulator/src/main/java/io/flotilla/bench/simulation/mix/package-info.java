@@ -26,6 +26,7 @@
  * ├ MovedLocks, ActivationGate               a lock arrives while a scan and a backup wait
  * ├ StarvedHolder, Renewals                  a lock whose renewals fail; its holder's network
  * ├ RedisClients                             clients of the Redis port, on keys of their own
+ * ├ TypedRows                                heads and pages, and native calls on their keys
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds
  * ├ Users, UserGate, Trespasses              a client with few rights; its login; what it may not
  * ├ Hoard                                    that user's quota, which it fills and frees

@@ -30,8 +30,8 @@ public final class Ledger {
   public record Change(
       ByteString key, long version, Optional<Row> row, boolean isExpired, int entry, long millis) {
     /** Whether calls on ranges leave it out. The judges ask this, and not the product's rule. */
-    public boolean isOfLock() {
-      return Ledger.isOfLock(key);
+    public boolean isHidden() {
+      return Ledger.isHidden(key);
     }
 
     @Override
@@ -75,6 +75,11 @@ public final class Ledger {
   /** Whether {@code key} is that of a lock. No other key of a run has this text. */
   public static boolean isOfLock(ByteString key) {
     return key.toStringUtf8().contains("/{lock-");
+  }
+
+  /** Whether {@code key} is that of a lock or of a page. */
+  public static boolean isHidden(ByteString key) {
+    return isOfLock(key) || key.toStringUtf8().contains("flotilla-page");
   }
 
   /** Ignores all later changes, whose versions may jump. */

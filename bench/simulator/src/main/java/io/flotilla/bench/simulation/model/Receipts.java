@@ -43,7 +43,7 @@ public final class Receipts {
 
   /** The model has no keys of locks, so it notices a call on a range that finds or removes one. */
   static boolean isJudged(Change change) {
-    return (starts(change.key(), KEYS) || starts(change.key(), PREFIX)) && !change.isOfLock();
+    return (starts(change.key(), KEYS) || starts(change.key(), PREFIX)) && !change.isHidden();
   }
 
   private static boolean starts(ByteString key, String prefix) {

@@ -84,6 +84,7 @@ final class Contents {
   private static boolean isCopy(Row copy, Row row) {
     long deadline = copy.lifetime().expiresAt();
     return copy.value().equals(row.value())
+        && copy.lifetime().isCollection() == row.lifetime().isCollection()
         && copy.lifetime().lease() == 0
         && (row.lifetime().lease() != 0 ? deadline != 0 : deadline == row.lifetime().expiresAt());
   }

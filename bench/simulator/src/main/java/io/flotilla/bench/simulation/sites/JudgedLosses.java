@@ -208,7 +208,9 @@ final class JudgedLosses {
 
   private void requireListed(Change write) {
     Check.that(
-        Ledger.isOfLock(write.key()) || saved.stream().anyMatch(line -> isOf(line, write)),
+        Ledger.isOfLock(write.key())
+            || (Ledger.isHidden(write.key()) && write.value().map(ByteString::isEmpty).orElse(true))
+            || saved.stream().anyMatch(line -> isOf(line, write)),
         "lost writes: no list says that %s",
         write);
   }
@@ -218,6 +220,7 @@ final class JudgedLosses {
     Lifetime lifetime = Lifetime.of(change.row());
     return line.key().equals(change.key())
         && line.value().equals(change.value())
+        && line.isCollection() == lifetime.isCollection()
         && (lifetime.lease() == 0
             ? line.expiresAt() == lifetime.expiresAt()
             : line.expiresAt() != 0);

@@ -18,6 +18,7 @@
  * └ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
  * PlainStore                                     all unary calls, behind the library's interface
  * PlainChanges, PlainResponses                   watches and feeds without the library
+ * PagedRows                                      the rows of collections, without the Redis port
  * Mover                                          moves shards and replicas all the time
  * ReadsAtFreeze                                  a frozen shard answers no read
  * </pre>

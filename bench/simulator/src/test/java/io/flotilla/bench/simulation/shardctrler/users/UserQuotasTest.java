@@ -10,10 +10,12 @@ import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.rpc.Origin;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.mix.UserGate;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.bench.simulation.workload.PagedRows;
 import io.flotilla.bench.simulation.workload.PlainStore;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -21,6 +23,7 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardctrler.users.UsersConfig;
@@ -32,6 +35,7 @@ import io.flotilla.v1.Grant;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.Refusal;
+import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.UserChange;
@@ -125,6 +129,33 @@ final class UserQuotasTest {
 
     assertThat(bytesOf("ada")).isEqualTo(STORED - 300);
     scene.await(ada.put(key(1), VALUE));
+  }
+
+  @Test
+  void theRightsAndTheQuotaOfAPrefixCoverItsPages() {
+    Transaction counted = PagedRows.writing(bytes("a/counted"), 1, "x".repeat(900));
+    Transaction followed = PagedRows.writing(bytes("a/followed"), 1, "x".repeat(700));
+    scene.await(other.transact(PagedRows.writing(bytes("b/list"), 1, "foreign")));
+    scene.await(ada.transact(counted));
+    limit("ada", 100 * STORED);
+    scene.await(ada.transact(followed));
+    scene.pass(2 * SECOND);
+
+    assertThat(bytesOf("ada"))
+        .isEqualTo(
+            STORED
+                + TransactionLimits.bytes(counted.request())
+                + TransactionLimits.bytes(followed.request()));
+    ScanRequest.Builder pages = ScanRequest.newBuilder().setWithPages(true).setLimit(9);
+    assertThat(
+            scene
+                .await(ada.scan(pages.setPrefix(PageKey.below(bytes("a/"))).build()))
+                .getRowsCount())
+        .isEqualTo(2);
+    assertThat(failureOf(ada.scan(pages.setPrefix(PageKey.MARK).build())))
+        .hasMessageContaining("permission denied");
+    assertThat(failureOf(ada.get(new PageKey(bytes("b/list"), 1, 1).bytes())))
+        .hasMessageContaining("needs the role read on 'b/list'");
   }
 
   @Test

@@ -1,0 +1,243 @@
+package io.flotilla.copies;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.flotilla.base.shard.CollectionRows;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.Write;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Writes saved records into a cluster that serves, as any client does. The servers decide whether a
+ * deadline has passed.
+ *
+ * <p>The pages of a collection get a fresh id, so they never mix with those of the live one. A
+ * claim keeps the sweeper away from them, and their head waits here for {@link #finish}. So each
+ * collection appears at once, in whatever order its rows come. Any thread, but one for all rows of
+ * a collection.
+ */
+public final class LiveWriter {
+  /** How long the pages of a killed command stay. A running one renews its claims. */
+  private static final Duration CLAIM_TIME = Duration.ofMinutes(30);
+
+  private static final long RENEWAL_NANOS = CLAIM_TIME.toNanos() / 3;
+  private static final int CALLS_AT_ONCE = 64;
+  private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
+  private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
+
+  private final FlotillaClient client;
+  private final long salt;
+  private final LongSupplier clock;
+  private final boolean isOnlyMissing;
+  private final AtomicLong renewedNanos;
+
+  /** By its key, whether a claim was taken. It is not if the live key is to stay. */
+  private final Map<ByteString, CompletableFuture<Boolean>> claims =
+      new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
+
+  private final Map<ByteString, JsonLine.Change> heads =
+      new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
+
+  /**
+   * Writes nothing yet.
+   *
+   * @param salt a random number, which makes the ids fresh
+   * @param clock is monotonic, in nanoseconds
+   * @param isOnlyMissing whether a collection is written only if its key is absent
+   */
+  public LiveWriter(FlotillaClient client, long salt, LongSupplier clock, boolean isOnlyMissing) {
+    this.client = client;
+    this.salt = salt;
+    this.clock = clock;
+    this.isOnlyMissing = isOnlyMissing;
+    this.renewedNanos = new AtomicLong(clock.getAsLong());
+  }
+
+  /** The same for a restore. */
+  public static LiveWriter of(FlotillaClient client, CopySeams seams, boolean isOnlyMissing) {
+    long salt = ((long) seams.randomInt() << Integer.SIZE) ^ seams.randomInt();
+    return new LiveWriter(client, salt, seams::nanoTime, isOnlyMissing);
+  }
+
+  /** The lifetime that a put gives to the key of {@code record}. */
+  public static PutOptions lifetimeOf(JsonLine.Change record) {
+    return record.expiresAt() == 0
+        ? PutOptions.forever()
+        : PutOptions.expiresAt(Instant.ofEpochMilli(record.expiresAt()));
+  }
+
+  /** A change as a write of a transaction. */
+  public static Write writeOf(JsonLine.Change change) {
+    Write write = Transaction.delete(change.key());
+    if (change.value().isPresent()) {
+      write =
+          change.expiresAt() == 0
+              ? Transaction.put(change.key(), change.value().get())
+              : Transaction.put(change.key(), change.value().get(), lifetimeOf(change));
+    }
+    return write.toBuilder()
+        .setCollection(change.isCollection() || PageKey.is(change.key()))
+        .build();
+  }
+
+  /** Writes changes of different keys. */
+  public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
+    return Futures.all(changes.stream().map(this::write).toList());
+  }
+
+  /** Returns whether a key was written. That is false for a page, and for a head that waits. */
+  public CompletableFuture<Boolean> write(JsonLine.Change change) {
+    return claims.isEmpty()
+        ? begin(change)
+        : begin(change).thenCombine(renewIfDue(), (is, any) -> is);
+  }
+
+  private CompletableFuture<Boolean> begin(JsonLine.Change change) {
+    Optional<PageKey> page = PageKey.parse(change.key());
+    if (page.isPresent()) {
+      return page.get().isClaim() ? NO : writePage(page.get(), change);
+    }
+    if (change.pagesId() != 0) {
+      heads.put(change.key(), change);
+      return NO;
+    }
+    heads.remove(change.key());
+    if (change.isCollection()) {
+      return succeeds(Transaction.when(mayWrite(change.key())).then(writeOf(change)));
+    }
+    return writeString(change).thenApply(any -> true);
+  }
+
+  private CompletableFuture<?> writeString(JsonLine.Change change) {
+    if (change.value().isEmpty()) {
+      return client.delete(change.key());
+    }
+    return change.expiresAt() == 0
+        ? client.put(change.key(), change.value().get())
+        : client.put(change.key(), change.value().get(), lifetimeOf(change));
+  }
+
+  private CompletableFuture<Boolean> writePage(PageKey saved, JsonLine.Change change) {
+    PageKey page = new PageKey(saved.head(), saved.id() ^ salt, saved.number());
+    Transaction write = Transaction.always().then(writeOf(change.at(page.bytes())));
+    return claims
+        .computeIfAbsent(
+            page.claim().bytes(),
+            claim -> succeeds(Transaction.when(mayWrite(page.head())).then(hold(claim))))
+        .thenCompose(isTaken -> isTaken ? succeeds(write).thenApply(any -> false) : NO);
+  }
+
+  /** Writes the heads that wait, once all other writes have ended. Returns how many it wrote. */
+  public CompletableFuture<Long> finish() {
+    return inRounds(heads.values(), this::publish)
+        .thenCompose(written -> abandon().thenApply(any -> written));
+  }
+
+  /** Leaves the pages without a head to the sweeper. */
+  public CompletableFuture<?> abandon() {
+    return inRounds(claims.keySet(), claim -> succeeds(Transaction.always().then(release(claim))));
+  }
+
+  private CompletableFuture<Boolean> publish(JsonLine.Change saved) {
+    ByteString key = saved.key();
+    long id = saved.pagesId() ^ salt;
+    ByteString claim = new PageKey(key, id, 0).bytes();
+    ByteString value = CollectionRows.head(id, CollectionRows.rest(saved.value().orElseThrow()));
+    if (!claims.getOrDefault(claim, YES).getNow(true)) {
+      return NO;
+    }
+    JsonLine.Change head = new JsonLine.Change(key, Optional.of(value), saved.expiresAt(), true);
+    List<Compare> compares = new ArrayList<>(mayWrite(key));
+    // Once the claim has expired, the sweeper may have removed pages
+    compares.add(Transaction.present(claim));
+    return succeeds(Transaction.when(compares).then(writeOf(head), release(claim)))
+        .thenCompose(isWritten -> isWritten ? published(claim) : explain(key));
+  }
+
+  private CompletableFuture<Boolean> published(ByteString claim) {
+    claims.keySet().remove(claim);
+    return YES;
+  }
+
+  /** Fails, unless the head was left out because a client has written its key meanwhile. */
+  private CompletableFuture<Boolean> explain(ByteString key) {
+    return client
+        .exists(key)
+        .thenApply(
+            exists -> {
+              if (exists && isOnlyMissing) {
+                return false;
+              }
+              throw new FlotillaException(
+                  FlotillaException.Code.UNAVAILABLE,
+                  "the pages of the collection '"
+                      + TextFormat.escapeBytes(key)
+                      + "' are missing, or have waited too long for it");
+            });
+  }
+
+  private CompletableFuture<?> renewIfDue() {
+    long last = renewedNanos.get();
+    long now = clock.getAsLong();
+    if (now - last < RENEWAL_NANOS || !renewedNanos.compareAndSet(last, now)) {
+      return NO;
+    }
+    return inRounds(
+        claims.keySet(),
+        claim -> succeeds(Transaction.when(Transaction.present(claim)).then(hold(claim))));
+  }
+
+  private List<Compare> mayWrite(ByteString key) {
+    return isOnlyMissing ? List.of(Transaction.absent(key)) : List.of();
+  }
+
+  private CompletableFuture<Boolean> succeeds(Transaction transaction) {
+    return client.transact(transaction).thenApply(TransactionResult::succeeded);
+  }
+
+  private static Write hold(ByteString claim) {
+    return Transaction.put(claim, ByteString.EMPTY, PutOptions.ttl(CLAIM_TIME)).toBuilder()
+        .setCollection(true)
+        .build();
+  }
+
+  private static Write release(ByteString claim) {
+    return writeOf(new JsonLine.Change(claim, Optional.empty()));
+  }
+
+  /** Makes one call for each item, a few at a time, and counts those that return true. */
+  private static <T> CompletableFuture<Long> inRounds(
+      Collection<T> items, Function<T, CompletableFuture<Boolean>> call) {
+    CompletableFuture<Long> count = CompletableFuture.completedFuture(0L);
+    for (List<T> round : Iterables.partition(items, CALLS_AT_ONCE)) {
+      count =
+          count.thenCompose(
+              before ->
+                  Futures.all(round.stream().map(call).toList())
+                      .thenApply(results -> before + Collections.frequency(results, true)));
+    }
+    return count;
+  }
+}
