@@ -19,6 +19,7 @@ import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
@@ -88,6 +89,20 @@ final class CollectionRulesTest {
 
     assertThat(lifetime(HEAD)).isEqualTo(Lifetime.until(900).ofCollection(true));
     assertThat(lifetime(page)).isEqualTo(Lifetime.FOREVER.ofCollection(true));
+  }
+
+  @Test
+  void thePieceOfAMoveKeepsTheTypeInTheLog() {
+    Row head = Row.of(HEAD, 1, Lifetime.FOREVER.ofCollection(true));
+    KvCommand piece =
+        new KvCommand.Piece(
+            group.stamp(2, 2),
+            ByteString.EMPTY,
+            PieceCursor.START.encode(),
+            List.of(new KvCommand.MovedRow(KvCommand.MovedRow.Kind.DATA, HEAD, head)),
+            Optional.empty());
+
+    assertThat(KvCommandCodec.decode(KvCommandCodec.encode(piece))).contains(piece);
   }
 
   @Test
