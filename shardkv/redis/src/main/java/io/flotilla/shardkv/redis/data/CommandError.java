@@ -3,7 +3,7 @@ package io.flotilla.shardkv.redis.data;
 import io.flotilla.shardkv.redis.resp.Reply;
 
 /** Ends a command with an error reply. A command throws it before its first write. */
-final class CommandError extends RuntimeException {
+public final class CommandError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient Reply reply;
@@ -12,11 +12,11 @@ final class CommandError extends RuntimeException {
   /**
    * @param message without the code {@code ERR}
    */
-  CommandError(String message) {
+  public CommandError(String message) {
     this(message, Reply.error(message), false);
   }
 
-  CommandError(Reply reply) {
+  public CommandError(Reply reply) {
     this("", reply, false);
   }
 
@@ -27,15 +27,20 @@ final class CommandError extends RuntimeException {
   }
 
   /** A refusal of something that Redis would do, so that no script is written to expect it. */
-  static CommandError ofPort(String message) {
+  public static CommandError ofPort(String message) {
     return new CommandError(message, Reply.error(message), true);
   }
 
-  static CommandError syntax() {
+  public static CommandError wrongType() {
+    return new CommandError(
+        new Reply.Failure("WRONGTYPE Operation against a key holding the wrong kind of value"));
+  }
+
+  public static CommandError syntax() {
     return new CommandError("syntax error");
   }
 
-  static CommandError arity(String command) {
+  public static CommandError arity(String command) {
     return new CommandError("wrong number of arguments for '" + command + "' command");
   }
 

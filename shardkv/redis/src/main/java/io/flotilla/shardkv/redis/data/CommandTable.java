@@ -75,7 +75,7 @@ final class CommandTable {
           deadline("pttl", Form.PX),
           deadline("expiretime", Form.EXAT),
           deadline("pexpiretime", Form.PXAT),
-          new Rule(Command.onKey("type", 2, READ), Needs.HEAD, Keys::type),
+          read("type", 2, Keys::type),
           new Rule(new Command("exists", -2, READ, 1, -1, 1), Needs.HEAD, Keys::exists),
           new Rule(new Command("touch", -2, READ, 1, -1, 1), Needs.HEAD, Keys::exists),
           new Rule(new Command("del", -2, WRITE, 1, -1, 1), Needs.HEAD, Keys::del),

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.data;
 
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.atomically.KeyPriorities;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * CommitReads ──> Draft, or ScriptRuns ──> CommitWrites ──> CommitEnd
- *    ^  ^            │ lacks a row or a time    │ conflict
+ *    ^  ^            │ lacks a row, page or time│ conflict
  *    │  └────────────┘                          │
  *    └──────────────────────────────────────────┘
  * </pre>
@@ -32,6 +33,9 @@ final class Commit {
   private final Optional<ScriptRuns> scripts;
   private final CommitWrites writes;
   private KeyPriorities priorities;
+
+  /** Those that the last draft may have left. The sweeper clears any that this fails to. */
+  private List<PageKey> notes = List.of();
 
   /** Whether no other connection waits for this commit, so that it may use the slow lane. */
   private boolean isAside;
@@ -109,6 +113,8 @@ final class Commit {
   private void follow(Draft draft) {
     if (draft.rows().lacksRows()) {
       read();
+    } else if (draft.rows().lacksPages()) {
+      reads.addPages(draft.rows().lackingPages(), this::run, this::retry);
     } else if (!draft.rows().lackingTime().isEmpty()) {
       reads.addTimes(draft.rows().lackingTime(), this::run);
     } else if (end.admits(draft)) {
@@ -120,6 +126,8 @@ final class Commit {
    * The next script on these keys, at whichever node, must not see a time that one here has seen.
    */
   private void write(Draft draft) {
+    jobs.willWrite(draft);
+    notes = draft.plan().notes;
     long leadNanos = draft.rows().trial().map(reads::leadNanos).orElse(0L);
     if (leadNanos > 0) {
       store.loop().schedule(leadNanos, () -> writes.apply(draft, priorities));
@@ -164,5 +172,9 @@ final class Commit {
   private void release() {
     priorities.end();
     jobs.held.release();
+    for (PageKey note : notes) {
+      var unused = Notes.clear(store.client(), note);
+    }
+    notes = List.of();
   }
 }

@@ -6,9 +6,11 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
+import io.flotilla.shardkv.redis.data.PageCache.Name;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Outcome;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -19,15 +21,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads the rows and the shards' clocks that the drafts of a {@link Commit} start from. Owned by
- * the loop.
+ * Reads the rows, the pages and the shards' clocks that the drafts of a {@link Commit} start from.
+ * Owned by the loop.
  */
 final class CommitReads {
+  private static final int PAGES_AT_ONCE = 256;
+
   private final Store store;
   private final CommitJobs jobs;
   private final Consumer<FlotillaException> failed;
   private final NavigableMap<ByteString, GetResponse> stored = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
+  private KnownPages pages;
   private long beganNanos;
   private long beganMillis;
 
@@ -38,6 +43,7 @@ final class CommitReads {
     this.store = store;
     this.jobs = jobs;
     this.failed = failed;
+    this.pages = store.newAttempt();
   }
 
   /** Reads the rows of all keys of the jobs. */
@@ -76,6 +82,47 @@ final class CommitReads {
         failed);
   }
 
+  /**
+   * Reads pages. One of another version than its head names is damaged, unless that head has
+   * changed.
+   */
+  void addPages(List<Name> names, Runnable then, Runnable onConflict) {
+    pages.beginRound();
+    readPages(names, then, onConflict);
+  }
+
+  private void readPages(List<Name> names, Runnable then, Runnable onConflict) {
+    if (names.isEmpty()) {
+      then.run();
+      return;
+    }
+    List<Name> now = names.subList(0, Math.min(names.size(), PAGES_AT_ONCE));
+    Runnable next = () -> readPages(names.subList(now.size(), names.size()), then, onConflict);
+    Store inTime = jobs.inTime();
+    store.when(
+        Futures.all(
+            now.stream()
+                .map(name -> name.key().bytes())
+                .map(
+                    key ->
+                        jobs.held.counting(
+                            inTime.call(key, Requests.get(key, ReadLevel.LINEARIZABLE))))
+                .toList()),
+        outcomes -> {
+          Set<ByteString> heads = new LinkedHashSet<>();
+          for (int i = 0; i < now.size(); i++) {
+            if (!pages.add(now.get(i), outcomes.get(i).getGet().getValue())) {
+              heads.add(now.get(i).key().head());
+            }
+          }
+          store.when(
+              changed(List.copyOf(heads)),
+              changed -> (changed.isEmpty() ? next : onConflict).run(),
+              failed);
+        },
+        failed);
+  }
+
   void addTimes(List<ByteString> keys, Runnable then) {
     Store inTime = jobs.inTime();
     store.when(
@@ -94,17 +141,18 @@ final class CommitReads {
   long forget() {
     stored.clear();
     times.clear();
+    pages = store.newAttempt();
     return store.loop().nanoTime() - beganNanos;
   }
 
   /** The rows before the first job. */
   Rows rows() {
-    return new Rows(stored, times, store.epochMillis().getAsLong());
+    return new Rows(stored, times, store.epochMillis().getAsLong(), pages);
   }
 
   /** The same for scripts, whose runs all start at one time. */
   Rows rows(Trial trial) {
-    return new Rows(stored, times, beganMillis, trial);
+    return new Rows(stored, times, beganMillis, pages, trial);
   }
 
   /** How far the time that a script has seen is ahead of the clocks. */

@@ -23,9 +23,34 @@ record CommitWrites(
     Store store, CommitJobs jobs, CommitReads reads, CommitEnd end, Runnable onConflict) {
 
   void apply(Draft draft, KeyPriorities priorities) {
-    jobs.willWrite(draft);
-    List<Compare> compares = draft.rows().compares();
-    List<Write> writes = draft.rows().writes(store.level().getAsInt());
+    if (draft.plan().stages.isEmpty()) {
+      // Only a head of this very commit can name these versions, so its outcome does not matter.
+      draft.plan().pages.forEach(store.pages()::keep);
+      publish(draft, priorities);
+      return;
+    }
+    store.when(
+        StagedWrites.start(jobs.inTime().client(), draft.plan().stages),
+        isWritten -> {
+          if (isWritten) {
+            publish(draft, priorities);
+          } else {
+            onConflict.run();
+          }
+        },
+        failure ->
+            end.fail(
+                1,
+                failure.isRetrySafe()
+                    ? failure
+                    : new FlotillaException(
+                        FlotillaException.Code.UNAVAILABLE,
+                        "the key's group did not answer in time")));
+  }
+
+  private void publish(Draft draft, KeyPriorities priorities) {
+    List<Compare> compares = draft.compares();
+    List<Write> writes = draft.writes(store.level().getAsInt());
     if (jobs.isPipeline() && writes.isEmpty() && compares.size() > 1) {
       store.when(
           reads.changed(draft.rows().keysRead()),
@@ -75,7 +100,7 @@ record CommitWrites(
     Consumer<FlotillaException> failed = failure -> end.fail(replies.size(), failure);
     if (jobs.isTooLate()) {
       end.giveUp("reading the keys has taken too long");
-    } else if (compares.isEmpty() && writes.size() == 1) {
+    } else if (compares.isEmpty() && writes.size() == 1 && !writes.get(0).getCollection()) {
       priorities.end();
       store.when(Shortcuts.write(jobs.inTime(), writes.get(0)), any -> end.answer(replies), failed);
     } else {

@@ -39,6 +39,9 @@ final class CommonSubsequence {
     if (flags.contains("idx") && flags.contains("len")) {
       throw new CommandError("If you want both the length and indexes, please just use IDX.");
     }
+    if (rows.kind(request.word(1)).or(() -> rows.kind(request.word(2))).isPresent()) {
+      throw new CommandError("The specified keys must contain string values");
+    }
     ByteString left = rows.valueOrEmpty(request.word(1));
     ByteString right = rows.valueOrEmpty(request.word(2));
     long cells = (long) left.size() * right.size();

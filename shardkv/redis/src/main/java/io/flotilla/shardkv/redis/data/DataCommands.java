@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.top.HotKeys;
@@ -27,8 +28,13 @@ public final class DataCommands {
    *
    * @param isOrdered whether a connection's commands on different keys keep their order too
    * @param mayFlushAll whether a flush may delete the whole store
+   * @param pageBytes the size of the pages of collections, which only tests choose
    */
-  public record Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes) {}
+  public record Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes, int pageBytes) {
+    public Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes) {
+      this(isOrdered, mayFlushAll, lanes, PagedMap.PAGE_BYTES);
+    }
+  }
 
   private final Store store;
   private final KeyQueues queues;
@@ -62,6 +68,7 @@ public final class DataCommands {
             epochMillis,
             random,
             options.lanes(),
+            new PageCache(options.pageBytes()),
             hotKeys,
             onMissing);
     this.queues = new KeyQueues(store);

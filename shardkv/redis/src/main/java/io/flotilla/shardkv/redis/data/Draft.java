@@ -5,6 +5,8 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +21,7 @@ import java.util.function.Supplier;
  *
  * @param replies one for each job that it covers
  */
-record Draft(Rows rows, List<Reply> replies) {
+record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
   /** After so many bytes of replies, a connection's next job must ask for room again. */
   private static final long REPLY_BYTES_MAX = 1 << 20;
 
@@ -27,6 +29,33 @@ record Draft(Rows rows, List<Reply> replies) {
    * @param unchanged makes the rows as they are before the first job
    */
   static Draft of(List<Job> jobs, Supplier<Rows> unchanged) {
+    Draft draft = run(jobs, unchanged);
+    if (draft.rows.lacksRows() || draft.rows.lacksPages()) {
+      return draft;
+    }
+    PagePlan plan = PagePlan.of(draft.rows);
+    int count = draft.replies.size();
+    return plan.isStaged && count > 1
+        ? of(jobs.subList(0, count / 2), unchanged)
+        : new Draft(draft.rows, draft.replies, plan);
+  }
+
+  /** The conditions under which the replies and writes are right. */
+  List<Compare> compares() {
+    List<Compare> compares = rows.compares();
+    // SAFETY redis-heads-need-their-guard: the pages that went ahead may have been swept
+    plan.stages.forEach(stage -> compares.add(stage.isGuarded()));
+    return compares;
+  }
+
+  /** The writes of its last or only transaction. */
+  List<Write> writes(int level) {
+    List<Write> writes = rows.writes(level, plan);
+    writes.addAll(plan.writes);
+    return writes;
+  }
+
+  private static Draft run(List<Job> jobs, Supplier<Rows> unchanged) {
     Rows rows = unchanged.get();
     List<Reply> replies = new ArrayList<>(jobs.size());
     Passing passing = new Passing();
@@ -41,7 +70,7 @@ record Draft(Rows rows, List<Reply> replies) {
       Reply reply = job.rule().apply(job.request(), rows);
       replies.add(reply);
       if (rows.lacksRows() || jobs.size() == 1) {
-        return new Draft(rows, replies);
+        return new Draft(rows, replies, PagePlan.NONE);
       }
       if (rows.trial().filter(trial -> trial.isExceeded() || trial.mustBeAlone()).isPresent()) {
         // The jobs before this script commit without it.
@@ -59,8 +88,8 @@ record Draft(Rows rows, List<Reply> replies) {
       sharing = replies.size();
     }
     return sharing < replies.size()
-        ? of(jobs.subList(0, sharing), unchanged)
-        : new Draft(rows, replies);
+        ? run(jobs.subList(0, sharing), unchanged)
+        : new Draft(rows, replies, PagePlan.NONE);
   }
 
   /** What its scripts have asked for. Only a draft from {@link ScriptRuns} has that. */
@@ -79,7 +108,7 @@ record Draft(Rows rows, List<Reply> replies) {
    * It also counts the reply of a read, which it can still refuse.
    */
   long madeBytes(List<Job> jobs) {
-    long bytes = rows.writtenBytes();
+    long bytes = rows.writtenBytes() + plan.bytes();
     for (int i = 0; i < replies.size(); i++) {
       Job job = jobs.get(i);
       if (!job.isRead() || job.name().equals("exec")) {

@@ -187,7 +187,7 @@ final class Eval {
     for (ByteString key : rule.command().keys(call)) {
       if (!Keys.isValid(key)) {
         throw new CommandError(Keys.INVALID);
-      } else if (rows.lacksRows()) {
+      } else if (rows.lacksRows() || rows.lacksPages()) {
         // A false answer can lead the script to keys that it would never use.
         trial.guess(new Trial.Use(key, rule.command().role()), rows.isStored(key));
       } else if (!declared.contains(key)) {
@@ -204,7 +204,7 @@ final class Eval {
 
   private Reply execute(Rule rule, Request call) {
     try {
-      return rule.function().apply(call, rows);
+      return rows.run(rule.function(), call);
     } catch (CommandError error) {
       if (error.isOfPort()) {
         throw error;

@@ -25,7 +25,7 @@ final class Expiries {
                 old ->
                     conditions.stream()
                         .allMatch(each -> holds(each, old.deadline(), deadline, now)));
-    entry.ifPresent(old -> rows.put(request.word(1), old.value(), deadline));
+    entry.ifPresent(old -> rows.put(request.word(1), old.until(deadline)));
     return Reply.of(entry.isPresent() ? 1 : 0);
   }
 
@@ -70,7 +70,7 @@ final class Expiries {
 
   static Reply persist(Request request, Rows rows) {
     Optional<Rows.Entry> entry = rows.get(request.word(1)).filter(old -> !old.deadline().isNever());
-    entry.ifPresent(old -> rows.put(request.word(1), old.value(), Deadline.NEVER));
+    entry.ifPresent(old -> rows.put(request.word(1), old.until(Deadline.NEVER)));
     return Reply.of(entry.isPresent() ? 1 : 0);
   }
 

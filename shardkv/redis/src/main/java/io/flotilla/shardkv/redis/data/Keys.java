@@ -2,20 +2,23 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The commands that find, remove, move and copy whole keys. Pure. */
 final class Keys {
-  static final Reply INVALID = Reply.error("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
+  static final Reply INVALID =
+      Reply.error(
+          "a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes, and is not that of a page");
 
   private Keys() {}
 
   static boolean isValid(ByteString key) {
-    return !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX;
+    return !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX && !PageKey.is(key);
   }
 
   static Reply del(Request request, Rows rows) {
@@ -54,7 +57,9 @@ final class Keys {
   }
 
   static Reply type(Request request, Rows rows) {
-    return new Reply.Status(rows.has(request.word(1)) ? "string" : "none");
+    ByteString key = request.word(1);
+    return new Reply.Status(
+        rows.has(key) ? rows.kind(key).map(Kind::typeName).orElse("string") : "none");
   }
 
   /** Serves MEMORY USAGE. Rows are on disk, so it counts only the bytes of the key and value. */
@@ -122,9 +127,10 @@ final class Keys {
   }
 
   private static boolean duplicate(Request request, Rows rows, boolean replaces) {
-    Optional<Rows.Entry> source =
-        rows.get(request.word(1)).filter(any -> replaces || !rows.has(request.word(2)));
-    source.ifPresent(entry -> rows.put(request.word(2), entry.value(), entry.deadline()));
-    return source.isPresent();
+    boolean copies = rows.has(request.word(1)) && (replaces || !rows.has(request.word(2)));
+    if (copies) {
+      rows.copy(request.word(1), request.word(2));
+    }
+    return copies;
   }
 }

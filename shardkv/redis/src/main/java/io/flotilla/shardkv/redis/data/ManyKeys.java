@@ -85,7 +85,7 @@ final class ManyKeys {
   private void take(Outcome outcome) {
     GetResponse got = outcome.getGet();
     found += got.getFound() || outcome.getDelete().getExisted() ? 1 : 0;
-    values.add(got.getFound() ? Reply.of(got.getValue()) : Reply.NIL);
+    values.add(got.getFound() && !got.getCollection() ? Reply.of(got.getValue()) : Reply.NIL);
   }
 
   private void failed(FlotillaException failure) {

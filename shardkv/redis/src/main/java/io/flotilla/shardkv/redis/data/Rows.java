@@ -7,7 +7,12 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.redis.data.OpenCollection.Unsaved;
+import io.flotilla.shardkv.redis.pages.Head;
+import io.flotilla.shardkv.redis.pages.Kind;
+import io.flotilla.shardkv.redis.pages.PageFault;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
@@ -19,22 +24,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
  * The keys as a series of commands sees them: the rows that were read, under the writes of the
  * earlier commands. It notes which rows the commands depend on. Pure.
  */
-final class Rows {
+public final class Rows {
 
   /** The work after which no further command joins a commit. A unit takes about a nanosecond. */
   private static final long SHARED_WORK_MAX = 2_000_000;
@@ -45,8 +52,33 @@ final class Rows {
    */
   private static final long WORK_MAX = 32 << 20;
 
-  /** What an existing key holds. */
-  record Entry(ByteString value, Deadline deadline) {}
+  /**
+   * What an existing key holds.
+   *
+   * @param value a string, or the stored head of a collection; empty beside {@code unsaved}
+   */
+  record Entry(
+      ByteString value, Deadline deadline, boolean isCollection, Optional<Unsaved> unsaved) {
+    Entry until(Deadline other) {
+      return new Entry(value, other, isCollection, unsaved);
+    }
+
+    ByteString string() {
+      if (isCollection) {
+        throw CommandError.wrongType();
+      }
+      return value;
+    }
+
+    /** The collection, if this is the entry of {@code key}. */
+    Unsaved collection(ByteString key) {
+      return unsaved.orElseGet(() -> new Unsaved(key, Head.decode(value)));
+    }
+
+    int bytes() {
+      return unsaved.map(it -> it.head().rowBytes()).orElse(value.size());
+    }
+  }
 
   private final Map<ByteString, GetResponse> stored;
   private final Map<ByteString, Long> times;
@@ -54,6 +86,12 @@ final class Rows {
   private final Set<ByteString> lackingTime = new TreeSet<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Long> versionsRead = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Optional<Entry>> written = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final KnownPages known;
+  private final PageUse pages;
+
+  private final OpenCollections collections;
+
+  private final RandomGenerator random;
   private Optional<Trial> trial = Optional.empty();
   private Function<ByteString, GetResponse> standIn = key -> GetResponse.getDefaultInstance();
   private boolean lacksRows;
@@ -64,7 +102,15 @@ final class Rows {
    * @param times the time of the shards of those keys for which an earlier run has lacked it
    * @param guessedMillis lets a run go on without a time, so that it finds all that it lacks
    */
-  Rows(Map<ByteString, GetResponse> stored, Map<ByteString, Long> times, long guessedMillis) {
+  Rows(
+      Map<ByteString, GetResponse> stored,
+      Map<ByteString, Long> times,
+      long guessedMillis,
+      KnownPages known) {
+    this.known = known;
+    this.pages = new PageUse(known, this);
+    this.collections = new OpenCollections(this, pages);
+    this.random = new SplittableRandom(known.seed);
     this.stored = stored;
     this.times = times;
     this.guessedMillis = guessedMillis;
@@ -75,8 +121,9 @@ final class Rows {
       NavigableMap<ByteString, GetResponse> stored,
       Map<ByteString, Long> times,
       long guessedMillis,
+      KnownPages known,
       Trial trial) {
-    this(stored, times, guessedMillis);
+    this(stored, times, guessedMillis, known);
     this.trial = Optional.of(trial);
     this.standIn = key -> mostAlike(stored, key);
   }
@@ -85,7 +132,7 @@ final class Rows {
   private static GetResponse mostAlike(
       NavigableMap<ByteString, GetResponse> stored, ByteString key) {
     return Stream.of(stored.lowerEntry(key), stored.higherEntry(key))
-        .filter(Objects::nonNull)
+        .filter(row -> row != null && !row.getValue().getCollection())
         .max(
             Comparator.comparingInt(
                 row -> Arrays.mismatch(row.getKey().toByteArray(), key.toByteArray())))
@@ -110,7 +157,7 @@ final class Rows {
   }
 
   /** The time of the key's shard, in milliseconds since 1970. Asking for it may cost a read. */
-  LongSupplier time(ByteString key) {
+  public LongSupplier time(ByteString key) {
     return () -> {
       if (!times.containsKey(key)) {
         lackingTime.add(key);
@@ -126,20 +173,61 @@ final class Rows {
     }
     GetResponse row = read(key);
     return row.getFound()
-        ? Optional.of(new Entry(row.getValue(), Deadline.of(row)))
+        ? Optional.of(
+            new Entry(row.getValue(), Deadline.of(row), row.getCollection(), Optional.empty()))
         : Optional.empty();
   }
 
+  /** The string at a key. A collection ends the command with WRONGTYPE. */
   Optional<ByteString> value(ByteString key) {
-    return get(key).map(Entry::value);
+    return get(key).map(Entry::string);
   }
 
   ByteString valueOrEmpty(ByteString key) {
     return value(key).orElse(ByteString.EMPTY);
   }
 
-  boolean has(ByteString key) {
+  public boolean has(ByteString key) {
     return get(key).isPresent();
+  }
+
+  /** Empty for a string and for an absent key. */
+  public Optional<Kind> kind(ByteString key) {
+    return get(key)
+        .filter(Entry::isCollection)
+        .map(
+            entry ->
+                entry
+                    .unsaved
+                    .map(it -> it.head().kind())
+                    .or(() -> Head.kindOf(entry.value))
+                    .orElseThrow(PageFault::damaged));
+  }
+
+  /** The collection at a key, which is empty if the key is absent. Another type is an error. */
+  public OpenCollection open(ByteString key, Kind kind) {
+    return collections.open(key, kind);
+  }
+
+  /** An empty collection in place of whatever the key holds. What was opened stays readable. */
+  public OpenCollection create(ByteString key, Kind kind) {
+    return create(key, kind, Deadline.NEVER);
+  }
+
+  OpenCollection create(ByteString key, Kind kind, Deadline deadline) {
+    return collections.create(key, kind, deadline);
+  }
+
+  /**
+   * Gives the same numbers in each run of a commit, so that a run finds the pages it has asked for.
+   */
+  public RandomGenerator random() {
+    return random;
+  }
+
+  /** Runs the function of a command, and keeps what it has changed in its collections. */
+  Reply run(BiFunction<Request, Rows, Reply> function, Request request) {
+    return collections.run(function, request);
   }
 
   /** 0 for an absent key. Empty after a write, which gets its version only when it commits. */
@@ -158,19 +246,30 @@ final class Rows {
     return row;
   }
 
-  /** Sets a key. Its shard removes it if the deadline has passed. */
+  /** Sets a key to a string. Its shard removes it if the deadline has passed. */
   void put(ByteString key, ByteString value, Deadline deadline) {
-    checkLength(value.size());
-    if (deadline.expiry().hasLease()) {
+    put(key, new Entry(value, deadline, false, Optional.empty()));
+  }
+
+  /**
+   * Sets a key to a string, to an unsaved collection, or to its own entry with another deadline.
+   */
+  void put(ByteString key, Entry entry) {
+    checkLength(entry.bytes());
+    if (entry.deadline.expiry().hasLease()) {
       // The new value is compared with the old one.
-      charge(value.size() / Long.BYTES);
+      charge(entry.value.size() / Long.BYTES);
+      if (leasedWrite(key, entry.value, entry).isEmpty()) {
+        throw CommandError.ofPort("the key has a lease, which this command cannot keep");
+      }
     }
-    if (deadline.expiry().hasLease() && leasedWrite(key, value, deadline).isEmpty()) {
-      throw CommandError.ofPort("the key has a lease, which this command cannot keep");
-    }
-    written.put(
-        key,
-        deadline.hasAlwaysPassed() ? Optional.empty() : Optional.of(new Entry(value, deadline)));
+    written.put(key, entry.deadline.hasAlwaysPassed() ? Optional.empty() : Optional.of(entry));
+  }
+
+  /** Gives {@code to} the value and deadline of {@code from}, which exists. */
+  void copy(ByteString from, ByteString to) {
+    Entry entry = get(from).orElseThrow();
+    put(to, entry.isCollection ? collections.copyOf(from) : entry);
   }
 
   /** Sets the value of a key, and keeps its deadline. */
@@ -179,7 +278,7 @@ final class Rows {
   }
 
   /** Removes a key, and returns whether it existed. */
-  boolean remove(ByteString key) {
+  public boolean remove(ByteString key) {
     boolean exists = has(key);
     if (exists) {
       written.put(key, Optional.empty());
@@ -188,11 +287,15 @@ final class Rows {
   }
 
   /** Accounts for work that a command is about to do. */
-  void charge(long units) {
+  public void charge(long units) {
     work += units;
     if (work > WORK_MAX) {
       throw CommandError.ofPort("the transaction computes or returns too much; split it");
     }
+  }
+
+  boolean mayCharge(long units) {
+    return work + units <= WORK_MAX;
   }
 
   /** Runs several commands. If that throws, none of their writes remains. */
@@ -213,12 +316,27 @@ final class Rows {
   }
 
   boolean hasWorkedEnough() {
-    return work > SHARED_WORK_MAX || trial.filter(Trial::hasWorkedEnough).isPresent();
+    return work > SHARED_WORK_MAX
+        || pages.hasUsedEnough()
+        || trial.filter(Trial::hasWorkedEnough).isPresent();
   }
 
   /** Whether a command has asked for a row that was not read. The run then means nothing. */
   boolean lacksRows() {
     return lacksRows;
+  }
+
+  /** The same for a page. */
+  boolean lacksPages() {
+    return !pages.lacking().isEmpty();
+  }
+
+  List<PageCache.Name> lackingPages() {
+    return List.copyOf(pages.lacking());
+  }
+
+  KnownPages known() {
+    return known;
   }
 
   /** The keys whose time a command has asked for in vain. With any, the run means nothing. */
@@ -231,11 +349,34 @@ final class Rows {
     return List.copyOf(versionsRead.keySet());
   }
 
-  /** The bytes of the values that the commands have left. */
+  /** The keys that are compared or written. */
+  List<ByteString> keysUsed() {
+    return Stream.concat(versionsRead.keySet().stream(), written.keySet().stream())
+        .distinct()
+        .toList();
+  }
+
+  /** What the commands have left at the keys that they have written. */
+  Map<ByteString, Optional<Entry>> written() {
+    return written;
+  }
+
+  /** The stored head of a compared key. Empty also if its value was not read, or is damaged. */
+  Optional<Head> comparedHead(ByteString key) {
+    try {
+      return versionsRead.containsKey(key) && read(key).getCollection()
+          ? Optional.of(Head.decode(read(key).getValue()))
+          : Optional.empty();
+    } catch (PageFault noHead) {
+      return Optional.empty();
+    }
+  }
+
+  /** The bytes of the strings and heads that the commands have left. */
   long writtenBytes() {
     long bytes = 0;
     for (Optional<Entry> entry : written.values()) {
-      bytes += entry.isPresent() ? entry.get().value().size() : 0;
+      bytes += entry.isPresent() ? entry.get().bytes() : 0;
     }
     return bytes;
   }
@@ -250,6 +391,9 @@ final class Rows {
   }
 
   private boolean fits(ByteString key, Entry entry) {
+    if (entry.unsaved().isPresent()) {
+      return HeadChange.shrinks(this, key, entry);
+    }
     int oldBytes = versionsRead.containsKey(key) ? read(key).getValue().size() : 0;
     return oldBytes > 0 && entry.value().size() <= oldBytes;
   }
@@ -276,23 +420,28 @@ final class Rows {
   }
 
   /** One write for each key that the commands have changed, as the feature level allows it. */
-  List<Write> writes(int level) {
+  List<Write> writes(int level, PagePlan plan) {
     List<Write> writes = new ArrayList<>(written.size());
     written.forEach(
         (key, entry) ->
             writes.add(
                 entry
-                    .map(last -> write(key, last, level))
+                    .map(last -> write(key, plan.heads.getOrDefault(key, last.value), last, level))
+                    .map(
+                        put ->
+                            entry.get().isCollection
+                                ? put.toBuilder().setCollection(true).build()
+                                : put)
                     .orElseGet(() -> Transaction.delete(key))));
     return writes;
   }
 
-  private Write write(ByteString key, Entry entry, int level) {
+  private Write write(ByteString key, ByteString value, Entry entry, int level) {
     Expiry expiry = entry.deadline().expiry();
     if (expiry.hasLease()) {
-      return leasedWrite(key, entry.value(), entry.deadline()).orElseThrow();
+      return leasedWrite(key, value, entry).orElseThrow();
     }
-    Write put = Transaction.put(key, entry.value());
+    Write put = Transaction.put(key, value);
     if (entry.deadline().isNever()) {
       return put;
     }
@@ -300,15 +449,18 @@ final class Rows {
     boolean isKept =
         versionsRead.containsKey(key) && Deadline.of(read(key)).equals(entry.deadline());
     return isKept && level >= FeatureLevel.FIFTH
-        ? Transaction.put(key, entry.value(), PutOptions.keepLifetime())
+        ? Transaction.put(key, value, PutOptions.keepLifetime())
         : put.toBuilder().setExpiry(expiry).build();
   }
 
   /** A put would need the key of the lease, which no read returns. Other writes keep a lease. */
-  private Optional<Write> leasedWrite(ByteString key, ByteString value, Deadline deadline) {
+  private Optional<Write> leasedWrite(ByteString key, ByteString value, Entry entry) {
     GetResponse row = read(key);
-    if (!Deadline.of(row).equals(deadline)) {
+    if (!Deadline.of(row).equals(entry.deadline)) {
       return Optional.empty();
+    }
+    if (row.getCollection() || entry.isCollection) {
+      return Optional.of(Transaction.put(key, value, PutOptions.keepLifetime()));
     }
     if (value.startsWith(row.getValue())) {
       return Optional.of(Transaction.append(key, value.substring(row.getValue().size())));

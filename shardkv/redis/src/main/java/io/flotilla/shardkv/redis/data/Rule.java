@@ -10,10 +10,10 @@ import java.util.function.BiFunction;
  *
  * @param hasScript whether it runs a script, so that it needs {@link ScriptRuns}
  */
-record Rule(
+public record Rule(
     Command command, Needs needs, boolean hasScript, BiFunction<Request, Rows, Reply> function) {
   /** How much a command must know about a key. Each includes the ones before it. */
-  enum Needs {
+  public enum Needs {
     /** Whether it exists, and its deadline. */
     HEAD,
     VALUE,
@@ -21,13 +21,13 @@ record Rule(
     VERSION
   }
 
-  Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> function) {
+  public Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> function) {
     this(command, needs, /* hasScript= */ false, function);
   }
 
   Reply apply(Request request, Rows rows) {
     try {
-      return function.apply(request, rows);
+      return rows.run(function, request);
     } catch (CommandError error) {
       return error.reply();
     }

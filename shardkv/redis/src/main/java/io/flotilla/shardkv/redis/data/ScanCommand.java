@@ -2,21 +2,30 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.Masters.Share;
+import io.flotilla.shardkv.redis.pages.Head;
+import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One call of SCAN. Owned by the loop. */
 final class ScanCommand {
@@ -28,18 +37,21 @@ final class ScanCommand {
 
   private static final Pattern TAG = Pattern.compile("^[^{]*+\\{[^}]++}");
 
+  private static final List<String> TYPES =
+      Stream.concat(Stream.of("string"), Stream.of(Kind.values()).map(Kind::typeName)).toList();
+
   private final Store store;
   private final Cursors cursors;
   private final int shardCount;
   private final int database;
   private final Consumer<Reply> done;
-  private final List<Reply> found = new ArrayList<>();
+  private final List<KeyValue> found = new ArrayList<>();
   private long cursor;
   private Optional<Share> share = Optional.empty();
   private Glob glob;
   private boolean hasTag;
   private int count = COUNT_DEFAULT;
-  private boolean wantsStrings = true;
+  private Optional<String> type = Optional.empty();
   private int seenKeys;
   private int seenShards;
   private long nextCursor;
@@ -67,7 +79,7 @@ final class ScanCommand {
           hasTag = TAG.matcher(argument.toString(StandardCharsets.ISO_8859_1)).find();
         }
         case "count" -> count = (int) Math.max(0, Math.min(Counters.integer(argument), COUNT_MAX));
-        case "type" -> wantsStrings = request.keyword(i + 1).equals("string");
+        case "type" -> type = Optional.of(request.keyword(i + 1));
         default -> throw CommandError.syntax();
       }
       if (count == 0) {
@@ -82,7 +94,7 @@ final class ScanCommand {
 
   /** Jedis sends a pattern with a tag to one node only, so such a scan covers all shards. */
   void start(Optional<Masters> masters) {
-    if (!wantsStrings) {
+    if (type.isPresent() && !TYPES.contains(type.get())) {
       answer();
     } else if (Cursors.isOfPart(cursor)) {
       // Only a whole scan is sure to cover the rest of a part that is not known.
@@ -135,10 +147,7 @@ final class ScanCommand {
   }
 
   private boolean take(int shard, ScanResponse page, boolean isLastShard) {
-    page.getRowsList().stream()
-        .map(KeyValue::getKey)
-        .filter(glob::matches)
-        .forEach(key -> found.add(Reply.of(Databases.nameOf(key, database))));
+    page.getRowsList().stream().filter(row -> glob.matches(row.getKey())).forEach(found::add);
     seenKeys += page.getRowsCount();
     if (page.getMore()) {
       nextCursor = cursors.issue(ShardWalk.lastKey(page), shardCount);
@@ -160,6 +169,32 @@ final class ScanCommand {
     if (nextCursor != 0 && share.isPresent()) {
       nextCursor = cursors.issue(new Cursors.Part(share.get(), nextCursor), store.random());
     }
-    done.accept(Reply.array(Reply.of(Long.toString(nextCursor)), new Reply.Array(found)));
+    store.when(
+        Futures.all(found.stream().map(this::hasType).toList()),
+        fits -> {
+          List<Reply> keys =
+              IntStream.range(0, found.size())
+                  .filter(fits::get)
+                  .mapToObj(i -> Reply.of(Databases.nameOf(found.get(i).getKey(), database)))
+                  .toList();
+          done.accept(Reply.array(Reply.of(Long.toString(nextCursor)), new Reply.Array(keys)));
+        },
+        failure -> done.accept(Failures.of(failure)));
+  }
+
+  /** Only its head tells the kind of a collection. */
+  private CompletableFuture<Boolean> hasType(KeyValue row) {
+    boolean wantsString = type.equals(Optional.of("string"));
+    if (type.isEmpty() || wantsString || !row.getCollection()) {
+      return CompletableFuture.completedFuture(
+          type.isEmpty() || (wantsString && !row.getCollection()));
+    }
+    return store
+        .call(row.getKey(), Requests.get(row.getKey(), ReadLevel.LINEARIZABLE))
+        .thenApply(Outcome::getGet)
+        .thenApply(
+            head ->
+                head.getCollection()
+                    && Head.kindOf(head.getValue()).map(Kind::typeName).equals(type));
   }
 }

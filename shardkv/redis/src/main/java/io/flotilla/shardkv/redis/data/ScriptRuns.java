@@ -87,6 +87,8 @@ final class ScriptRuns {
     } else if (draft.rows().lacksRows()) {
       reads.addRows(
           Stream.concat(jobs.keys().stream(), takeGuesses(trial)), () -> draft(then, onSlow));
+    } else if (draft.rows().lacksPages()) {
+      then.accept(draft);
     } else if (trial.isExceeded() && lane == Lane.INLINE) {
       lane = Lane.QUICK;
       draft(then, onSlow);

@@ -23,7 +23,7 @@ record SetCommand(
     Deadline deadline = options.deadline("set");
     Rows.checkLength(request.word(2).size());
     Reply old = options.returnsOld ? Strings.get(request, rows) : Reply.NIL;
-    if (!options.condition.isEmpty() && !options.holds(rows.value(key))) {
+    if (!options.condition.isEmpty() && !options.holds(rows, key)) {
       return old;
     }
     if (options.lifetime.equals("keepttl")) {
@@ -37,13 +37,14 @@ record SetCommand(
   static Reply getex(Request request, Rows rows) {
     SetCommand options = parse(request, false);
     Optional<Rows.Entry> entry = rows.get(request.word(1));
+    Reply value = Strings.bulk(entry.map(Rows.Entry::string));
     if (entry.isPresent() && !options.lifetime.isEmpty()) {
       Deadline deadline = options.deadline("getex");
       if (!deadline.isNever() || !entry.get().deadline().isNever()) {
-        rows.put(request.word(1), entry.get().value(), deadline);
+        rows.put(request.word(1), entry.get().until(deadline));
       }
     }
-    return Strings.bulk(entry.map(Rows.Entry::value));
+    return value;
   }
 
   static SetCommand ofSet(Request request) {
@@ -108,11 +109,11 @@ record SetCommand(
     };
   }
 
-  private boolean holds(Optional<ByteString> value) {
+  private boolean holds(Rows rows, ByteString key) {
     return switch (condition) {
-      case "nx" -> value.isEmpty();
-      case "xx" -> value.isPresent();
-      default -> value.equals(Optional.of(operand)) == condition.equals("ifeq");
+      case "nx" -> !rows.has(key);
+      case "xx" -> rows.has(key);
+      default -> rows.value(key).equals(Optional.of(operand)) == condition.equals("ifeq");
     };
   }
 }

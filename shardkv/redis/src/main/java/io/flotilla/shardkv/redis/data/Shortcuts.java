@@ -102,7 +102,9 @@ final class Shortcuts {
         .thenApply(
             result -> {
               Map<ByteString, Reply> values = new TreeMap<>(KeyOrder.UNSIGNED);
-              result.rows().forEach(row -> values.put(row.getKey(), Reply.of(row.getValue())));
+              result.rows().stream()
+                  .filter(row -> !row.getCollection())
+                  .forEach(row -> values.put(row.getKey(), Reply.of(row.getValue())));
               Stream<ByteString> keys = job.request().words().stream().skip(1);
               return new Reply.Array(keys.map(key -> values.getOrDefault(key, Reply.NIL)).toList());
             });

@@ -34,6 +34,7 @@ record Store(
     LongSupplier epochMillis,
     RandomGenerator random,
     ScriptLanes lanes,
+    PageCache pages,
     HotKeys hotKeys,
     Consumer<String> onMissing) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
@@ -44,6 +45,10 @@ record Store(
     return level.getAsInt() >= FeatureLevel.FIFTH
         ? TransactionLimits.KEYS_MAX
         : TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
+  }
+
+  KnownPages newAttempt() {
+    return new KnownPages(pages, level.getAsInt(), random.nextLong());
   }
 
   long newDeadlineNanos() {
@@ -75,6 +80,7 @@ record Store(
         epochMillis,
         random,
         lanes,
+        pages,
         hotKeys,
         onMissing);
   }

@@ -23,7 +23,11 @@ final class Strings {
 
   static Reply mget(Request request, Rows rows) {
     return new Reply.Array(
-        request.words().stream().skip(1).map(key -> bulk(rows.value(key))).toList());
+        request.words().stream()
+            .skip(1)
+            .map(key -> rows.get(key).filter(entry -> !entry.isCollection()))
+            .map(entry -> bulk(entry.map(Rows.Entry::string)))
+            .toList());
   }
 
   static Reply strlen(Request request, Rows rows) {

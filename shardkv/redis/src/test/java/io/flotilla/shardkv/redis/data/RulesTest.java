@@ -47,7 +47,7 @@ class RulesTest {
   void lastReplyIsThatOfRedis(String commands, String expected) {
     GetResponse absent = GetResponse.getDefaultInstance();
     Rows rows =
-        new Rows(Map.of(KEY, absent, ByteString.copyFromUtf8("l"), absent), Map.of(KEY, NOW), 0);
+        rows(Map.of(KEY, absent, ByteString.copyFromUtf8("l"), absent), Map.of(KEY, NOW), 0);
 
     Reply last = run(commands, rows);
 
@@ -57,13 +57,13 @@ class RulesTest {
 
   @Test
   void commandsAfterASetNeedNoRowAndBecomeOneWrite() {
-    Rows rows = new Rows(Map.of(), Map.of(KEY, NOW), 0);
+    Rows rows = rows(Map.of(), Map.of(KEY, NOW), 0);
 
     run("SET k 1; INCR k; APPEND k x", rows);
 
     assertThat(rows.lacksRows()).isFalse();
     assertThat(rows.compares()).isEmpty();
-    assertThat(rows.writes(FeatureLevel.LATEST))
+    assertThat(rows.writes(FeatureLevel.LATEST, PagePlan.NONE))
         .containsExactly(Transaction.put(KEY, ByteString.copyFromUtf8("2x")));
   }
 
@@ -76,7 +76,7 @@ class RulesTest {
     "SET k 1 EX 5; EXPIREAT k 9 GT, true"
   })
   void onlyCommandsThatDependOnTheTimeAskForIt(String commands, boolean asks) {
-    Rows rows = new Rows(Map.of(), Map.of(), NOW);
+    Rows rows = rows(Map.of(), Map.of(), NOW);
 
     run(commands, rows);
 
@@ -86,14 +86,15 @@ class RulesTest {
   @Test
   void rewriteComparesTheVersionAndKeepsTheLeadersDeadline() {
     GetResponse.Builder row = GetResponse.newBuilder().setFound(true).setVersion(7);
-    Rows rows =
-        new Rows(Map.of(KEY, row.setExpiresAtMs(50).setTtlMs(20).build()), Map.of(KEY, NOW), 0);
+    Rows rows = rows(Map.of(KEY, row.setExpiresAtMs(50).setTtlMs(20).build()), Map.of(KEY, NOW), 0);
 
     assertThat(run("APPEND k x; PTTL k", rows)).isEqualTo(Reply.of(20));
 
     assertThat(rows.compares()).containsExactly(Transaction.version(KEY, 7));
-    assertThat(rows.writes(FeatureLevel.FOURTH).get(0).getExpiry().getAtMs()).isEqualTo(50);
-    assertThat(rows.writes(FeatureLevel.FIFTH).get(0).getExpiry().getKeep()).isTrue();
+    assertThat(rows.writes(FeatureLevel.FOURTH, PagePlan.NONE).get(0).getExpiry().getAtMs())
+        .isEqualTo(50);
+    assertThat(rows.writes(FeatureLevel.FIFTH, PagePlan.NONE).get(0).getExpiry().getKeep())
+        .isTrue();
   }
 
   @ParameterizedTest
@@ -112,6 +113,12 @@ class RulesTest {
     assertThat(glob.prefix().toStringUtf8()).isEqualTo(prefix);
     assertThat(glob.matches(ByteString.copyFromUtf8(matching))).isTrue();
     assertThat(other != null && glob.matches(ByteString.copyFromUtf8(other))).isFalse();
+  }
+
+  private static Rows rows(
+      Map<ByteString, GetResponse> stored, Map<ByteString, Long> times, long guessedMillis) {
+    return new Rows(
+        stored, times, guessedMillis, new KnownPages(new PageCache(64), FeatureLevel.LATEST, 1));
   }
 
   private static Reply run(String commands, Rows rows) {

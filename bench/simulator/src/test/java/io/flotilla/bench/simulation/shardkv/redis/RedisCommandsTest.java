@@ -177,8 +177,8 @@ class RedisCommandsTest {
 
   @Test
   void limitsAreNamedAndChangeNothing() {
-    assertThat(ask("SET  v")).isEqualTo("ERR a key has 1 to 4096 bytes");
-    assertThat(ask("GET " + "k".repeat(4_097))).isEqualTo("ERR a key has 1 to 4096 bytes");
+    assertThat(ask("SET  v")).startsWith("ERR a key has 1 to 4096 bytes");
+    assertThat(ask("GET " + "k".repeat(4_097))).startsWith("ERR a key has 1 to 4096 bytes");
     assertThat(ask("SETRANGE k 1048576 x")).contains("maximum allowed size (1048576 bytes)");
     assertThat(ask("SETBIT k 8388608 1")).contains("maximum allowed size");
     assertThat(ask("SET k v EX 400000000")).contains("invalid expire time", "10 years");
