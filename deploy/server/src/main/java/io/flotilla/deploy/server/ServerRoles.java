@@ -10,6 +10,7 @@ import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.history.HistoryLimits;
+import io.flotilla.shardkv.redis.sweep.Sweeper;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.store.StoreSizes;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ final class ServerRoles {
     data.ifPresent(roles::add);
     data.ifPresent(role -> users.quotas().countWith(role::bytesBelow));
     data.ifPresent(any -> warnOfUnusedHistory(config, monitoring.events()));
+    data.map(Sweeper::new).ifPresent(roles::add);
     data.flatMap(redis::role).ifPresent(roles::add);
     roles.add(monitoring.watching(controller, data));
     return roles;

@@ -13,6 +13,7 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.redis.port.RedisRole;
+import io.flotilla.shardkv.redis.sweep.Sweeper;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ public record RunningNode(Seams seams, Node node, ControllerRole controller, Dat
       Optional<RedisRole> redis,
       NodeListener listener) {
     List<NodeRole> roles = new ArrayList<>(List.of(controller, data));
-    redis.ifPresent(roles::add);
+    redis.ifPresent(port -> roles.addAll(List.of(new Sweeper(data), port)));
     Node node = new Node(seams, config, roles, listener);
     node.start();
     return new RunningNode(seams, node, controller, data);

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.sweep.Notes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;

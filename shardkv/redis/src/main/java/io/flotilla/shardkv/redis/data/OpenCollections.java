@@ -31,6 +31,7 @@ final class OpenCollections {
     pages.beginCommand();
     try {
       Reply reply = function.apply(request, rows);
+      open.values().stream().filter(OpenCollection::isChanged).forEach(this::requireWritable);
       open.forEach(this::save);
       return reply;
     } catch (CommandError error) {
@@ -51,14 +52,18 @@ final class OpenCollections {
     }
   }
 
-  private void save(ByteString key, OpenCollection collection) {
-    if (!collection.isChanged()) {
-      return;
-    }
+  private void requireWritable(OpenCollection collection) {
     if (rows.known().level < FeatureLevel.SIXTH) {
       throw CommandError.ofPort("collections need feature level 6; " + FeatureLevel.ADVICE);
     }
-    collection.entry().ifPresentOrElse(entry -> rows.put(key, entry), () -> rows.remove(key));
+    // Only elements with very long common prefixes make a head that large.
+    collection.entry().ifPresent(entry -> Rows.checkLength(entry.bytes()));
+  }
+
+  private void save(ByteString key, OpenCollection collection) {
+    if (collection.isChanged()) {
+      collection.entry().ifPresentOrElse(entry -> rows.put(key, entry), () -> rows.remove(key));
+    }
   }
 
   OpenCollection open(ByteString key, Kind kind) {

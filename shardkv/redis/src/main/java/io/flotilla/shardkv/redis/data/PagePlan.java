@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.redis.data;
 
+import static io.flotilla.shardkv.redis.sweep.PageWrites.delete;
+import static io.flotilla.shardkv.redis.sweep.PageWrites.put;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.Transaction;
@@ -168,13 +171,5 @@ final class PagePlan {
 
   static int bytesOf(Write write) {
     return KEY_OVERHEAD_BYTES + write.getKey().size() + write.getPut().size();
-  }
-
-  static Write put(PageKey key, ByteString value) {
-    return Write.newBuilder().setKey(key.bytes()).setPut(value).setCollection(true).build();
-  }
-
-  static Write delete(PageKey key) {
-    return Write.newBuilder().setKey(key.bytes()).setDelete(true).setCollection(true).build();
   }
 }

@@ -47,14 +47,10 @@ final class PageUse {
     return new Source(head, id);
   }
 
-  /** The refusal needs none of the pages that the command has asked for. */
-  private PageFault tooMuch() {
-    if (!lackedBeforeCommand) {
-      lacking.clear();
-    }
+  private static PageFault tooMuch() {
     return PageFault.refusal(
-        "a command or transaction may touch about 32 MiB or 250,000 elements of collections, and"
-            + " change about 50,000; work in parts, such as ranges or scans");
+        "a command or transaction may read about 32 MiB or 250,000 elements of collections, and"
+            + " change about 25,000; work in parts, such as ranges or scans");
   }
 
   private final class Source implements PageSource {
@@ -74,6 +70,10 @@ final class PageUse {
       }
       if (!used.contains(name)) {
         if (bytes + ref.pageBytes() > BYTES_MAX) {
+          // The refusal needs none of the pages that this command has asked for.
+          if (!lackedBeforeCommand) {
+            lacking.clear();
+          }
           throw tooMuch();
         }
         bytes += ref.pageBytes();

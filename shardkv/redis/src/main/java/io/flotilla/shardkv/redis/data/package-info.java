@@ -13,6 +13,12 @@
  * CommitJobs}, {@code CommitReads}, {@code CommitWrites} and {@code CommitEnd}. {@code SteadyRows}
  * confirms the reads of a pipeline.
  *
+ * <p>A command gets an {@code OpenCollection} from its {@code OpenCollections}. {@code PageUse}
+ * notes the pages that it lacks, and the commit runs it again when they are among its {@code
+ * KnownPages}, which come from the store or the {@code PageCache}. A {@code PagePlan} has the
+ * writes for each {@code HeadChange}, and {@code StagedWrites} sends those that exceed a
+ * transaction ahead.
+ *
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
  * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs.
  *

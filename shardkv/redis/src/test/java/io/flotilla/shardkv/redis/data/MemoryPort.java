@@ -15,6 +15,8 @@ import io.flotilla.shardkv.redis.pages.LooseList.Loose;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Programs;
+import io.flotilla.shardkv.redis.sweep.Notes;
+import io.flotilla.v1.Compare;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
@@ -25,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -44,6 +47,9 @@ public final class MemoryPort {
   int pagesRead;
   int transactions;
   long bytesWritten;
+
+  /** Runs between the pages that go ahead and their head. */
+  Consumer<List<PageKey>> beforeHead = notes -> {};
 
   private final int pageBytes;
   private final SplittableRandom seeds = new SplittableRandom(1);
@@ -88,8 +94,14 @@ public final class MemoryPort {
   private Reply call(Rule rule, Request request) {
     Draft draft = draft(rule, request);
     draft.plan().stages.forEach(stage -> StagedWrites.batches(stage).forEach(this::apply));
+    beforeHead.accept(draft.plan().notes);
     Transaction last = Transaction.when(draft.compares()).then(draft.writes(level));
-    Optional<String> problem = TransactionLimits.problemOf(last.request());
+    Optional<String> problem =
+        TransactionLimits.problemOf(last.request())
+            .or(
+                () ->
+                    Optional.of("conflict")
+                        .filter(any -> !draft.compares().stream().allMatch(this::holds)));
     if (problem.isEmpty() && last.request().getThenCount() > 0) {
       apply(last);
     }
@@ -127,7 +139,14 @@ public final class MemoryPort {
     }
   }
 
-  private void clear(PageKey note) {
+  private boolean holds(Compare compare) {
+    GetResponse row = row(compare.getKey());
+    return compare.hasValue()
+        ? row.getFound() && row.getValue().equals(compare.getValue())
+        : row.getVersion() == compare.getVersion();
+  }
+
+  void clear(PageKey note) {
     while (row(note.bytes()).getFound()) {
       List<Loose> rest = new ArrayList<>(LooseList.decode(row(note.bytes()).getValue()).pages());
       Optional<ByteString> top =

@@ -20,10 +20,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Maps and lists against the JDK's, with each command read from and written to rows. */
+@Tag("slow")
 class PagedMapTest {
   private static final ByteString KEY = bytes("k");
 

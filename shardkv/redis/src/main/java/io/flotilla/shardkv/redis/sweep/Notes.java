@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.redis.data;
+package io.flotilla.shardkv.redis.sweep;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Removes the pages that a note lists, and then the note. Anybody may do so at any time. */
-final class Notes {
+public final class Notes {
   private static final int DELETES_MAX = 200;
 
   private Notes() {}
 
   /** Completes when the note is gone, or somebody else has changed it. */
-  static CompletableFuture<?> clear(FlotillaClient client, PageKey note) {
+  public static CompletableFuture<?> clear(FlotillaClient client, PageKey note) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     next(client, note, done);
     return done;
@@ -73,18 +73,20 @@ final class Notes {
    *
    * @param top the row of the last item, if that is a tree
    */
-  static List<Write> takeWrites(PageKey note, List<Loose> rest, Optional<ByteString> top) {
+  public static List<Write> takeWrites(PageKey note, List<Loose> rest, Optional<ByteString> top) {
     List<Write> writes = new ArrayList<>();
     while (!rest.isEmpty()
         && writes.size() < DELETES_MAX
         && (writes.isEmpty() || !rest.get(rest.size() - 1).isTree())) {
-      writes.add(PagePlan.delete(keyOf(note, rest.remove(rest.size() - 1))));
+      writes.add(PageWrites.delete(keyOf(note, rest.remove(rest.size() - 1))));
       if (writes.size() == 1) {
         top.ifPresent(row -> rest.addAll(LooseList.below(Page.decode(row))));
       }
     }
     writes.add(
-        rest.isEmpty() ? PagePlan.delete(note) : PagePlan.put(note, new LooseList(rest).encode()));
+        rest.isEmpty()
+            ? PageWrites.delete(note)
+            : PageWrites.put(note, new LooseList(rest).encode()));
     return writes;
   }
 

@@ -1,0 +1,97 @@
+package io.flotilla.shardkv.redis.sweep;
+
+import com.google.common.base.Suppliers;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.runtime.Scope;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.NodeRole;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.node.DataNode;
+import io.flotilla.shardkv.redis.sweep.ShardSweep.Findings;
+import io.flotilla.shardkv.service.OpenGroup;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Sweeps the shards that this node leads, one after the other. It passes over a shard that has no
+ * pages, or has not changed since it was found tidy. Owned by the loop.
+ */
+public final class Sweeper implements NodeRole {
+  /** The pause between two passes. It outlasts a command, so that no writer loses its note. */
+  public static final long PAUSE_NANOS = 30_000_000_000L;
+
+  private final DataRole data;
+  private Optional<Passes> passes = Optional.empty();
+
+  /** The role must start after {@code data}. */
+  public Sweeper(DataRole data) {
+    this.data = data;
+  }
+
+  @Override
+  public void start(NodeAccess node) {
+    passes = Optional.of(new Passes(node.seams(), data.node().orElseThrow()));
+    passes.get().next();
+  }
+
+  @Override
+  public void stop() {
+    passes.ifPresent(running -> running.scope.close());
+  }
+
+  private static final class Passes {
+    final Scope scope;
+    private final Seams seams;
+    private final DataNode node;
+    private final Supplier<FlotillaClient> client = Suppliers.memoize(this::openClient);
+    private final ArrayDeque<ShardSweep> waiting = new ArrayDeque<>();
+
+    /** What the last pass has found in each shard that may have pages. */
+    private Map<Integer, Findings> findings = new TreeMap<>();
+
+    Passes(Seams seams, DataNode node) {
+      this.scope = new Scope(seams.loop());
+      this.seams = seams;
+      this.node = node;
+    }
+
+    private FlotillaClient openClient() {
+      FlotillaClient opened = node.openClient();
+      scope.onClose(opened::close);
+      return opened;
+    }
+
+    void next() {
+      if (waiting.isEmpty()) {
+        scope.schedule(PAUSE_NANOS, this::begin);
+      } else {
+        waiting.remove().start(this::next);
+      }
+    }
+
+    private void begin() {
+      Map<Integer, Findings> before = findings;
+      findings = new TreeMap<>();
+      for (OpenGroup group : node.operations().groups()) {
+        if (group.machine().isOpen()
+            && group.isLedHere()
+            && node.operations().level() >= FeatureLevel.SIXTH) {
+          for (int shard : group.machine().servedShards()) {
+            // The tally counts pages together with the keys of locks.
+            if (group.machine().shard(shard).tally().lockKeys() != 0) {
+              Findings known = before.getOrDefault(shard, new Findings());
+              findings.put(shard, known);
+              waiting.add(new ShardSweep(scope, seams, client, group, shard, known));
+            }
+          }
+        }
+      }
+      next();
+    }
+  }
+}
