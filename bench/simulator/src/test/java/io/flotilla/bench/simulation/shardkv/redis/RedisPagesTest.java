@@ -1,0 +1,205 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
+import static io.flotilla.bench.simulation.scene.RedisScene.bytes;
+import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.JOB;
+import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.SECOND;
+import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.push;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.sweep.PageWrites;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Large collections in commits, at several nodes, in virtual time. */
+@Tag("slow")
+class RedisPagesTest {
+  private final PagedScene paged = new PagedScene();
+  private final RedisScene redis = paged.redis;
+  private final Scene scene = paged.scene;
+
+  @Test
+  void shortcutsKnowACollection() {
+    paged.ask(1, push("k", 5) + "; SET s v");
+
+    for (String command : List.of("INCR k", "DECRBY k 2", "GET k", "APPEND k x")) {
+      assertThat(paged.ask(2, command)).startsWith("WRONGTYPE");
+    }
+    assertThat(paged.ask(2, "MGET k s")).isEqualTo("[nil v]");
+    assertThat(
+            paged.ask(
+                2,
+                "MGET k"
+                    + IntStream.range(0, 200)
+                        .mapToObj(i -> " a" + i)
+                        .collect(Collectors.joining())))
+        .startsWith("[nil nil");
+    assertThat(
+            List.of("SETNX k v", "SET k v NX", "EXPIRE k 99", "LPOP k", "TTL k", "TYPE k").stream()
+                .map(it -> paged.ask(2, it)))
+        .containsExactly("0", "nil", "1", JOB, "99", "list");
+    assertThat(paged.ask(3, "HSET h f v; DBSIZE; KEYS [kh]")).matches("1; 3; \\[(k h|h k)]");
+    assertThat(
+            List.of("list", "hash", "string", "zset").stream()
+                .map(type -> paged.ask(3, "SCAN 0 COUNT 99 TYPE " + type)))
+        .containsExactly("[0 [k]]", "[0 [h]]", "[0 [s]]", "[0 []]");
+    Request forged =
+        new Request(List.of(bytes("SADD"), paged.rowsOf("k").get(0).bytes(), bytes("x")));
+    assertThat(redis.execute(forged, 0, Access.FULL, CallerMemory.UNLIMITED))
+        .endsWith("is not that of a page");
+  }
+
+  @Test
+  void watchSeesAChangeDeepInAList() {
+    RedisLink link = redis.connect(1);
+    redis.ask(link, push("k", 200) + "; WATCH k");
+
+    paged.ask(2, "LSET k 100 " + JOB.replace('j', 'x'));
+
+    assertThat(redis.ask(link, "MULTI; LPOP k; EXEC")).endsWith("nil");
+    assertThat(redis.ask(link, "LINDEX k 100")).startsWith("x");
+  }
+
+  @Test
+  void aKeyThatExpiresOrIsCreatedAgainShowsNothingOld() {
+    paged.ask(1, push("k", 9) + "; EXPIRE k 99; " + push("e", 9) + "; PEXPIRE e 50");
+
+    assertThat(paged.ask(1, "UNLINK k; RPUSH k new; LRANGE k 0 -1; TTL k"))
+        .isEqualTo("1; 1; [new]; -1");
+    scene.pass(51 * MILLI);
+    assertThat(paged.ask(1, "TYPE e; SCAN 0 COUNT 99 TYPE list; RPUSH e new; TTL e"))
+        .isEqualTo("none; [0 [k]]; 1; -1");
+  }
+
+  @Test
+  void aReaderNeverMixesTwoVersions() {
+    paged.ask(1, push("k", 300));
+    RedisLink writer = redis.connect(1);
+    RedisLink reader = redis.connect(2);
+    for (int round = 0; round < 40; round++) {
+      String job = JOB + round;
+      var read = redis.send(reader, "LRANGE k 0 -1");
+      scene.pass(round * MILLI / 10);
+      redis.ask(
+          writer,
+          "MULTI; LSET k 0 " + job + "; LSET k 150 " + job + "; LSET k -1 " + job + "; EXEC");
+
+      List<String> jobs =
+          List.of(scene.await(read).get(0).replaceAll("[j\\[\\]]", "").split(" ", -1));
+      assertThat(jobs).hasSize(300);
+      assertThat(List.of(jobs.get(150), jobs.get(299))).containsOnly(jobs.get(0));
+    }
+  }
+
+  @Test
+  void clientsOfAllNodesPopEachJobOnce() {
+    paged.ask(
+        1,
+        "RPUSH k"
+            + IntStream.range(0, 320).mapToObj(i -> " " + i + JOB).collect(Collectors.joining()));
+
+    List<CompletableFuture<List<String>>> pops =
+        IntStream.range(0, 16)
+            .mapToObj(
+                i ->
+                    redis.send(
+                        redis.connect(1 + i % 4),
+                        (i % 2 == 0
+                                ? "LPOP k; "
+                                : "EVAL `return redis.call('rpop', KEYS[1])` 1 k; ")
+                            .repeat(20)))
+            .toList();
+
+    assertThat(
+            pops.stream().flatMap(it -> scene.await(it).stream()).map(job -> job.replace("j", "")))
+        .hasSize(320)
+        .doesNotHaveDuplicates()
+        .allMatch(number -> number.matches("\\d+"));
+  }
+
+  @Test
+  void aScriptThatWalksAListAtAnotherNodeEnds() {
+    paged.ask(1, push("k", 300));
+
+    String script =
+        "local n = 0 while redis.call('lpop', 'k') and n < 250 do n = n + 1 end return n";
+
+    assertThat(paged.ask(2, "EVAL `" + script + "` 0; LLEN k")).isEqualTo("250; 49");
+    scene.pass(SECOND);
+    assertThat(paged.rowsOf("k")).hasSize(49);
+  }
+
+  @Test
+  void aLostPageIsAnErrorAtOnce() {
+    paged.ask(1, push("k", 3));
+    scene.await(
+        redis.library.transact(
+            Transaction.always().then(PageWrites.delete(paged.rowsOf("k").get(0)))));
+
+    assertThat(paged.ask(2, "LRANGE k 0 -1; LLEN k; DEL k"))
+        .matches("ERR the collection is damaged.*; 3; 1");
+  }
+
+  @Test
+  void aUserAboveTheQuotaCanStillPop() {
+    paged.ask(1, push("k", 9));
+    Access full =
+        (Access)
+            Proxy.newProxyInstance(
+                Access.class.getClassLoader(),
+                new Class<?>[] {Access.class},
+                (self, method, arguments) ->
+                    method.getName().equals("overQuota")
+                        ? Optional.of("the quota is full")
+                        : method.invoke(Access.FULL, arguments));
+
+    assertThat(redis.execute("RPUSH k x", full, CallerMemory.UNLIMITED)).startsWith("OOM");
+    assertThat(redis.execute("LPOP k", full, CallerMemory.UNLIMITED)).isEqualTo(JOB);
+  }
+
+  /** A copy has exactly the pages that its head names, so it shows how many the list needs. */
+  @Test
+  void largeWritesAreWholeOrAbsentThroughCrashesAndMovesAndLeaveNoPage() {
+    SplittableRandom random = new SplittableRandom(1);
+    int length = Integer.parseInt(paged.ask(1, push("k", 300)));
+    for (int round = 0; round < 12; round++) {
+      int node = 1 + round % 4;
+      boolean grows = length < 600;
+      int next = grows ? length + 400 : 300;
+      var unused = redis.send(redis.connect(node), grows ? push("k", 400) : "LTRIM k -300 -1");
+      unused = redis.send(redis.connect(node), "COPY k other REPLACE");
+      scene.pass(random.nextInt(40) * MILLI);
+      if (round % 3 == 2) {
+        scene.moveTo(paged.shardOf("k"), 1 + round / 3 % 2);
+      } else {
+        scene.node(node).crash(false);
+        scene.pass(SECOND);
+        scene.restart(node);
+      }
+      scene.pass(11 * SECOND);
+      int found = Integer.parseInt(paged.ask(node, "LLEN k"));
+      assertThat(found).isIn(length, next);
+      length = found;
+    }
+
+    assertThat(paged.ask(1, "DEL other; COPY k copy")).endsWith("; 1");
+    paged.awaitPasses(2);
+
+    assertThat(paged.rowsOf("other")).isEmpty();
+    assertThat(paged.rowsOf("k")).hasSameSizeAs(paged.rowsOf("copy")).hasSizeGreaterThan(length);
+  }
+}
