@@ -38,7 +38,10 @@ final class KnownPages {
 
   /** A page that was found once stays, whatever the cache drops. */
   Optional<Page> find(Name name) {
-    return Optional.ofNullable(pages.computeIfAbsent(name, any -> cache.find(name).orElse(null)));
+    if (!pages.containsKey(name)) {
+      cache.find(name).ifPresent(page -> pages.put(name, page));
+    }
+    return found(name);
   }
 
   /** A page that {@link #find} has returned, or that was read. */

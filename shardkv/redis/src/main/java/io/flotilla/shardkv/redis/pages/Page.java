@@ -124,7 +124,8 @@ public final class Page {
   /** The row of this page, none of whose children may have changed. */
   public ByteString encode(long stamp) {
     ByteBuffer out = ByteBuffer.allocate(Long.BYTES + 1 + data.length);
-    return UnsafeByteOperations.unsafeWrap(out.putLong(stamp).put((byte) height).put(data).array());
+    out.putLong(stamp).put((byte) height).put(data);
+    return UnsafeByteOperations.unsafeWrap(out.array());
   }
 
   void copyEntriesTo(ByteBuffer out) {
@@ -147,10 +148,6 @@ public final class Page {
 
   int startOf(int index) {
     return starts[index];
-  }
-
-  boolean hasEntriesOf(Page other) {
-    return height == 0 && Arrays.equals(data, other.data);
   }
 
   ByteString key(int index) {

@@ -8,6 +8,7 @@ import io.flotilla.client.VersionedValue;
 import io.flotilla.shardkv.redis.pages.LooseList;
 import io.flotilla.shardkv.redis.pages.LooseList.Loose;
 import io.flotilla.shardkv.redis.pages.Page;
+import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,11 +60,11 @@ public final class Notes {
     return tree.thenCompose(
         top -> {
           List<Write> writes = takeWrites(note, rest, top);
+          List<Compare> proof = new ArrayList<>();
           // SAFETY redis-notes-are-compared: their writer may have named the pages meanwhile
-          Transaction unchanged =
-              Transaction.when(Transaction.version(note.bytes(), row.version()));
+          proof.add(Transaction.version(note.bytes(), row.version()));
           return client
-              .transact(unchanged.then(writes))
+              .transact(Transaction.when(proof).then(writes))
               .thenApply(result -> result.succeeded() && !rest.isEmpty());
         });
   }

@@ -87,21 +87,22 @@ class RedisPagesTest {
 
   @Test
   void aReaderNeverMixesTwoVersions() {
-    paged.ask(1, push("k", 300));
     RedisLink writer = redis.connect(1);
     RedisLink reader = redis.connect(2);
-    for (int round = 0; round < 40; round++) {
-      String job = JOB + round;
-      var read = redis.send(reader, "LRANGE k 0 -1");
-      scene.pass(round * MILLI / 10);
-      redis.ask(
-          writer,
-          "MULTI; LSET k 0 " + job + "; LSET k 150 " + job + "; LSET k -1 " + job + "; EXEC");
+    redis.ask(writer, push("k", 2));
+    redis.simulation.network().jitterCalls(4 * MILLI);
+    for (int round = 0; round < 60; round++) {
+      // The reader's node then keeps the last page, and must read the first after the head.
+      redis.ask(reader, "LINDEX k 1");
+      redis.ask(writer, "LSET k 0 x" + JOB + "old");
+      var write =
+          redis.send(
+              writer, "MULTI; LSET k 0 " + JOB + round + "; LSET k 1 " + JOB + round + "; EXEC");
+      scene.pass(round * MILLI / 6);
 
-      List<String> jobs =
-          List.of(scene.await(read).get(0).replaceAll("[j\\[\\]]", "").split(" ", -1));
-      assertThat(jobs).hasSize(300);
-      assertThat(List.of(jobs.get(150), jobs.get(299))).containsOnly(jobs.get(0));
+      assertThat(redis.ask(reader, "LRANGE k 0 1").replace("j", ""))
+          .matches("\\[(xold \\d*|(\\d+) \\2)]");
+      scene.await(write);
     }
   }
 
