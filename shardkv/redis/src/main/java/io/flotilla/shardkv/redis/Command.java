@@ -18,8 +18,11 @@ import java.util.Optional;
  * @param lastKey the index of the last key; if negative, it counts from the end. It is 0 if the
  *     word before the first key gives their number.
  * @param keyStep the distance between two keys
+ * @param isStoring whether its first argument is one more key, to which it writes what it has
+ *     computed from the others
  */
-public record Command(String name, int arity, Kind kind, int firstKey, int lastKey, int keyStep) {
+public record Command(
+    String name, int arity, Kind kind, int firstKey, int lastKey, int keyStep, boolean isStoring) {
   /** What a command does, which decides its flags and the role that it needs. */
   public enum Kind {
     /** It uses no data. */
@@ -30,6 +33,16 @@ public record Command(String name, int arity, Kind kind, int firstKey, int lastK
     WRITE,
     /** It deletes all keys of a database. For the whole store, it needs an admin. */
     ADMIN
+  }
+
+  /** A command that uses all its keys alike. */
+  public Command(String name, int arity, Kind kind, int firstKey, int lastKey, int keyStep) {
+    this(name, arity, kind, firstKey, lastKey, keyStep, /* isStoring= */ false);
+  }
+
+  /** A command that only reads the keys at these places, and replaces its first argument. */
+  public static Command storing(String name, int arity, int firstKey, int lastKey) {
+    return new Command(name, arity, Kind.WRITE, firstKey, lastKey, 1, /* isStoring= */ true);
   }
 
   /** A command without keys. */
@@ -50,24 +63,32 @@ public record Command(String name, int arity, Kind kind, int firstKey, int lastK
   /** The keys of a request that {@link #fits}. */
   public List<ByteString> keys(Request request) {
     int end = keysEnd(request);
-    if (end == firstKey + 1) {
+    if (end == firstKey + 1 && !isStoring) {
       return List.of(request.word(firstKey));
     }
     List<ByteString> keys = new ArrayList<>();
+    if (isStoring) {
+      keys.add(request.word(1));
+    }
     for (int index = firstKey; index < end; index += keyStep) {
       keys.add(request.word(index));
     }
     return keys;
   }
 
-  /** Whether it is one of the forms of EVAL, which alone say how many keys they have. */
+  /** Whether it is one of the forms of EVAL. */
   public boolean runsScript() {
+    return name.startsWith("eval");
+  }
+
+  /** Whether a request says how many keys it has. */
+  public boolean countsKeys() {
     return firstKey > 0 && lastKey == 0;
   }
 
-  /** The index after the last key. A script with an impossible number of keys has none. */
+  /** The index after the last key. A request with an impossible number of keys has none. */
   int keysEnd(Request request) {
-    if (runsScript()) {
+    if (countsKeys()) {
       long count = DecimalValue.parse(request.word(firstKey - 1)).orElse(0);
       return count < 0 || count > request.size() - firstKey ? 0 : firstKey + (int) count;
     } else if (lastKey < 0) {
@@ -76,9 +97,10 @@ public record Command(String name, int arity, Kind kind, int firstKey, int lastK
     return firstKey == 0 ? 0 : Math.min(lastKey + 1, request.size());
   }
 
-  /** The role that the caller needs on each key. */
-  public Access.Role role() {
-    return kind == Kind.WRITE ? Access.Role.WRITE : Access.Role.READ;
+  /** The role that the caller needs on one of the keys of a request. */
+  public Access.Role role(Request request, ByteString key) {
+    boolean isWritten = kind == Kind.WRITE && (!isStoring || key.equals(request.word(1)));
+    return isWritten ? Access.Role.WRITE : Access.Role.READ;
   }
 
   /** The prefix of the keys that a flush deletes. */
@@ -93,7 +115,7 @@ public record Command(String name, int arity, Kind kind, int firstKey, int lastK
       return access.check(prefix.isEmpty() ? Access.Role.ADMIN : Access.Role.WRITE, prefix);
     }
     for (ByteString key : keys(request)) {
-      Optional<RpcFailure> refusal = access.check(role(), key);
+      Optional<RpcFailure> refusal = access.check(role(request, key), key);
       if (refusal.isPresent()) {
         return refusal;
       }

@@ -41,6 +41,9 @@ public final class Databases {
       return request;
     }
     List<ByteString> words = new ArrayList<>(request.words());
+    if (command.isStoring()) {
+      words.set(1, prefix(database).concat(words.get(1)));
+    }
     int end = command.keysEnd(request);
     for (int index = command.firstKey(); index < end; index += command.keyStep()) {
       // SAFETY redis-databases-are-apart: the command would use the key of database 0

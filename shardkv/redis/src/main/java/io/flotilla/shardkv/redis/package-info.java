@@ -1,5 +1,5 @@
 /**
- * The Redis port: the Redis protocol for strings, deadlines, counters and transactions. It is a
+ * The Redis port: the Redis protocol for strings, collections, transactions and scripts. It is a
  * client of the store that runs inside a node, so none of it is replicated state.
  *
  * <p>{@code resp} is the codec, {@code port} serves connections, and {@code data} executes the

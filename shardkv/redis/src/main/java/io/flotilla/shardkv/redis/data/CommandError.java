@@ -48,7 +48,7 @@ public final class CommandError extends RuntimeException {
     return isOfPort;
   }
 
-  Reply reply() {
+  public Reply reply() {
     return reply;
   }
 }

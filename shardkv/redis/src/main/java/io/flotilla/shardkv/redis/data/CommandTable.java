@@ -11,6 +11,7 @@ import io.flotilla.shardkv.redis.data.Deadline.Form;
 import io.flotilla.shardkv.redis.data.Rule.Needs;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.types.TypeCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +40,7 @@ final class CommandTable {
           Command.keyless("flushdb", -1, ADMIN),
           Command.keyless("flushall", -1, ADMIN));
 
-  private static final List<Rule> RULES =
+  private static final List<Rule> ON_STRINGS_AND_KEYS =
       List.of(
           read("get", 2, Strings::get),
           read("strlen", 2, Strings::strlen),
@@ -88,12 +89,16 @@ final class CommandTable {
           write("restore", -4, Dumps::restore),
           write("restore-asking", -4, Dumps::restore),
           new Rule(new Command("memory", -2, READ, 2, 2, 1), Needs.VALUE, Keys::memory),
+          new Rule(new Command("object", -2, READ, 2, 2, 1), Needs.VALUE, Keys::object),
           write("delifeq", 3, Keys::delifeq),
           write("delex", -2, Keys::delex),
           new Rule(new Command("rename", 3, WRITE, 1, 2, 1), Needs.VALUE, Keys::rename),
           new Rule(new Command("renamenx", 3, WRITE, 1, 2, 1), Needs.VALUE, Keys::renamenx),
           new Rule(new Command("copy", -3, WRITE, 1, 2, 1), Needs.VALUE, Keys::copy),
           new Rule(Command.onKey("flotilla.version", 2, READ), Needs.VERSION, Keys::version));
+
+  private static final List<Rule> RULES =
+      Stream.concat(ON_STRINGS_AND_KEYS.stream(), TypeCommands.rules().stream()).toList();
 
   private static final Map<String, Rule> BY_NAME = new LinkedHashMap<>();
 

@@ -4,15 +4,13 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.math.BigDecimal;
-import java.util.Optional;
 
 /** The commands that add to a number. Pure. */
-final class Counters {
+public final class Counters {
   private Counters() {}
 
   /** The number in an argument or a value. */
-  static long integer(ByteString word) {
+  public static long integer(ByteString word) {
     return DecimalValue.parse(word)
         .orElseThrow(() -> new CommandError("value is not an integer or out of range"));
   }
@@ -32,23 +30,24 @@ final class Counters {
   static Reply add(Request request, Rows rows) {
     long delta = delta(request);
     long old = rows.value(request.word(1)).map(Counters::integer).orElse(0L);
+    long sum = sum(old, delta);
+    rows.replace(request.word(1), DecimalValue.of(sum));
+    return Reply.of(sum);
+  }
+
+  /** Adds, or throws the error for an overflow. */
+  public static long sum(long old, long delta) {
     long sum = old + delta;
     if ((sum < old) != (delta < 0)) {
       throw new CommandError("increment or decrement would overflow");
     }
-    rows.replace(request.word(1), DecimalValue.of(sum));
-    return Reply.of(sum);
+    return sum;
   }
 
   static Reply addFloat(Request request, Rows rows) {
     ByteString value = rows.value(request.word(1)).orElse(DecimalValue.of(0));
     rows.charge(LongDouble.workFor(value) + LongDouble.workFor(request.word(2)));
-    Optional<BigDecimal> old = LongDouble.parse(value);
-    Optional<BigDecimal> delta = LongDouble.parse(request.word(2));
-    BigDecimal sum =
-        old.flatMap(left -> delta.flatMap(right -> LongDouble.round(left.add(right))))
-            .orElseThrow(() -> new CommandError("increment would produce NaN or Infinity"));
-    ByteString text = LongDouble.format(sum);
+    ByteString text = LongDouble.sum(LongDouble.parse(value), LongDouble.parse(request.word(2)));
     rows.replace(request.word(1), text);
     return Reply.of(text);
   }

@@ -1,10 +1,15 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.dump.DumpFormat;
+import io.flotilla.shardkv.redis.dump.Dumped;
+import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.types.Contents;
+import java.util.Optional;
 
-/** DUMP and RESTORE, with which the MIGRATE of a Redis moves strings in. Pure. */
+/** DUMP and RESTORE, with which the MIGRATE of a Redis moves keys in. Pure. */
 final class Dumps {
   /** The work for a byte's checksum and copies. */
   private static final long BYTE_WORK = 4;
@@ -12,8 +17,15 @@ final class Dumps {
   private Dumps() {}
 
   static Reply dump(Request request, Rows rows) {
-    rows.charge(BYTE_WORK * rows.valueOrEmpty(request.word(1)).size());
-    return Strings.bulk(rows.value(request.word(1)).map(DumpFormat::encode));
+    ByteString key = request.word(1);
+    Optional<Kind> kind = rows.kind(key);
+    if (kind.isEmpty()) {
+      rows.charge(BYTE_WORK * rows.valueOrEmpty(key).size());
+      return Strings.bulk(rows.value(key).map(DumpFormat::encode));
+    }
+    OpenCollection collection = rows.open(key, kind.get());
+    rows.charge(BYTE_WORK * collection.map().bytes());
+    return Reply.of(DumpFormat.encode(kind.get(), Contents.read(collection, kind.get())));
   }
 
   static Reply restore(Request request, Rows rows) {
@@ -35,8 +47,14 @@ final class Dumps {
     if (time < 0) {
       throw new CommandError("Invalid TTL value, must be >= 0");
     }
-    ByteString value = DumpFormat.decode(request.word(3), bytes -> rows.charge(BYTE_WORK * bytes));
-    rows.put(request.word(1), value, time == 0 ? Deadline.NEVER : form.read(time, "restore"));
+    Dumped value = DumpFormat.decode(request.word(3), bytes -> rows.charge(BYTE_WORK * bytes));
+    Deadline deadline = time == 0 ? Deadline.NEVER : form.read(time, "restore");
+    if (value instanceof Dumped.Elements all) {
+      Contents.write(
+          rows.create(request.word(1), all.kind(), deadline), all.kind(), all.elements());
+    } else {
+      rows.put(request.word(1), ((Dumped.Text) value).value(), deadline);
+    }
     return Reply.OK;
   }
 }

@@ -189,9 +189,9 @@ final class Eval {
         throw new CommandError(Keys.INVALID);
       } else if (rows.lacksRows() || rows.lacksPages()) {
         // A false answer can lead the script to keys that it would never use.
-        trial.guess(new Trial.Use(key, rule.command().role()), rows.isStored(key));
+        trial.guess(new Trial.Use(key, rule.command().role(call, key)), rows.isStored(key));
       } else if (!declared.contains(key)) {
-        reach(key, rule.command().role());
+        reach(key, rule.command().role(call, key));
       } else if (rule.needs() == Rule.Needs.VERSION && rows.isWritten(key)) {
         trial.requireAlone();
       }

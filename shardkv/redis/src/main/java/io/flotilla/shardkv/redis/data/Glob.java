@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A pattern of KEYS and SCAN, with {@code *}, {@code ?}, {@code [a-z]} and backslashes. Pure. */
-final class Glob {
+public final class Glob {
   /** Matching one key can take its length times this many steps. */
   private static final int REST_BYTES_MAX = 256;
 
@@ -20,7 +20,7 @@ final class Glob {
   /** The bytes that fit at each position after the prefix. A star has none. */
   private final List<Optional<BitSet>> rest = new ArrayList<>();
 
-  Glob(ByteString pattern) {
+  public Glob(ByteString pattern) {
     ByteString.Output literal = ByteString.newOutput();
     int at = 0;
     for (; at < pattern.size() && "*?[".indexOf(pattern.byteAt(at)) < 0; at++) {
@@ -90,12 +90,17 @@ final class Glob {
   }
 
   /** What all matching keys begin with. */
-  ByteString prefix() {
+  public ByteString prefix() {
     return prefix;
   }
 
+  /** The most steps that matching a key can take. */
+  public long workFor(ByteString key) {
+    return (long) key.size() * rest.size();
+  }
+
   /** Takes a key that begins with the prefix. After a mismatch, only the last star must grow. */
-  boolean matches(ByteString key) {
+  public boolean matches(ByteString key) {
     int position = 0;
     int afterStar = -1;
     int starEnd = 0;

@@ -71,7 +71,32 @@ final class Keys {
       throw CommandError.syntax();
     }
     ByteString key = request.word(2);
-    return rows.value(key).map(value -> Reply.of(key.size() + value.size())).orElse(Reply.NIL);
+    long bytes =
+        rows.kind(key)
+            .map(kind -> rows.open(key, kind))
+            .map(collection -> collection.map().bytes() + collection.second().bytes())
+            .orElseGet(() -> (long) rows.valueOrEmpty(key).size());
+    return rows.has(key) ? Reply.of(key.size() + bytes) : Reply.NIL;
+  }
+
+  /** Serves OBJECT ENCODING, with the name that Redis has for large values of the type. */
+  static Reply object(Request request, Rows rows) {
+    if (!request.keyword(1).equals("encoding")) {
+      throw new CommandError("unknown subcommand. This port has OBJECT ENCODING.");
+    } else if (request.size() != 3) {
+      throw CommandError.arity("object|encoding");
+    }
+    ByteString key = request.word(2);
+    return rows.has(key) ? Reply.of(rows.kind(key).map(Keys::encoding).orElse("raw")) : Reply.NIL;
+  }
+
+  private static String encoding(Kind kind) {
+    return switch (kind) {
+      case HASH, SET -> "hashtable";
+      case LIST -> "quicklist";
+      case ZSET -> "skiplist";
+      case STREAM -> "stream";
+    };
   }
 
   static Reply version(Request request, Rows rows) {

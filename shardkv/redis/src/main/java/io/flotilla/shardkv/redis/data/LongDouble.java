@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The floats of Redis on x86-64, which have 64 significant bits. They are held as exact decimals,
  * so that every JDK computes and prints the same digits. An empty value is an infinity. Pure.
  */
-final class LongDouble {
+public final class LongDouble {
   private static final int SIGNIFICANT_BITS = 64;
   private static final int TEXT_BYTES_MAX = 5 * 1_024 - 1;
   private static final int PRINTED_PLACES = 17;
@@ -41,7 +41,7 @@ final class LongDouble {
   private LongDouble() {}
 
   /** What a sum with this number costs, for {@link Rows#charge}. */
-  static long workFor(ByteString word) {
+  public static long workFor(ByteString word) {
     return USUAL.matcher(textOf(word)).matches() ? USUAL_WORK : UNUSUAL_WORK;
   }
 
@@ -50,7 +50,12 @@ final class LongDouble {
   }
 
   /** Reads what C's {@code strtold} reads, except for NaN. */
-  static Optional<BigDecimal> parse(ByteString word) {
+  public static Optional<BigDecimal> parse(ByteString word) {
+    return parse(word, "value is not a valid float");
+  }
+
+  /** The same, with another error for a word that is no number. */
+  public static Optional<BigDecimal> parse(ByteString word, String error) {
     String text = textOf(word);
     if (INFINITY.matcher(text).matches()) {
       return Optional.empty();
@@ -58,9 +63,16 @@ final class LongDouble {
     Optional<BigDecimal> number =
         exact(text).flatMap(exact -> round(exact).filter(near -> near.signum() == exact.signum()));
     if (number.isEmpty()) {
-      throw new CommandError("value is not a valid float");
+      throw new CommandError(error);
     }
     return number;
+  }
+
+  /** The text of a sum, which must be finite. */
+  public static ByteString sum(Optional<BigDecimal> old, Optional<BigDecimal> delta) {
+    return format(
+        old.flatMap(left -> delta.flatMap(right -> round(left.add(right))))
+            .orElseThrow(() -> new CommandError("increment would produce NaN or Infinity")));
   }
 
   private static Optional<BigDecimal> exact(String text) {
@@ -104,7 +116,7 @@ final class LongDouble {
             : new BigDecimal(BigInteger.valueOf(5).pow(-exponent), -exponent));
   }
 
-  static ByteString format(BigDecimal number) {
+  private static ByteString format(BigDecimal number) {
     String text = number.setScale(PRINTED_PLACES, RoundingMode.HALF_EVEN).toPlainString();
     int end = text.length();
     while (text.charAt(end - 1) == '0') {

@@ -25,6 +25,7 @@ final class ManyKeys {
   /** Up to this many keys, such a command is a transaction instead. */
   static final int ATOMIC_KEYS_MAX = 128;
 
+  private static final List<String> COMMANDS = List.of("del", "unlink", "exists", "touch", "mget");
   private static final int CALLS_AT_ONCE = 64;
   private static final long VALUE_BYTES_MAX = 32 << 20;
 
@@ -46,7 +47,7 @@ final class ManyKeys {
   }
 
   static boolean serves(Command command) {
-    return command.lastKey() < 0 && command.keyStep() == 1;
+    return COMMANDS.contains(command.name());
   }
 
   void next() {

@@ -149,7 +149,8 @@ public final class Rows {
     return guessedMillis;
   }
 
-  static void checkLength(long valueBytes) {
+  /** Refuses a string that no row could hold. */
+  public static void checkLength(long valueBytes) {
     if (valueBytes > KeyLimits.VALUE_BYTES_MAX) {
       throw CommandError.ofPort(
           "string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");

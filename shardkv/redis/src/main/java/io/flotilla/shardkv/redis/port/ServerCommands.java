@@ -216,16 +216,17 @@ final class ServerCommands {
           case WRITE, ADMIN -> "write";
         };
     // Clients ask COMMAND GETKEYS for keys that have no fixed places.
-    boolean isMovable = command.runsScript();
+    boolean isMovable = command.countsKeys();
+    int fixedKeys = command.isStoring() ? 1 : 0;
     List<String> flags = isMovable ? List.of(flag, "movablekeys") : List.of(flag);
     Reply none = new Reply.Members(List.of());
     return Reply.array(
         Reply.of(command.name()),
         Reply.of(command.arity()),
         new Reply.Members(flags.stream().<Reply>map(Reply.Status::new).toList()),
-        Reply.of(isMovable ? 0 : command.firstKey()),
-        Reply.of(command.lastKey()),
-        Reply.of(isMovable ? 0 : command.keyStep()),
+        Reply.of(isMovable || command.isStoring() ? fixedKeys : command.firstKey()),
+        Reply.of(isMovable ? fixedKeys : command.lastKey()),
+        Reply.of(isMovable ? fixedKeys : command.keyStep()),
         none,
         none,
         none,

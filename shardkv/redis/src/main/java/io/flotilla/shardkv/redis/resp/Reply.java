@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.resp;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The answer to one request, in either version of the protocol. Strings hold one byte in each
@@ -37,7 +38,7 @@ public sealed interface Reply {
   /** A script's true or false. Version 2 sends it as 1 or 0. */
   record Bool(boolean value) implements Reply {}
 
-  /** A script's double or big integer. Version 2 sends it as a byte string. */
+  /** A double, or a script's big integer. Version 2 sends it as a byte string. */
   record Numeral(boolean isDouble, String text) implements Reply {}
 
   /** No value. Version 2 has one form in place of a byte string, and one in place of an array. */
@@ -56,6 +57,20 @@ public sealed interface Reply {
 
   /** A map, as names and values in turns. Version 2 sends it as an array. */
   record Pairs(List<Reply> items) implements Aggregate {}
+
+  /**
+   * Items that belong together in twos. Version 3 sends an array for each two, and version 2 one
+   * for all.
+   */
+  record Couples(List<Reply> items) implements Aggregate {
+    /** The form of version 3. */
+    public Array nested() {
+      return new Array(
+          IntStream.range(0, items.size() / 2)
+              .<Reply>mapToObj(i -> new Array(items.subList(2 * i, 2 * i + 2)))
+              .toList());
+    }
+  }
 
   /** An error with the general code {@code ERR}. */
   static Reply error(String message) {

@@ -84,6 +84,8 @@ public final class ReplyWriter {
       } else {
         write(Reply.of(numeral.text()));
       }
+    } else if (reply instanceof Reply.Couples couples && isResp3) {
+      aggregate(couples.nested());
     } else {
       aggregate((Reply.Aggregate) reply);
     }

@@ -42,7 +42,7 @@ final class Conversions {
     return list;
   }
 
-  /** The value for a reply of a data command. None of them returns a set or a double. */
+  /** The value for a reply of a data command. */
   Object value(Reply reply) {
     if (reply instanceof Reply.Int number) {
       return (double) number.value();
@@ -52,6 +52,15 @@ final class Conversions {
       return tagged("ok", charged(status.text()));
     } else if (reply instanceof Reply.Failure failure) {
       return tagged("err", charged(failure.line()));
+    } else if (reply instanceof Reply.Numeral numeral) {
+      String text = charged(numeral.text());
+      return isResp3 ? tagged("double", Numbers.parse(text)) : text;
+    } else if (reply instanceof Reply.Couples couples && isResp3) {
+      return value(couples.nested());
+    } else if (reply instanceof Reply.Members members && isResp3) {
+      LuaTable set = run.newTable();
+      members.items().forEach(member -> set.set(value(member), true));
+      return tagged("set", set);
     } else if (reply instanceof Reply.Pairs pairs && isResp3) {
       LuaTable map = run.newTable();
       for (int i = 0; i < pairs.items().size(); i += 2) {

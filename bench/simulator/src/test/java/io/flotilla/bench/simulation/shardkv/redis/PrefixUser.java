@@ -5,8 +5,12 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import java.util.Optional;
 
-/** A user who has one role on the keys with one prefix. */
-record PrefixUser(Access.Role role, String prefix) implements Access {
+/** A user who has one role on the keys with one prefix, and may read those with another. */
+record PrefixUser(Access.Role role, String prefix, String readPrefix) implements Access {
+  PrefixUser(Access.Role role, String prefix) {
+    this(role, prefix, prefix);
+  }
+
   @Override
   public String name() {
     return "user:ada";
@@ -24,7 +28,9 @@ record PrefixUser(Access.Role role, String prefix) implements Access {
 
   @Override
   public Optional<RpcFailure> check(Access.Role needed, ByteString key) {
-    return needed.compareTo(role) <= 0 && key.toStringUtf8().startsWith(prefix)
+    String name = key.toStringUtf8();
+    return (needed.compareTo(role) <= 0 && name.startsWith(prefix))
+            || (needed == Access.Role.READ && name.startsWith(readPrefix))
         ? Optional.empty()
         : Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "denied"));
   }

@@ -189,7 +189,7 @@ class RedisCommandsTest {
         .endsWith("QUEUED; nil");
     assertThat(ask("MULTI; SET k v; DBSIZE; EXEC")).contains("not allowed", "EXECABORT");
     assertThat(ask("KEYS " + "*a".repeat(200))).contains("a pattern has at most");
-    assertThat(ask("HSET k f v")).startsWith("ERR unknown command 'HSET': Flotilla serves strings");
+    assertThat(ask("PFADD k v")).startsWith("ERR unknown command 'PFADD': Flotilla serves strings");
     assertThat(ask("DBSIZE")).isEqualTo("0");
   }
 

@@ -76,10 +76,10 @@ final class RedisPortTest {
   @Test
   void refusedCommandFailsItsTransaction() {
     Link link = new Link(1, false);
-    link.send("MULTI\r\nSET key 1\r\nHSET h f v\r\nEXEC\r\nGET key\r\nMULTI\r\nPING\r\nEXEC\r\n");
+    link.send("MULTI\r\nSET key 1\r\nPFADD h v\r\nEXEC\r\nGET key\r\nMULTI\r\nPING\r\nEXEC\r\n");
     List<Reply> replies = link.await(8);
 
-    assertThat(error(replies.get(2))).startsWith("ERR unknown command 'HSET'");
+    assertThat(error(replies.get(2))).startsWith("ERR unknown command 'PFADD'");
     assertThat(error(replies.get(3))).startsWith("EXECABORT");
     assertThat(replies.get(4)).isEqualTo(Reply.NIL);
     assertThat(replies.get(7)).isEqualTo(Reply.array(PONG));

@@ -111,7 +111,7 @@ class RedisScriptsTest {
       textBlock =
           """
           redis.call('publish', 'c', 1)                  ; no 'publish'
-          redis.pcall('hset', 'h', 'f', 1)               ; no 'hset'
+          redis.pcall('pfadd', 'h', 1)                   ; no 'pfadd'
           pcall(redis.call, 'scan', 0)                   ; no 'scan'
           redis.pcall('memory', 'stats')                 ; no 'memory|stats'
           pcall(function() return cmsgpack end)          ; 'cmsgpack' is not supported
@@ -135,7 +135,7 @@ class RedisScriptsTest {
       textBlock =
           """
           redis.call('nothing')         ; Unknown Redis command
-          redis.call('hset', 'h')       ; Wrong number of args
+          redis.call('geoadd', 'h')     ; Wrong number of args
           redis.call('subscribe', 'c')  ; not allowed from script
           redis.call('client', 'id')    ; not allowed from script
           table.setn({}, 1)             ; obsolete
@@ -191,7 +191,7 @@ class RedisScriptsTest {
   void missingCommandsAreCountedAlsoIfAScriptSwallowsTheError() {
     String metric = "flotilla_redis_unknown_commands_total";
     long before = redis.simulation.meter().counted(metric);
-    ask("HSET h f v; CONFIG SET a b; CONFIG GET a; EVAL `redis.pcall('json.get', 'k')` 0");
+    ask("PFADD h v; CONFIG SET a b; CONFIG GET a; EVAL `redis.pcall('json.get', 'k')` 0");
     ask("EVAL `redis.call('get', 'u') redis.pcall('publish', 'c', 1)` 0");
     assertThat(redis.simulation.meter().counted(metric) - before).isEqualTo(4);
   }

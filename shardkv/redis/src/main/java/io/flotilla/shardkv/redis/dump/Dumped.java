@@ -1,0 +1,15 @@
+package io.flotilla.shardkv.redis.dump;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.pages.Element;
+import io.flotilla.shardkv.redis.pages.Kind;
+import java.util.List;
+
+/** What a payload of DUMP holds. */
+public sealed interface Dumped {
+  /** A string. */
+  record Text(ByteString value) implements Dumped {}
+
+  /** A hash, set, list or sorted set, with its elements as {@code Contents} has them. */
+  record Elements(Kind kind, List<Element> elements) implements Dumped {}
+}

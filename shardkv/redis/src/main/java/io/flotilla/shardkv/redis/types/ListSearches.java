@@ -1,0 +1,97 @@
+package io.flotilla.shardkv.redis.types;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.data.CommandError;
+import io.flotilla.shardkv.redis.data.Counters;
+import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.pages.Element;
+import io.flotilla.shardkv.redis.pages.PagedMap;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** The commands that find the elements of a list by their values. Pure. */
+final class ListSearches {
+  private ListSearches() {}
+
+  static Reply linsert(Request request, Rows rows) {
+    boolean isAfter = Arguments.isSecond(request, 2, "before", "after");
+    PagedMap list = Lists.open(request, rows);
+    if (list.size() == 0) {
+      return Reply.of(0);
+    }
+    List<Long> found = find(list, request.word(3), /* isFromRight= */ false, 1, Long.MAX_VALUE);
+    if (found.isEmpty()) {
+      return Reply.of(-1);
+    }
+    list.insert(found.get(0) + (isAfter ? 1 : 0), request.word(4));
+    return Reply.of(list.size());
+  }
+
+  static Reply lrem(Request request, Rows rows) {
+    long count = Arguments.integer(request, 2);
+    PagedMap list = Lists.open(request, rows);
+    List<Long> found = find(list, request.word(3), count < 0, limit(count), Long.MAX_VALUE);
+    // A removal changes only the ranks above it.
+    found.sort(Comparator.reverseOrder());
+    found.forEach(rank -> list.removeRange(rank, rank + 1));
+    return Reply.of(found.size());
+  }
+
+  static Reply lpos(Request request, Rows rows) {
+    long rank = 1;
+    OptionalLong count = OptionalLong.empty();
+    long length = 0;
+    for (int i = 3; i < request.size(); i += 2) {
+      Arguments.require(i + 1 < request.size());
+      ByteString word = request.word(i + 1);
+      switch (request.keyword(i)) {
+        case "rank" -> rank = rank(word);
+        case "count" ->
+            count = OptionalLong.of(Arguments.atLeast(0, word, "COUNT can't be negative"));
+        case "maxlen" -> length = Arguments.atLeast(0, word, "MAXLEN can't be negative");
+        default -> throw CommandError.syntax();
+      }
+    }
+    PagedMap list = Lists.open(request, rows);
+    long skipped = Math.min(limit(rank) - 1, list.size());
+    long wanted = Math.min(limit(count.orElse(1)), list.size());
+    List<Long> found = find(list, request.word(2), rank < 0, skipped + wanted, limit(length));
+    List<Long> ranks = found.stream().skip(skipped).toList();
+    return count.isPresent() ? Replies.array(ranks, Reply::of) : Replies.first(ranks, Reply::of);
+  }
+
+  private static long rank(ByteString word) {
+    long rank = Counters.integer(word);
+    if (rank == 0) {
+      throw new CommandError(
+          "RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use"
+              + " negative to start from the end of the list");
+    }
+    return rank;
+  }
+
+  /** The magnitude of a number whose sign is a direction, and for which 0 means no limit. */
+  private static long limit(long number) {
+    return number == 0 || number == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(number);
+  }
+
+  /** The ranks of the first {@code count} matches among {@code length} elements at one end. */
+  private static List<Long> find(
+      PagedMap list, ByteString value, boolean isFromRight, long count, long length) {
+    List<Long> ranks = new ArrayList<>();
+    long last = list.size() - 1;
+    Iterator<Element> elements =
+        (isFromRight ? list.descending(last) : list.ascending(0)).iterator();
+    for (long seen = 0; seen < length && ranks.size() < count && elements.hasNext(); seen++) {
+      if (elements.next().value().equals(value)) {
+        ranks.add(isFromRight ? last - seen : seen);
+      }
+    }
+    return ranks;
+  }
+}

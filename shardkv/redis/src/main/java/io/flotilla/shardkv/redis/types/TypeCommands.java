@@ -1,0 +1,155 @@
+package io.flotilla.shardkv.redis.types;
+
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.data.Rule;
+import io.flotilla.shardkv.redis.pages.Kind;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.types.Combination.Operator;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/** The commands of the four types, with the arities and key positions of Redis. Immutable. */
+public final class TypeCommands {
+  private static final Command.Kind READ = Command.Kind.READ;
+  private static final Command.Kind WRITE = Command.Kind.WRITE;
+
+  /** A command's function, for one of several commands that share it. */
+  private interface Variants<T> {
+    Reply apply(Request request, Rows rows, T variant);
+  }
+
+  private static final List<Rule> HASHES =
+      List.of(
+          write("hset", -4, Hashes::hset),
+          write("hmset", -4, Hashes::hmset),
+          write("hsetnx", 4, Hashes::hsetnx),
+          write("hdel", -3, Hashes::hdel),
+          write("hincrby", 4, Hashes::hincrby),
+          write("hincrbyfloat", 4, Hashes::hincrbyfloat),
+          read("hget", 3, Hashes::hget),
+          read("hmget", -3, Hashes::hmget),
+          read("hexists", 3, Hashes::hexists),
+          read("hstrlen", 3, Hashes::hstrlen),
+          read("hlen", 2, Hashes::hlen),
+          read("hkeys", 2, Hashes::hkeys),
+          read("hvals", 2, Hashes::hvals),
+          read("hgetall", 2, Hashes::hgetall),
+          read("hrandfield", -2, with(Samples::sample, Kind.HASH)),
+          read("hscan", -3, with(Scans::scan, Kind.HASH)));
+
+  private static final List<Rule> SETS =
+      List.of(
+          write("sadd", -3, Sets::sadd),
+          write("srem", -3, Sets::srem),
+          write("spop", -2, Sets::spop),
+          rule(new Command("smove", 4, WRITE, 1, 2, 1), Sets::smove),
+          read("sismember", 3, Sets::sismember),
+          read("smismember", -3, Sets::smismember),
+          read("scard", 2, Sets::scard),
+          read("smembers", 2, Sets::smembers),
+          read("srandmember", -2, with(Samples::sample, Kind.SET)),
+          read("sscan", -3, with(Scans::scan, Kind.SET)),
+          counted("sintercard", -3, READ, SetCombinations::sintercard));
+
+  private static final List<Rule> LISTS =
+      List.of(
+          write("lpush", -3, with(Lists::push, false)),
+          write("rpush", -3, with(Lists::push, true)),
+          write("lpushx", -3, with(Lists::pushIfExists, false)),
+          write("rpushx", -3, with(Lists::pushIfExists, true)),
+          write("lpop", -2, with(Pops::pop, false)),
+          write("rpop", -2, with(Pops::pop, true)),
+          counted("lmpop", -4, WRITE, Pops::lmpop),
+          rule(new Command("lmove", 5, WRITE, 1, 2, 1), Pops::lmove),
+          rule(new Command("rpoplpush", 3, WRITE, 1, 2, 1), Pops::rpoplpush),
+          write("lset", 4, Lists::lset),
+          write("ltrim", 4, Lists::ltrim),
+          write("linsert", 5, ListSearches::linsert),
+          write("lrem", 4, ListSearches::lrem),
+          read("lpos", -3, ListSearches::lpos),
+          read("llen", 2, Lists::llen),
+          read("lindex", 3, Lists::lindex),
+          read("lrange", 4, Lists::lrange));
+
+  private static final List<Rule> SORTED_SETS =
+      List.of(
+          write("zadd", -4, AddCommand::zadd),
+          write("zincrby", 4, AddCommand::zadd),
+          write("zrem", -3, SortedSets::zrem),
+          write("zremrangebyrank", 4, Bounds.RANK::remove),
+          write("zremrangebyscore", 4, Bounds.SCORE::remove),
+          write("zremrangebylex", 4, Bounds.LEX::remove),
+          write("zpopmin", -2, with(Pops::zpop, false)),
+          write("zpopmax", -2, with(Pops::zpop, true)),
+          counted("zmpop", -4, WRITE, Pops::zmpop),
+          read("zcard", 2, SortedSets::zcard),
+          read("zscore", 3, SortedSets::zscore),
+          read("zmscore", -3, SortedSets::zmscore),
+          read("zrank", 3, with(SortedSets::rank, false)),
+          read("zrevrank", 3, with(SortedSets::rank, true)),
+          read("zcount", 4, Bounds.SCORE::count),
+          read("zlexcount", 4, Bounds.LEX::count),
+          read("zrange", -4, RangeCommand::zrange),
+          read("zrevrange", -4, RangeCommand.fixed(Bounds.RANK, true)),
+          read("zrangebyscore", -4, RangeCommand.fixed(Bounds.SCORE, false)),
+          read("zrevrangebyscore", -4, RangeCommand.fixed(Bounds.SCORE, true)),
+          read("zrangebylex", -4, RangeCommand.fixed(Bounds.LEX, false)),
+          read("zrevrangebylex", -4, RangeCommand.fixed(Bounds.LEX, true)),
+          rule(Command.storing("zrangestore", -5, 2, 2), RangeCommand::zrangestore),
+          read("zrandmember", -2, with(Samples::sample, Kind.ZSET)),
+          read("zscan", -3, with(Scans::scan, Kind.ZSET)),
+          counted("zintercard", -3, READ, CombineCommand::zintercard));
+
+  private TypeCommands() {}
+
+  public static List<Rule> rules() {
+    return Stream.of(
+            HASHES,
+            SETS,
+            LISTS,
+            SORTED_SETS,
+            combinations("union", Operator.UNION),
+            combinations("inter", Operator.INTERSECTION),
+            combinations("diff", Operator.DIFFERENCE))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** For example SUNION, SUNIONSTORE, ZUNION and ZUNIONSTORE. */
+  private static List<Rule> combinations(String stem, Operator operator) {
+    return List.of(
+        rule(new Command("s" + stem, -2, READ, 1, -1, 1), with(SetCombinations::reply, operator)),
+        rule(
+            Command.storing("s" + stem + "store", -3, 2, -1),
+            with(SetCombinations::store, operator)),
+        counted("z" + stem, -3, READ, with(CombineCommand::reply, operator)),
+        rule(
+            Command.storing("z" + stem + "store", -4, 3, 0),
+            with(CombineCommand::store, operator)));
+  }
+
+  private static <T> BiFunction<Request, Rows, Reply> with(Variants<T> function, T variant) {
+    return (request, rows) -> function.apply(request, rows, variant);
+  }
+
+  private static Rule read(String name, int arity, BiFunction<Request, Rows, Reply> function) {
+    return rule(Command.onKey(name, arity, READ), function);
+  }
+
+  private static Rule write(String name, int arity, BiFunction<Request, Rows, Reply> function) {
+    return rule(Command.onKey(name, arity, WRITE), function);
+  }
+
+  /** A command whose first argument is the number of its keys. */
+  private static Rule counted(
+      String name, int arity, Command.Kind kind, BiFunction<Request, Rows, Reply> function) {
+    return rule(new Command(name, arity, kind, 2, 0, 1), function);
+  }
+
+  private static Rule rule(Command command, BiFunction<Request, Rows, Reply> function) {
+    return new Rule(command, Rule.Needs.VALUE, function);
+  }
+}

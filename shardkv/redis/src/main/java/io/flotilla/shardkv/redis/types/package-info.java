@@ -1,0 +1,14 @@
+/**
+ * The commands of hashes, sets, lists and sorted sets. Each is a pure function over {@code Rows},
+ * and {@code TypeCommands} lists them.
+ *
+ * <p>{@code Names}, {@code Scores} and {@code Ranking} say how the elements lie in the paged maps.
+ * {@code Contents} reads and writes a whole collection.
+ *
+ * <p>{@code Hashes}, {@code Sets}, {@code Lists}, {@code ListSearches} and {@code SortedSets} have
+ * the simple commands. {@code AddCommand} is ZADD, and {@code RangeCommand} is ZRANGE, whose {@code
+ * Bounds} become a {@code Span} of ranks. {@code Pops}, {@code Samples} and {@code Scans} each
+ * serve several types. {@code SetCombinations} and {@code CombineCommand} make a {@code
+ * Combination} of several keys.
+ */
+package io.flotilla.shardkv.redis.types;
