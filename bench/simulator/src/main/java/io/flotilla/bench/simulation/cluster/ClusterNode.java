@@ -10,6 +10,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
+import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.access.AccessGuard;
@@ -287,6 +288,11 @@ public final class ClusterNode {
     ordersPipelines = isOrdered;
   }
 
+  /** Chooses the size of its Redis pages and the pause of their sweeper, from the next start on. */
+  public void useRedisPages(int bytes, long sweepPauseNanos) {
+    redisPort.usePages(bytes, sweepPauseNanos);
+  }
+
   /** Its setting {@code redis.ordered-pipelines}. */
   public boolean ordersPipelines() {
     return ordersPipelines;
@@ -382,8 +388,10 @@ public final class ClusterNode {
         servesRedis
             ? Optional.of(redisPort.open(seams, data, clock, ordersPipelines))
             : Optional.empty();
+    List<NodeRole> further = redis.map(port -> redisPort.roles(data, port)).orElse(List.of());
     running =
-        Optional.of(RunningNode.start(seams, nodeConfig, controller, data, redis, new Listener()));
+        Optional.of(
+            RunningNode.start(seams, nodeConfig, controller, data, further, new Listener()));
   }
 
   private RpcServer clientPort(RpcServer server, EventLoop loop) {

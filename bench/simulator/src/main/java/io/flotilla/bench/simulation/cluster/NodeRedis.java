@@ -4,15 +4,19 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
+import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
+import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.port.RedisRole;
+import io.flotilla.shardkv.redis.sweep.Sweeper;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,12 +30,24 @@ final class NodeRedis {
   private final String single;
   private final String cluster;
   private final Map<String, EventLoop> scriptLanes = new TreeMap<>();
+  private int pageBytes = PagedMap.PAGE_BYTES;
+  private long sweepPauseNanos = Sweeper.PAUSE_NANOS;
 
   NodeRedis(Simulation simulation, SimNode process, String site, int id) {
     this.simulation = simulation;
     this.process = process;
     this.single = site + ClusterNode.redisAddress(id, false);
     this.cluster = site + ClusterNode.redisAddress(id, true);
+  }
+
+  void usePages(int bytes, long pauseNanos) {
+    pageBytes = bytes;
+    sweepPauseNanos = pauseNanos;
+  }
+
+  /** The roles of a node with this port. */
+  List<NodeRole> roles(DataRole data, RedisRole port) {
+    return List.of(new Sweeper(data, sweepPauseNanos), port);
   }
 
   /** Simulated connections have no TLS, so nobody logs in. */
@@ -43,7 +59,10 @@ final class NodeRedis {
             (origin, accepted, refused) -> accepted.accept(Access.FULL),
             Optional.of(HostPort.parse(cluster)),
             new DataCommands.Options(
-                ordersPipelines, /* mayFlushAll= */ true, new ScriptLanes(this::openScriptLane)),
+                ordersPipelines,
+                /* mayFlushAll= */ true,
+                new ScriptLanes(this::openScriptLane),
+                pageBytes),
             "simulated",
             warning -> simulation.meter().count("redis warnings", 1));
     SimNetwork ports = simulation.network();

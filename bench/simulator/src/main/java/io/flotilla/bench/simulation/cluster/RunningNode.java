@@ -12,13 +12,10 @@ import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.DataRole;
-import io.flotilla.shardkv.redis.port.RedisRole;
-import io.flotilla.shardkv.redis.sweep.Sweeper;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
@@ -65,19 +62,19 @@ public record RunningNode(Seams seams, Node node, ControllerRole controller, Dat
       ControllerRole controller,
       DataRole data,
       NodeListener listener) {
-    return start(seams, config, controller, data, Optional.empty(), listener);
+    return start(seams, config, controller, data, List.of(), listener);
   }
 
-  /** The same with the Redis port, if there is one. */
+  /** The same with further roles, such as the Redis port. */
   static RunningNode start(
       Seams seams,
       NodeConfig config,
       ControllerRole controller,
       DataRole data,
-      Optional<RedisRole> redis,
+      List<NodeRole> further,
       NodeListener listener) {
     List<NodeRole> roles = new ArrayList<>(List.of(controller, data));
-    redis.ifPresent(port -> roles.addAll(List.of(new Sweeper(data), port)));
+    roles.addAll(further);
     Node node = new Node(seams, config, roles, listener);
     node.start();
     return new RunningNode(seams, node, controller, data);

@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 /** Every node has a Redis port, on which the {@link RedisWorkload} runs. */
 final class RedisClients implements Activity {
   private static final int UNORDERED_OF = 4;
+  private static final long SWEEP_PAUSE_NANOS = 700_000_000L;
 
   private final RandomGenerator random;
   private Optional<RedisWorkload> load = Optional.empty();
@@ -20,6 +21,10 @@ final class RedisClients implements Activity {
   @Override
   public void install(Run run) {
     run.cluster.nodes().forEach(node -> node.serveRedis(random.nextInt(UNORDERED_OF) != 0));
+    // With tiny pages, a few dozen elements make a tree of several levels.
+    run.cluster
+        .nodes()
+        .forEach(node -> node.useRedisPages(64 << random.nextInt(3), SWEEP_PAUSE_NANOS));
   }
 
   @Override

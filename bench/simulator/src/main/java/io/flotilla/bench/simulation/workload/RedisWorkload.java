@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Ledger.Change;
+import io.flotilla.bench.simulation.workload.RedisCollections.Exchange;
 import io.flotilla.bench.simulation.workload.RedisSteps.Step;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.redis.Failures;
@@ -30,12 +31,13 @@ import java.util.stream.Stream;
 /**
  * Clients of the Redis port, at either face of any node. They send pipelines, transactions and
  * scripts on a few keys, which a client of the library writes too. They also follow keys with a
- * TTL, and scan keys that always exist.
+ * TTL, scan keys that always exist, and pass tokens through collections.
  */
 public final class RedisWorkload {
   private static final long MILLI = 1_000_000L;
   private static final int CALLERS = 6;
   private static final int PIPELINE_STEPS_MAX = 8;
+  private static final int COLLECTION_ROUNDS = 3;
 
   /** Callers start together at this interval, so that their commands conflict. */
   private static final long BEAT_NANOS = 200 * MILLI;
@@ -55,6 +57,7 @@ public final class RedisWorkload {
   private final RandomGenerator random;
   private final RedisSteps steps;
   private final RedisScripts scripts;
+  private final RedisCollections collections;
   private final RedisHistory history;
   private final FlotillaClient library;
   private final Map<String, Long> reached = new TreeMap<>();
@@ -74,6 +77,8 @@ public final class RedisWorkload {
     this.random = random;
     this.steps = new RedisSteps(random);
     this.scripts = new RedisScripts(random, steps, situation -> reach(situation, true));
+    this.collections =
+        new RedisCollections(simulation, random, situation -> reach(situation, true));
     this.history = new RedisHistory(simulation);
     this.library = cluster.client("redis-library", Duration.ofSeconds(4));
     Stream.of(
@@ -82,6 +87,9 @@ public final class RedisWorkload {
             "redis script",
             "redis script with undeclared keys",
             "redis many keys",
+            "redis pop",
+            "redis move between collections",
+            "redis collection with pages",
             "redis scan",
             "redis scan of all masters",
             "redis masters share a scan",
@@ -138,6 +146,19 @@ public final class RedisWorkload {
         ((Reply.Int) replies.get(1)).value());
     reached.put("redis command on lists", history.count(OpStatus.OK));
     reached.put("redis outcome unknown", history.count(OpStatus.UNKNOWN));
+    finishCollections();
+  }
+
+  /** Reads all collections and judges them. Their pages must go when they are deleted. */
+  private void finishCollections() {
+    Caller last = new Caller("redis-last", CALM_NANOS_MAX);
+    last.awaitAnswers(collections.looks());
+    collections.judge();
+    RedisPages pages = new RedisPages(cluster, library, collections.keys());
+    reach("redis collection with pages", pages.exist());
+    last.awaitAnswers(
+        List.of(new Exchange(List.of(RedisSteps.request("DEL", collections.keys())), any -> {})));
+    pages.awaitNone();
   }
 
   /** How often each situation has occurred. */
@@ -210,19 +231,32 @@ public final class RedisWorkload {
         useManyKeys();
         return;
       }
-      switch (random.nextInt(15)) {
+      switch (random.nextInt(22)) {
         case 0, 1 -> checkAndSet(true);
         case 2 -> checkAndSet(false);
         case 3 -> watchPassingKey();
         case 4, 5 -> scan(random.nextInt(1, 16));
         case 6 -> appendByLibrary();
         case 7, 8, 9 -> followDeadline();
+        case 10, 11, 12, 13, 14, 15, 16 -> useCollections(COLLECTION_ROUNDS);
         default -> {
           String hot = steps.lists(1).get(0);
           int count = random.nextInt(PIPELINE_STEPS_MAX) + 1;
           send(Stream.generate(() -> step(hot)).limit(count).toList(), replies -> done());
         }
       }
+    }
+
+    private void useCollections(int rounds) {
+      exchange(
+          collections.any(),
+          replies -> {
+            if (rounds > 1 && areAnswers(replies)) {
+              useCollections(rounds - 1);
+            } else {
+              done();
+            }
+          });
     }
 
     private void useManyKeys() {
@@ -253,6 +287,27 @@ public final class RedisWorkload {
             history.add(name, begin, pipeline, replies, isOrdered);
             then.accept(replies);
           });
+    }
+
+    /** Passes on the reply to the last request of each exchange. */
+    private void exchange(List<Exchange> exchanges, Consumer<List<Reply>> then) {
+      ask(
+          exchanges.stream().flatMap(each -> each.requests().stream()).toList(),
+          replies -> {
+            int end = 0;
+            for (Exchange each : exchanges) {
+              end += each.requests().size();
+              each.take().accept(replies.get(end - 1));
+            }
+            then.accept(replies);
+          });
+    }
+
+    void awaitAnswers(List<Exchange> exchanges) {
+      List<Reply> replies = new ArrayList<>();
+      exchange(exchanges, replies::addAll);
+      await(() -> !replies.isEmpty());
+      Check.that(areAnswers(replies), "liveness: the Redis port answers %s", replies);
     }
 
     private void ask(List<Request> requests, Consumer<List<Reply>> then) {

@@ -15,7 +15,8 @@
  * └ LateSteps                                    their delayed and repeated steps
  * FollowingLoad                                  the same calls, by clients that follow a successor
  * RedisWorkload                                  clients of the Redis port
- * └ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
+ * ├ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
+ * └ RedisCollections, RedisTokens, RedisPages    commands on collections, and their judges
  * PlainStore                                     all unary calls, behind the library's interface
  * PlainChanges, PlainResponses                   watches and feeds without the library
  * PagedRows                                      the rows of collections, without the Redis port

@@ -26,11 +26,18 @@ public final class Sweeper implements NodeRole {
   public static final long PAUSE_NANOS = 30_000_000_000L;
 
   private final DataRole data;
+  private final long pauseNanos;
   private Optional<Passes> passes = Optional.empty();
 
   /** The role must start after {@code data}. */
   public Sweeper(DataRole data) {
+    this(data, PAUSE_NANOS);
+  }
+
+  /** The same with another pause, so that a simulation's passes meet its faults. */
+  public Sweeper(DataRole data, long pauseNanos) {
     this.data = data;
+    this.pauseNanos = pauseNanos;
   }
 
   @Override
@@ -44,7 +51,7 @@ public final class Sweeper implements NodeRole {
     passes.ifPresent(running -> running.scope.close());
   }
 
-  private static final class Passes {
+  private final class Passes {
     final Scope scope;
     private final Seams seams;
     private final DataNode node;
@@ -68,7 +75,7 @@ public final class Sweeper implements NodeRole {
 
     void next() {
       if (waiting.isEmpty()) {
-        scope.schedule(PAUSE_NANOS, this::begin);
+        scope.schedule(pauseNanos, this::begin);
       } else {
         waiting.remove().start(this::next);
       }
