@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Generates Lua scripts from the grammar in {@code scripts.grammar}. */
+/** Generates Lua scripts or commands from a grammar, such as {@code scripts.grammar}. */
 final class RandomScripts {
   private static final Pattern RULE = Pattern.compile("@([a-z]+)");
   private static final int DEPTH_MAX = 7;
@@ -19,9 +19,9 @@ final class RandomScripts {
   private final Map<String, List<String>> rules = new LinkedHashMap<>();
   private final RandomGenerator random;
 
-  RandomScripts(RandomGenerator random) throws IOException {
+  RandomScripts(RandomGenerator random, String file) throws IOException {
     this.random = random;
-    try (InputStream in = RandomScripts.class.getResourceAsStream("scripts.grammar")) {
+    try (InputStream in = RandomScripts.class.getResourceAsStream(file)) {
       List<String> choices = new ArrayList<>();
       String grammar = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       for (String line : grammar.replace("\\\n", "").split("\n")) {

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.bench.simulation.workload.ReplyReader;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.sim.Simulation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -127,9 +132,94 @@ class RedisComparisonTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void collectionsReplyAsInRedis(int protocol) throws IOException {
+    int port = HostPort.parse(cluster.orElseThrow().redis().get(protocol - 1)).port();
+    try (Connection theirs = new Connection(redisPort, protocol);
+        Connection ours = new Connection(port, protocol)) {
+      new CollectionComparison(new SplittableRandom(2 * SEED + protocol))
+          .run(theirs::ask, ours::ask, COMMANDS);
+    }
+  }
+
+  /** Only a simulated node can have other pages. */
+  @Test
+  void collectionsOnTinyPagesReplyAsInRedis() throws IOException {
+    Scene scene = new Scene(new Simulation(SEED), 3);
+    for (ClusterNode node : scene.cluster().nodes()) {
+      node.serveRedis(true);
+      node.useRedisPages(64, Scene.LONG_NANOS);
+      node.process().crash(false);
+      node.restart();
+    }
+    scene.begin();
+    scene.cluster().awaitLatestLevel();
+    RedisLink link = new RedisLink(scene.simulation(), "redis", 1, false);
+    CollectionComparison.Server ours =
+        requests -> {
+          CompletableFuture<List<Reply>> replies = new CompletableFuture<>();
+          link.send(requests, replies::complete);
+          return scene.await(replies);
+        };
+    try (Connection theirs = new Connection(redisPort, 2)) {
+      new CollectionComparison(new SplittableRandom(2 * SEED)).run(theirs::ask, ours, COMMANDS);
+    }
+  }
+
+  /** Redis packs a collection in another way for each type and size, and for integers. */
+  @ParameterizedTest
+  @CsvSource({
+    "RPUSH, LRANGE k 0 -1",
+    "SADD, SMEMBERS k",
+    "HSET, HGETALL k",
+    "ZADD, ZRANGE k 0 -1 WITHSCORES"
+  })
+  void collectionsMigrateFromRedisAndBack(String add, String reading) throws IOException {
+    int port = HostPort.parse(cluster.orElseThrow().redis().get(0)).port();
+    Request read = Request.of(reading.split(" "));
+    Request migrate = Request.of("MIGRATE", "127.0.0.1", "" + port, "k", "0", "60000", "REPLACE");
+    List<String> integers =
+        IntStream.range(0, 63).mapToObj(bits -> "" + (bits % 2 * 2 - 1) * (1L << bits)).toList();
+    List<List<String>> contents =
+        List.of(
+            integers.subList(0, 9),
+            integers,
+            List.of("", "text", "ab".repeat(30)),
+            IntStream.of(70, 126, 5_000, 16_377, 16_378, 70_000).mapToObj("x"::repeat).toList(),
+            IntStream.range(0, 20_000).mapToObj(number -> "element" + number).toList());
+    try (Connection theirs = new Connection(redisPort, 2);
+        Connection ours = new Connection(port, 2)) {
+      for (List<String> elements : contents) {
+        List<String> words = new ArrayList<>(List.of(add, "k"));
+        for (String element : elements) {
+          words.addAll(
+              add.equals("HSET") || add.equals("ZADD")
+                  ? List.of("" + words.size() / 4.0, element)
+                  : List.of(element));
+        }
+        theirs.ask(
+            List.of(
+                Request.of("DEL", "k"),
+                Request.of(words.toArray(String[]::new)),
+                Request.of("EXPIRE", "k", "999")));
+        Reply expected = CollectionComparison.sorted(read, theirs.ask(List.of(read)).get(0));
+        assertThat(theirs.ask(List.of(migrate))).containsExactly(Reply.OK);
+        List<Reply> moved =
+            ours.ask(List.of(read, Request.of("PERSIST", "k"), Request.of("DUMP", "k")));
+        assertThat(CollectionComparison.sorted(read, moved.get(0))).isEqualTo(expected);
+        assertThat(moved.get(1)).isEqualTo(Reply.of(1));
+        String dump = ((Reply.Bulk) moved.get(2)).bytes().toString(StandardCharsets.ISO_8859_1);
+        List<Reply> back = theirs.ask(List.of(Request.of("RESTORE", "k", "0", dump), read));
+        assertThat(CollectionComparison.sorted(read, back.get(1))).isEqualTo(expected);
+      }
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({"computation, 2", "exchange, 2", "exchange, 3"})
   void scriptsReplyAsInRedis(String rule, int protocol) throws IOException {
-    RandomScripts scripts = new RandomScripts(new SplittableRandom(2 * SEED + protocol));
+    RandomScripts scripts =
+        new RandomScripts(new SplittableRandom(2 * SEED + protocol), "scripts.grammar");
     int port = HostPort.parse(cluster.orElseThrow().redis().get(protocol - 1)).port();
     try (Connection theirs = new Connection(redisPort, protocol);
         Connection ours = new Connection(port, protocol)) {
@@ -202,7 +292,7 @@ class RedisComparisonTest {
             .toList());
   }
 
-  private static String difference(List<Request> sent, Reply expected, Reply actual) {
+  static String difference(List<Request> sent, Reply expected, Reply actual) {
     return sent.subList(Math.max(0, sent.size() - 2 * PIPELINE_MAX), sent.size()).stream()
             .map(request -> request.words().stream().map(word -> '"' + text(word) + '"'))
             .map(words -> words.collect(Collectors.joining(" ")))
