@@ -16,6 +16,7 @@ import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.reserve.Uplink;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
+import io.flotilla.client.transaction.CallerIds;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.Watchers;
@@ -47,12 +48,14 @@ final class ClientCore {
   final Tasks coordination;
   final MapWatch watch;
   final Zone zone;
+  final CallerIds callerIds;
   final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
 
   final List<Consumer<String>> warningListeners = new CopyOnWriteArrayList<>();
   private final Calls calls;
   private final Optional<ClusterChooser> chooser;
   private final Sessions sessions;
+  private final Sessions callerSessions;
   private final Inbox<PendingCall> inbox;
   private final ConflictBackoff conflicts;
 
@@ -93,6 +96,8 @@ final class ClientCore {
     this.sessions = new Sessions(seams, issuers, watch);
     this.zone = new Zone(config.zone(), seams.loop(), watch, this::warn);
     this.calls = new Calls(seams, router, sessions, watch, entrances, zone);
+    this.callerSessions = new Sessions(seams, issuers, watch);
+    this.callerIds = new CallerIds(seams.loop(), router, callerSessions);
     Endpoints controllers = new Endpoints(config.endpoints(), seams.random());
     this.admin = new AdminClient(seams, controllers, maintenance, deadlineNanos);
     this.replicas = new ReplicaClient(seams, maintenance, deadlineNanos);
@@ -219,6 +224,7 @@ final class ClientCore {
     String reason = "a different cluster took over the endpoints";
     clustersLeft.incrementAndGet();
     calls.forgetCluster(reason);
+    callerIds.renew();
     watchers.forgetCluster();
     runs.interrupt(new FlotillaException(FlotillaException.Code.UNAVAILABLE, reason));
   }
@@ -255,6 +261,7 @@ final class ClientCore {
     chooser.ifPresent(ClusterChooser::close);
     watch.close();
     sessions.close();
+    callerSessions.close();
     calls.close();
     disconnected.complete(null);
   }

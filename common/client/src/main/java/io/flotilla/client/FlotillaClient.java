@@ -19,6 +19,7 @@ import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
+import io.flotilla.client.transaction.CallerIds;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.ChangeCheck;
@@ -270,6 +271,12 @@ public final class FlotillaClient implements KeyValueStore {
   @Internal
   public int groupOf(ByteString key) {
     return core.transactions.groupOf(key);
+  }
+
+  /** The ids under which a node commits for other nodes. */
+  @Internal
+  public CallerIds callerIds() {
+    return core.callerIds;
   }
 
   /** A transaction that fails with BUSY after a conflict, instead of locking shard by shard. */

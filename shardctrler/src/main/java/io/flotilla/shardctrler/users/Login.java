@@ -10,8 +10,10 @@ import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.raft.GroupStatus.Role;
+import io.flotilla.v1.Grant;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserRecord;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -114,6 +116,19 @@ public final class Login implements Access, BackupAccess {
                 + role.name().toLowerCase(Locale.ROOT)
                 + " on "
                 + shown(PageKey.ownerOf(prefix))));
+  }
+
+  @Override
+  public List<ByteString> writablePrefixes() {
+    if (checkLogin().isPresent()) {
+      return List.of();
+    }
+    return users.table().isEmpty()
+        ? List.of(ByteString.EMPTY)
+        : user().orElseThrow().getGrantsList().stream()
+            .filter(grant -> grant.getRoleValue() >= Grant.Role.WRITE_VALUE)
+            .map(Grant::getPrefix)
+            .toList();
   }
 
   /** Checks the login, and that the user has a role on some keys, or the backup right. */

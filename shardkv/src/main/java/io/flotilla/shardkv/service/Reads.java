@@ -58,6 +58,8 @@ final class Reads {
   void readOnLeader(OpenGroup group, PendingOperation operation) {
     if (operation.request().hasGet() && group.raft().holdsLease()) {
       get(group, operation, true);
+    } else if (operation.request().hasGet() && operation.request().getUnconfirmed()) {
+      get(group, operation, false);
     } else {
       readByIndex(group, operation);
     }

@@ -158,8 +158,13 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
    * It needs a loop, on which those streams must be opened and used.
    */
   public Rpc withFrames(String method) {
+    return withFrames(method, this);
+  }
+
+  /** The same on top of {@code others}, whose streams do not share a refusal of this method. */
+  public Rpc withFrames(String method, Rpc others) {
     return new FramedRpc(
-        this,
+        others,
         this::dial,
         connections.loop(),
         limits.ofFrames(),

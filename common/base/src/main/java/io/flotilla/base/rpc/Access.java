@@ -1,6 +1,7 @@
 package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -29,6 +30,11 @@ public interface Access {
   /** Checks the login, and that the caller has {@code role} on all keys with {@code prefix}. */
   Optional<RpcFailure> check(Role role, ByteString prefix);
 
+  /** The prefixes on which the caller may write, as far as another node may rely on them. */
+  default List<ByteString> writablePrefixes() {
+    return List.of();
+  }
+
   /** Counts requests for keys against the user's rate limit. */
   Optional<RpcFailure> charge(int requests);
 
@@ -37,6 +43,11 @@ public interface Access {
 
   /** A node, or a caller in plaintext. */
   record Unrestricted(String name) implements Access {
+    @Override
+    public List<ByteString> writablePrefixes() {
+      return List.of(ByteString.EMPTY);
+    }
+
     @Override
     public int number() {
       return 0;

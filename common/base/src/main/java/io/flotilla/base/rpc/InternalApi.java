@@ -40,6 +40,7 @@ import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.EvacuateResponse;
 import io.flotilla.internal.v1.EventsRequest;
 import io.flotilla.internal.v1.EventsResponse;
+import io.flotilla.internal.v1.ForwardFrame;
 import io.flotilla.internal.v1.GroupCommandRequest;
 import io.flotilla.internal.v1.GroupCommandResponse;
 import io.flotilla.internal.v1.GroupMembersRequest;
@@ -270,6 +271,12 @@ public final class InternalApi {
   public interface RedisScripts {
     Method<ShareScriptRequest, SharedScript> SHARE =
         repeatable("RedisScripts/Share", ShareScriptRequest.parser(), SharedScript.parser(), NODE);
+  }
+
+  /** Runs the commands on contended keys at the node that leads them. */
+  public interface RedisCommits {
+    Method<ForwardFrame, ForwardFrame> FORWARD =
+        once("RedisCommits/Forward", ForwardFrame.parser(), ForwardFrame.parser(), NODE);
   }
 
   /** Takes calls around a dead link. */

@@ -5,6 +5,7 @@ import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.port.PortBudget;
+import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
@@ -91,6 +92,7 @@ final class ClientPorts {
     PortBudget budget = ClientBudget.start(loop, registry, config.process().nodes().size());
     grpc.limit(budget);
     grpc.acceptFrames(ClientSeams.BATCH);
+    grpc.acceptFrames(RedisCommits.FORWARD.name());
     grpc.requireLogin(logins);
     grpc.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
     router.connect(grpc, new AuditedCalls(security.audit()));

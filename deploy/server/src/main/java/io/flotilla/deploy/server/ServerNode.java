@@ -3,6 +3,7 @@ package io.flotilla.deploy.server;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.LoopPool;
@@ -231,6 +232,7 @@ public final class ServerNode implements AutoCloseable {
 
   private void begin() throws DiskException {
     FileDisk disk = disks.open(config, loop::nanoTime);
+    GrpcRpc rpc = open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls));
     Seams seams =
         new Seams(
             loop,
@@ -238,7 +240,7 @@ public final class ServerNode implements AutoCloseable {
             loop("files"),
             new LoopPool(loop("reads"), readers()),
             disk,
-            open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls)).withFrames(ClientSeams.BATCH),
+            rpc.withFrames(RedisCommits.FORWARD.name(), rpc.withFrames(ClientSeams.BATCH)),
             clients.router,
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),

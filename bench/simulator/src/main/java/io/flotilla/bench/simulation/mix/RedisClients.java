@@ -1,18 +1,30 @@
 package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.fault.FaultKind;
+import io.flotilla.bench.simulation.fault.HostMishaps;
+import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.bench.simulation.workload.RedisWorkload;
+import io.flotilla.internal.v1.ForwardStep.KindCase;
+import io.flotilla.sim.SimMeter;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Every node has a Redis port, on which the {@link RedisWorkload} runs. */
+/**
+ * Every node has a Redis port, on which the {@link RedisWorkload} runs. The nodes that commit for
+ * others meet {@link HostMishaps}.
+ */
 final class RedisClients implements Activity {
   private static final int UNORDERED_OF = 4;
   private static final long SWEEP_PAUSE_NANOS = 700_000_000L;
+  private static final int MISHAP_OF = 8;
+  private static final int KILLS_MAX = 2;
 
   private final RandomGenerator random;
   private Optional<RedisWorkload> load = Optional.empty();
+  private long killsEndNanos;
+  private int kills;
 
   RedisClients(RandomGenerator random) {
     this.random = random;
@@ -25,6 +37,23 @@ final class RedisClients implements Activity {
     run.cluster
         .nodes()
         .forEach(node -> node.useRedisPages(64 << random.nextInt(3), SWEEP_PAUSE_NANOS));
+    HostMishaps mishaps = new HostMishaps(run.simulation, step -> fateOf(run, step));
+    run.cluster.nodes().forEach(mishaps::install);
+  }
+
+  /** Streams also fail after the repair, when more commands get through. Nodes die only before. */
+  private Fate fateOf(Run run, KindCase step) {
+    boolean mayKill = run.simulation.now() < killsEndNanos && run.exclusions.has(FaultKind.KILL);
+    if (mayKill && step == KindCase.ANSWER && kills < KILLS_MAX && random.nextBoolean()) {
+      kills++;
+      return Fate.KILLS;
+    }
+    boolean isOpen = step == KindCase.OFFER || step == KindCase.ACCEPT || step == KindCase.ANSWER;
+    if (!isOpen || !run.exclusions.has(FaultKind.HALF_OPEN) || random.nextInt(MISHAP_OF) != 0) {
+      return Fate.PASSES;
+    }
+    // A second of silence would use up the short time after the repair.
+    return mayKill && random.nextBoolean() ? Fate.IS_LOST : Fate.BREAKS;
   }
 
   @Override
@@ -38,6 +67,7 @@ final class RedisClients implements Activity {
 
   @Override
   public void start(Run run, long nanos) {
+    killsEndNanos = run.simulation.now() + nanos;
     load.orElseThrow().start(nanos, run.exclusions.clients());
   }
 
@@ -50,5 +80,10 @@ final class RedisClients implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     load.orElseThrow().reached().forEach(run::reached);
+    SimMeter meter = run.simulation.meter();
+    run.reached(
+        "redis command runs at its leader", meter.counted("flotilla_redis_forwarded_total"));
+    run.reached("redis commit in doubt", meter.counted("flotilla_redis_forwards_in_doubt_total"));
+    run.reached("redis host dies with an answer", kills);
   }
 }

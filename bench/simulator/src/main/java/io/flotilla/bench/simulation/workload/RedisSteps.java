@@ -68,6 +68,12 @@ final class RedisSteps {
     };
   }
 
+  /** A write to the lists of one tag, which needs their rows. */
+  Step onTag() {
+    List<String> both = LISTS.subList(0, 2);
+    return random.nextInt(4) == 0 ? transaction(both, both) : append(both.get(0));
+  }
+
   List<String> lists(int count) {
     return random.ints(0, LISTS.size()).distinct().limit(count).mapToObj(LISTS::get).toList();
   }

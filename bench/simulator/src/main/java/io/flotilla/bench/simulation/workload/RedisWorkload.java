@@ -48,6 +48,13 @@ public final class RedisWorkload {
   /** Each of these pipelines costs about 400 calls. */
   private static final int MANY_KEYS_MAX = 3;
 
+  /** At one of so many beats, more callers keep writing one key, which then runs at its leader. */
+  private static final int CROWD_BEATS = 4;
+
+  private static final int CROWD_CALLERS = 4;
+
+  private static final int CROWD_ROUNDS = 6;
+
   private static final int CALM_BEATS = 5;
   private static final long CALM_NANOS_MAX = 60_000 * MILLI;
 
@@ -114,6 +121,11 @@ public final class RedisWorkload {
     endNanos = simulation.now() + nanos;
     for (int number = 1; number <= Math.min(CALLERS, callersMax); number++) {
       new Caller("redis" + number, TIMEOUT_NANOS).rest();
+    }
+    for (int number = 1; number <= Math.min(CROWD_CALLERS, callersMax); number++) {
+      Caller caller = new Caller("redis-crowd" + number, TIMEOUT_NANOS);
+      caller.isInCrowd = true;
+      caller.rest();
     }
   }
 
@@ -191,6 +203,7 @@ public final class RedisWorkload {
     private Optional<Integer> redirection = Optional.empty();
     private int node = 1 + random.nextInt(cluster.nodes().size());
     private boolean isCluster;
+    private boolean isInCrowd;
     private RedisLink link;
 
     /** It begins on the single face. */
@@ -221,6 +234,10 @@ public final class RedisWorkload {
     }
 
     private void act() {
+      if (isInCrowd) {
+        joinCrowd();
+        return;
+      }
       if (link.isClosed() || random.nextInt(6) == 0) {
         connect(1 + random.nextInt(cluster.nodes().size()), random.nextInt(3) == 0);
       } else {
@@ -253,6 +270,30 @@ public final class RedisWorkload {
           replies -> {
             if (rounds > 1 && areAnswers(replies)) {
               useCollections(rounds - 1);
+            } else {
+              done();
+            }
+          });
+    }
+
+    private void joinCrowd() {
+      if (link.isClosed()) {
+        connect(1 + random.nextInt(cluster.nodes().size()), false);
+      }
+      if (simulation.now() / BEAT_NANOS % CROWD_BEATS == 0) {
+        crowd(CROWD_ROUNDS);
+      } else {
+        done();
+      }
+    }
+
+    private void crowd(int rounds) {
+      Step second = random.nextBoolean() ? steps.onTag() : step(RedisSteps.LISTS.get(0));
+      send(
+          random.nextInt(3) == 0 ? List.of(steps.onTag(), second) : List.of(steps.onTag()),
+          replies -> {
+            if (rounds > 1 && areAnswers(replies) && simulation.now() < endNanos) {
+              crowd(rounds - 1);
             } else {
               done();
             }

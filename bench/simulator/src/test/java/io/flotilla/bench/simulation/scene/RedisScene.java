@@ -12,6 +12,7 @@ import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
@@ -21,12 +22,14 @@ import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.top.HotKeys;
+import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -50,9 +53,13 @@ public final class RedisScene {
   }
 
   public RedisScene(Consumer<ClusterNode> install) {
+    this((simulation, node) -> install.accept(node));
+  }
+
+  public RedisScene(BiConsumer<Simulation, ClusterNode> install) {
     for (ClusterNode node : scene.cluster().nodes()) {
       node.serveRedis(node.id() != UNORDERED);
-      install.accept(node);
+      install.accept(simulation, node);
       node.process().crash(false);
       node.restart();
     }
@@ -99,13 +106,48 @@ public final class RedisScene {
 
   /** The same for several connections to one port, whose commands may share a commit. */
   public List<String> executeAtOnce(List<Caller> callers, int database, CallerMemory memory) {
-    SimNode machine = simulation.node("commands");
-    EventLoop loop = machine.loop("commands");
-    RandomGenerator random = machine.random("commands");
-    ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
-    try (FlotillaClient client =
-        FlotillaClient.over(seams, ClientConfig.of(List.of(ClusterNode.clientAddress(1))))) {
-      DataCommands port =
+    try (Port port = new Port(simulation.node("commands"))) {
+      List<CompletableFuture<Reply>> replies =
+          callers.stream().map(caller -> start(port.commands, caller, database, memory)).toList();
+      return replies.stream().map(reply -> text(scene.await(reply))).toList();
+    }
+  }
+
+  /** Opens a port whose callers may have any rights, and which forwards as a node does. */
+  public Port openForwardingPort() {
+    SimNode machine = simulation.node("origin");
+    Port port = new Port(machine);
+    SimNetwork network = simulation.network();
+    EventLoop loop = port.loop;
+    port.commands.joinOthers(
+        new Seams(
+            loop,
+            loop,
+            loop,
+            loop,
+            machine.disk(),
+            network.rpc(machine),
+            network.server(machine, "origin:7100"),
+            network.wire(machine, "origin:7200"),
+            machine.random("origin"),
+            simulation.meter()),
+        0);
+    return port;
+  }
+
+  /** The data commands of a machine outside the cluster. */
+  public final class Port implements AutoCloseable {
+    private final EventLoop loop;
+    private final FlotillaClient client;
+    private final DataCommands commands;
+
+    private Port(SimNode machine) {
+      RandomGenerator random = machine.random("commands");
+      this.loop = machine.loop("commands");
+      ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
+      this.client =
+          FlotillaClient.over(seams, ClientConfig.of(List.of(ClusterNode.clientAddress(1))));
+      this.commands =
           new DataCommands(
               loop,
               client,
@@ -118,9 +160,16 @@ public final class RedisScene {
               missing -> {},
               new DataCommands.Options(
                   true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)));
-      List<CompletableFuture<Reply>> replies =
-          callers.stream().map(caller -> start(port, caller, database, memory)).toList();
-      return replies.stream().map(reply -> text(scene.await(reply))).toList();
+    }
+
+    public String execute(String text, Access access) {
+      Caller caller = new Caller(request(text), access);
+      return text(scene.await(start(commands, caller, 0, CallerMemory.UNLIMITED)));
+    }
+
+    @Override
+    public void close() {
+      client.close();
     }
   }
 

@@ -59,8 +59,16 @@ final class Commit {
   }
 
   void start() {
+    if (listener.isContended() && !jobs.all.stream().allMatch(Job::isRead)) {
+      reads.saveConfirmation();
+    }
     if (scripts.isPresent()) {
       read();
+      return;
+    }
+    // SAFETY redis-guests-take-no-shortcut: it would write without an offer to their origins
+    if (jobs.hasGuest()) {
+      run();
       return;
     }
     // Writes that depend on no row, such as those of SET and MSET, save the read.

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -87,6 +88,18 @@ final class CommitEnd {
   void handBack() {
     release.run();
     listener.ended(jobs.all, true);
+  }
+
+  /** Has the queue try again without the guests that are over. */
+  void startAgain() {
+    release.run();
+    listener.ended(jobs.all, false);
+  }
+
+  /** Reports a conflict. One on an undeclared key counts for all declared ones. */
+  void conflicted(Optional<ByteString> changed) {
+    List<ByteString> declared = Job.keysOf(jobs.all);
+    listener.conflicted(changed.filter(declared::contains).map(List::of).orElse(declared));
   }
 
   /** Fails the first job as BUSY. The others have later deadlines. */

@@ -53,6 +53,16 @@ final class CommitJobs {
     return all.size() > 1 && keys.size() > 1;
   }
 
+  /** Whether one is of another node, which must agree to each write. */
+  boolean hasGuest() {
+    for (Job job : all) {
+      if (job.guest().isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean hasScript() {
     for (Job job : all) {
       if (job.rule().hasScript()) {

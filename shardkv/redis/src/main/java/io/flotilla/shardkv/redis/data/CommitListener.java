@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.data;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -21,6 +22,14 @@ interface CommitListener {
    */
   default LongConsumer setAside(Job slow, List<Job> rest) {
     return deadlineNanos -> ended(rest, false);
+  }
+
+  /** Other writers have changed a row, and these declared keys have led there. */
+  default void conflicted(List<ByteString> keys) {}
+
+  /** Whether the jobs are on contended keys, so that they will probably write. */
+  default boolean isContended() {
+    return false;
   }
 
   /** Takes the jobs that have arrived for the only key of a commit of {@code count} jobs. */

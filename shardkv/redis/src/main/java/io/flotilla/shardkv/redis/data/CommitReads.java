@@ -8,6 +8,7 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.data.PageCache.Name;
 import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -39,11 +40,26 @@ final class CommitReads {
   /** When the last clock was read. */
   private long clockNanos;
 
+  private boolean isUnconfirmed;
+
   CommitReads(Store store, CommitJobs jobs, Consumer<FlotillaException> failed) {
     this.store = store;
     this.jobs = jobs;
     this.failed = failed;
     this.pages = store.newAttempt();
+  }
+
+  /**
+   * Until a conflict, the leader does not ask whether it still leads. That saves a round of its
+   * group if the jobs write, because their transaction compares the rows anyway.
+   */
+  void saveConfirmation() {
+    isUnconfirmed = true;
+  }
+
+  /** Whether the rows may be outdated. */
+  boolean isUnconfirmed() {
+    return isUnconfirmed;
   }
 
   /** Reads the rows of all keys of the jobs. */
@@ -65,11 +81,9 @@ final class CommitReads {
     Store inTime = jobs.inTime();
     List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
     for (ByteString key : keys) {
-      gets.add(
-          jobs.held.counting(
-              inTime.call(
-                  key,
-                  needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key))));
+      Operation.Builder get =
+          needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key);
+      gets.add(jobs.held.counting(inTime.call(key, get.setUnconfirmed(isUnconfirmed))));
     }
     store.when(
         Futures.all(gets),
@@ -139,6 +153,7 @@ final class CommitReads {
 
   /** Drops all that it has read, after a conflict. Returns how long ago the reads began. */
   long forget() {
+    isUnconfirmed = false;
     stored.clear();
     times.clear();
     pages = store.newAttempt();

@@ -6,8 +6,10 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
+import io.flotilla.shardkv.redis.forward.Guest;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Write;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +53,11 @@ record CommitWrites(
   private void publish(Draft draft, KeyPriorities priorities) {
     List<Compare> compares = draft.compares();
     List<Write> writes = draft.writes(store.level().getAsInt());
+    // SAFETY redis-unconfirmed-rows-are-checked: a replaced leader would give an old value
+    if (writes.isEmpty() && reads.isUnconfirmed()) {
+      confirm(draft);
+      return;
+    }
     if (jobs.isPipeline() && writes.isEmpty() && compares.size() > 1) {
       store.when(
           reads.changed(draft.rows().keysRead()),
@@ -64,6 +71,19 @@ record CommitWrites(
       return;
     }
     answerReads(draft.replies());
+  }
+
+  private void confirm(Draft draft) {
+    store.when(
+        reads.changed(draft.rows().keysRead()),
+        changed -> {
+          if (changed.isEmpty()) {
+            answerReads(draft.replies());
+          } else {
+            onConflict.run();
+          }
+        },
+        end::failAll);
   }
 
   /** A first job with one key took effect when that key was read, which was before all others. */
@@ -100,23 +120,45 @@ record CommitWrites(
     Consumer<FlotillaException> failed = failure -> end.fail(replies.size(), failure);
     if (jobs.isTooLate()) {
       end.giveUp("reading the keys has taken too long");
+    } else if (jobs.hasGuest() && !writes.isEmpty()) {
+      GuestJobs.offer(
+          store,
+          jobs.all,
+          replies,
+          Transaction.when(compares).then(writes),
+          agreed -> agreed.ifPresentOrElse(it -> send(it, replies, priorities), end::startAgain));
     } else if (compares.isEmpty() && writes.size() == 1 && !writes.get(0).getCollection()) {
       priorities.end();
       store.when(Shortcuts.write(jobs.inTime(), writes.get(0)), any -> end.answer(replies), failed);
     } else {
-      store.when(
-          transact(priorities.pass(Transaction.when(compares).then(writes)), !writes.isEmpty()),
-          result -> {
-            if (!result.succeeded()) {
-              onConflict.run();
-            } else if (writes.isEmpty()) {
-              answerReads(replies);
-            } else {
-              end.answer(replies);
-            }
-          },
-          failed);
+      send(Transaction.when(compares).then(writes), replies, priorities);
     }
+  }
+
+  private void send(Transaction transaction, List<Reply> replies, KeyPriorities priorities) {
+    boolean writes = transaction.request().getThenCount() > 0;
+    store.when(
+        transact(priorities.pass(transaction), writes),
+        result -> {
+          if (!result.succeeded()) {
+            end.conflicted(result.failed().map(FailedCondition::getKey));
+            onConflict.run();
+          } else if (writes) {
+            end.answer(replies);
+          } else {
+            answerReads(replies);
+          }
+        },
+        failure -> {
+          if (transaction.request().hasOp()
+              && failure.code() == FlotillaException.Code.SESSION_EXPIRED) {
+            store.client().callerIds().renew();
+            jobs.all.forEach(job -> job.guest().ifPresent(Guest::giveBack));
+            end.startAgain();
+          } else {
+            end.fail(replies.size(), failure);
+          }
+        });
   }
 
   private CompletableFuture<TransactionResult> transact(Transaction transaction, boolean writes) {

@@ -3,9 +3,12 @@ package io.flotilla.shardkv.redis.data;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.forward.Hosts;
+import io.flotilla.shardkv.redis.forward.Visit;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -73,6 +76,13 @@ public final class DataCommands {
             onMissing);
     this.queues = new KeyQueues(store);
     this.options = options;
+  }
+
+  /** Sends the commands on contended keys to their leaders, and takes those of other nodes. */
+  public void joinOthers(Seams seams, int node) {
+    queues.forwardTo(new Hosts(seams, node, store.client().callerIds()));
+    Visit.serve(
+        seams, store.timeoutNanos(), (run, guest) -> GuestJobs.start(store, queues, run, guest));
   }
 
   /** The commands that a {@link DataConnection} executes. */

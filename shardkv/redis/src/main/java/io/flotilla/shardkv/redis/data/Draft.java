@@ -59,7 +59,7 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
     Rows rows = unchanged.get();
     List<Reply> replies = new ArrayList<>(jobs.size());
     Passing passing = new Passing();
-    Map<CommandOrder, Long> replyBytes = new LinkedHashMap<>();
+    Map<Object, Long> replyBytes = new LinkedHashMap<>();
     int sharing = 1;
     for (Job job : jobs) {
       boolean hasEnough = replyBytes.getOrDefault(job.connection(), 0L) > REPLY_BYTES_MAX;

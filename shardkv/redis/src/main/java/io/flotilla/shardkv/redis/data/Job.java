@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
+import io.flotilla.shardkv.redis.forward.Guest;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -25,7 +26,8 @@ import java.util.function.Consumer;
  *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
  * @param guards the watched keys of an EXEC, if it has any
  * @param memory the room that its connection has for it
- * @param connection tells the jobs of one connection from those of others
+ * @param connection tells the jobs of one connection from those of others; a {@link Guest} if that
+ *     connection is at another node
  * @param access the rights for the keys that a script has not declared
  */
 record Job(
@@ -36,7 +38,7 @@ record Job(
     boolean mayOverlap,
     Optional<WatchedKeys> guards,
     ReplyRoom memory,
-    CommandOrder connection,
+    Object connection,
     Access access,
     Consumer<Reply> done) {
   /** The keys of the jobs, without repetitions. */
@@ -81,6 +83,10 @@ record Job(
     return guards.filter(WatchedKeys::hasAbsentKeys);
   }
 
+  Optional<Guest> guest() {
+    return connection instanceof Guest guest ? Optional.of(guest) : Optional.empty();
+  }
+
   boolean isRead() {
     return rule.command().kind() == Command.Kind.READ;
   }
@@ -96,6 +102,10 @@ record Job(
 
   /** Answers after a failure of the store, which may have hit a write that it committed with. */
   void fail(FlotillaException failure) {
+    if (connection instanceof Guest guest) {
+      guest.giveBack();
+      return;
+    }
     done.accept(
         Failures.of(
             isRead() && !failure.isRetrySafe()

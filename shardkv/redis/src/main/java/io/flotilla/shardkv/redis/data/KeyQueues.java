@@ -2,51 +2,103 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.shardkv.redis.forward.Guest;
+import io.flotilla.shardkv.redis.forward.Hosts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
  * Executes the jobs of one key in the order of their arrival, whatever their connections. Those
  * that have gathered during a commit share the next one, so they never conflict with each other.
- * Owned by the loop.
+ *
+ * <p>After a conflict, the jobs on {@linkplain Contention contended} keys of a slot share one
+ * queue, even if they have several keys. That queue sends them to the node that leads the slot,
+ * where they join its own. Owned by the loop.
  */
 final class KeyQueues {
-  private static final int COMMIT_JOBS_MAX = 1_024;
+  /** A key counts once for each job that has it. */
+  private static final int COMMIT_KEYS_MAX = 1_024;
 
   private final Store store;
 
   /** The limits of the connections bound these. */
   private final Map<ByteString, KeyQueue> queues = new TreeMap<>(KeyOrder.UNSIGNED);
 
+  private final Map<Integer, KeyQueue> ofSlots = new TreeMap<>();
+  private final Contention contention;
+  private Optional<Hosts> hosts = Optional.empty();
+
   KeyQueues(Store store) {
     this.store = store;
+    this.contention = new Contention(store);
+  }
+
+  void forwardTo(Hosts others) {
+    hosts = Optional.of(others);
   }
 
   /**
    * Executes a job. One that cannot share a commit starts at once, and may conflict with others.
    */
   void add(Job job) {
-    if (job.keys().size() == 1 && job.absent().isEmpty()) {
-      queues.computeIfAbsent(job.keys().get(0), KeyQueue::new).add(job);
+    List<ByteString> keys = job.keys();
+    if (job.guest().isPresent()) {
+      contention.note(keys);
+      queueOfSlot(keys.get(0)).add(job);
+    } else if (keys.size() == 1 && job.absent().isEmpty()) {
+      queues.computeIfAbsent(keys.get(0), this::newQueue).add(job);
+    } else if (job.absent().isEmpty() && contention.covers(keys)) {
+      queueOfSlot(keys.get(0)).add(job);
     } else {
-      new Commit(store, List.of(job), (rest, areRefused) -> {}).start();
+      new Commit(store, List.of(job), new Unqueued()).start();
     }
   }
 
-  private final class KeyQueue implements CommitListener {
+  private KeyQueue newQueue(ByteString key) {
+    KeyQueue queue = contention.covers(List.of(key)) ? queueOfSlot(key) : new KeyQueue(key, false);
+    queue.keys.add(key);
+    return queue;
+  }
+
+  private KeyQueue queueOfSlot(ByteString key) {
+    return ofSlots.computeIfAbsent(KeySlot.slot(key), slot -> new KeyQueue(key, true));
+  }
+
+  private class Unqueued implements CommitListener {
+    @Override
+    public void ended(List<Job> rest, boolean areRefused) {}
+
+    @Override
+    public void conflicted(List<ByteString> keys) {
+      contention.note(keys);
+    }
+  }
+
+  private final class KeyQueue extends Unqueued {
+    /** Its only key, or any key of its slot. */
     private final ByteString key;
+
+    private final boolean isOfSlot;
+
+    /** A slot's queue ends soon after this time, so that its keys cannot pile up. */
+    private final long untilNanos = store.loop().nanoTime() + Contention.NANOS;
+
+    /** The keys under which {@link #queues} has it. */
+    private final List<ByteString> keys = new ArrayList<>(1);
+
     private final ArrayDeque<Job> waiting = new ArrayDeque<>(1);
 
-    /**
-     * The jobs that wait behind a job of their connection that is set aside, while others go on.
-     */
-    private final Map<CommandOrder, ArrayDeque<Job>> behindSlow = new LinkedHashMap<>();
+    /** The jobs that wait behind a job of their connection that is set aside or at another node. */
+    private final Map<Object, ArrayDeque<Job>> behindSlow = new LinkedHashMap<>();
 
     private int running;
     private boolean isScheduled;
@@ -57,8 +109,9 @@ final class KeyQueues {
     /** How many of the first jobs must be tried one by one. */
     private int loners;
 
-    KeyQueue(ByteString key) {
+    KeyQueue(ByteString key, boolean isOfSlot) {
       this.key = key;
+      this.isOfSlot = isOfSlot;
     }
 
     void add(Job job) {
@@ -83,16 +136,82 @@ final class KeyQueues {
                     FlotillaException.Code.BUSY,
                     "earlier commands on the key have taken too long"));
       }
-      mayOverlap = (running == 0 || mayOverlap) && waiting.stream().allMatch(Job::mayOverlap);
+      mayOverlap =
+          !isOfSlot && (running == 0 || mayOverlap) && waiting.stream().allMatch(Job::mayOverlap);
       // SAFETY redis-commits-of-a-key-take-turns: a later commit could overtake an earlier one
       if (running > 0 && !mayOverlap) {
         return;
       }
-      if (!waiting.isEmpty()) {
-        start(loners > 0 ? 1 : Math.min(waiting.size(), COMMIT_JOBS_MAX));
-      } else if (running == 0 && behindSlow.isEmpty()) {
-        queues.remove(key, this);
+      if (running == 0 && behindSlow.isEmpty() && (waiting.isEmpty() || isOutdated())) {
+        dissolve();
+        return;
       }
+      if (isOfSlot) {
+        waiting.removeIf(job -> job.guest().filter(Guest::isOver).isPresent());
+        hosts
+            .filter(any -> !waiting.isEmpty() && !isOutdated())
+            .flatMap(all -> all.of(key))
+            .ifPresent(this::forward);
+        loners = Math.min(loners, waiting.size());
+      }
+      if (!waiting.isEmpty()) {
+        start(loners > 0 ? 1 : Math.max(1, countWithin(COMMIT_KEYS_MAX)));
+      } else if (running == 0 && behindSlow.isEmpty()) {
+        dissolve();
+      }
+    }
+
+    private boolean isOutdated() {
+      return isOfSlot ? store.loop().nanoTime() - untilNanos >= 0 : contention.covers(keys);
+    }
+
+    /** Has the waiting jobs find their queues anew, in their order. */
+    private void dissolve() {
+      keys.forEach(each -> queues.remove(each, this));
+      if (isOfSlot) {
+        ofSlots.remove(KeySlot.slot(key), this);
+      }
+      while (!waiting.isEmpty()) {
+        KeyQueues.this.add(waiting.remove());
+      }
+    }
+
+    /** Connections do not wait for each other here, so that the host has all their jobs at once. */
+    private void forward(Hosts.Host host) {
+      Map<Object, List<Job>> runs = new LinkedHashMap<>();
+      waiting.forEach(
+          job -> runs.computeIfAbsent(job.connection(), any -> new ArrayList<>(1)).add(job));
+      runs.forEach(
+          (connection, jobs) -> {
+            if (contention.covers(jobs.get(0).keys())
+                && SentJobs.send(store, host, jobs, rest -> cameBack(connection, rest))) {
+              behindSlow.put(connection, new ArrayDeque<>(1));
+            }
+          });
+      waiting.removeIf(job -> behindSlow.containsKey(job.connection()));
+    }
+
+    private void cameBack(Object connection, List<Job> rest) {
+      Objects.requireNonNull(behindSlow.remove(connection))
+          .descendingIterator()
+          .forEachRemaining(waiting::addFirst);
+      // They would come back again, so they need a new conflict to leave.
+      rest.forEach(job -> contention.forget(job.keys()));
+      putBack(rest);
+    }
+
+    /** How many of the first jobs have at most so many keys together. */
+    private int countWithin(int keysMax) {
+      int count = 0;
+      int left = keysMax;
+      for (Job job : waiting) {
+        left -= job.keys().size();
+        if (left < 0) {
+          break;
+        }
+        count++;
+      }
+      return count;
     }
 
     private void start(int count) {
@@ -101,10 +220,15 @@ final class KeyQueues {
     }
 
     @Override
+    public boolean isContended() {
+      return isOfSlot;
+    }
+
+    @Override
     public List<Job> takeLater(int count) {
       return mayOverlap || running > 1 || loners > 0
           ? List.of()
-          : take(Math.min(waiting.size(), COMMIT_JOBS_MAX - count));
+          : take(countWithin(COMMIT_KEYS_MAX - count));
     }
 
     private List<Job> take(int count) {
@@ -137,13 +261,17 @@ final class KeyQueues {
 
     @Override
     public void ended(List<Job> rest, boolean areRefused) {
-      for (int i = rest.size() - 1; i >= 0; i--) {
-        waiting.addFirst(rest.get(i));
-      }
       if (areRefused) {
         loners = rest.size();
       }
       running--;
+      putBack(rest);
+    }
+
+    private void putBack(List<Job> jobs) {
+      for (int i = jobs.size() - 1; i >= 0; i--) {
+        waiting.addFirst(jobs.get(i));
+      }
       schedule();
     }
   }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** The commands between MULTI and EXEC. Pure, except for the commands that use no data. */
@@ -38,6 +39,18 @@ final class Multi {
   private static final int STEP_WORK = 500;
 
   private record Step(Rule rule, Request request) {}
+
+  /** The function of an EXEC, with the parts from which another node can build it too. */
+  record Exec(Multi commands, WatchedKeys watched) implements BiFunction<Request, Rows, Reply> {
+    @Override
+    public Reply apply(Request request, Rows rows) {
+      // SAFETY redis-exec-compares-watched-keys: the client has computed from their old values
+      if (!watched.areUnchangedIn(rows)) {
+        return Reply.NIL_ARRAY;
+      }
+      return rows.together(() -> commands.run(rows));
+    }
+  }
 
   private final List<Step> steps = new ArrayList<>();
   private final Map<Integer, Supplier<Reply>> withoutData = new TreeMap<>();
@@ -126,6 +139,11 @@ final class Multi {
     return List.copyOf(keys);
   }
 
+  /** The commands that use data. */
+  List<Request> requests() {
+    return steps.stream().map(Step::request).toList();
+  }
+
   /** All commands as one, which does nothing if a watched key has changed. */
   Rule rule(WatchedKeys watched) {
     boolean writes =
@@ -137,13 +155,7 @@ final class Multi {
             .max(Comparator.naturalOrder())
             .orElse(Rule.Needs.HEAD),
         steps.stream().anyMatch(step -> step.rule().hasScript()),
-        (request, rows) -> {
-          // SAFETY redis-exec-compares-watched-keys: the client has computed from their old values
-          if (!watched.areUnchangedIn(rows)) {
-            return Reply.NIL_ARRAY;
-          }
-          return rows.together(() -> run(rows));
-        });
+        new Exec(this, watched));
   }
 
   private Reply run(Rows rows) {

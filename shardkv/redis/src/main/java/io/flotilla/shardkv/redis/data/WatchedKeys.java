@@ -44,6 +44,24 @@ final class WatchedKeys {
     this.store = store;
   }
 
+  /** The keys that a connection of another node watches, with their {@link #marks}. */
+  static WatchedKeys of(Store store, List<ByteString> keys, List<Long> marks) {
+    WatchedKeys watched = new WatchedKeys(store);
+    for (int i = 0; i < keys.size(); i++) {
+      watched.marks.put(keys.get(i), marks.get(i));
+    }
+    return watched;
+  }
+
+  /** In the order of the keys. */
+  List<Long> marks() {
+    return List.copyOf(marks.values());
+  }
+
+  boolean isSpoiled() {
+    return isSpoiled;
+  }
+
   Set<ByteString> keys() {
     return marks.keySet();
   }

@@ -20,6 +20,9 @@
  * writes for each {@code HeadChange}, and {@code StagedWrites} sends those that exceed a
  * transaction ahead.
  *
+ * <p>{@code Contention} knows the keys on which nodes conflict. Their jobs are {@code SentJobs} at
+ * the connection's node and {@code GuestJobs} at the leader, by way of the package {@code forward}.
+ *
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
  * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs.
  *

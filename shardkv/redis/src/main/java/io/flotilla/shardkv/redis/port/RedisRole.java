@@ -97,12 +97,14 @@ public final class RedisRole implements NodeRole {
             operations::distanceNanos);
     scripts.bind(new LoopServer(seams.loop(), seams.server()));
     MissingCommands missing = new MissingCommands(seams.meter(), log);
+    Face single = face(seams, operations, client, scripts, missing, Optional.empty());
+    single.data().joinOthers(seams, node.identity().node());
     running =
         Optional.of(
             new Running(
                 seams,
                 client,
-                face(seams, operations, client, scripts, missing, Optional.empty()),
+                single,
                 topology.map(any -> face(seams, operations, client, scripts, missing, topology))));
   }
 

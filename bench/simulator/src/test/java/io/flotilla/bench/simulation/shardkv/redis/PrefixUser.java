@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
+import java.util.List;
 import java.util.Optional;
 
 /** A user who has one role on the keys with one prefix, and may read those with another. */
@@ -33,6 +34,11 @@ record PrefixUser(Access.Role role, String prefix, String readPrefix) implements
             || (needed == Access.Role.READ && name.startsWith(readPrefix))
         ? Optional.empty()
         : Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "denied"));
+  }
+
+  @Override
+  public List<ByteString> writablePrefixes() {
+    return role == Access.Role.READ ? List.of() : List.of(ByteString.copyFromUtf8(prefix));
   }
 
   @Override

@@ -38,11 +38,17 @@ class RedisContentionTest {
       redis.scene.await(redis.scene.operator().admin().transferLeader(gid, 2));
     }
     redis.scene.pass(1_000 * RedisScene.MILLI);
-    Cost spread = run(1, number -> "INCR spread" + number);
-    Cost hot = run(1, number -> "INCR hot");
+    long spreadNanos = 0;
+    long hotNanos = 0;
+    // The delays of a single turn vary by as much as the bound allows.
+    for (int turn = 1; turn <= 5; turn++) {
+      spreadNanos += run(1, number -> "INCR spread" + number).nanos();
+      Cost hot = run(1, number -> "INCR hot");
+      hotNanos += hot.nanos();
+      assertThat(hot.replies()).doesNotHaveDuplicates().contains(Integer.toString(turn * COMMANDS));
+    }
 
-    assertThat(hot.replies()).doesNotHaveDuplicates().contains("1", Integer.toString(COMMANDS));
-    assertThat(hot.nanos()).isLessThan(spread.nanos() * 21 / 20);
+    assertThat(hotNanos).isLessThan(spreadNanos * 21 / 20);
   }
 
   @ParameterizedTest

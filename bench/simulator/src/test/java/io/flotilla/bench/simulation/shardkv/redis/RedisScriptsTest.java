@@ -35,6 +35,8 @@ class RedisScriptsTest {
 
   @BeforeEach
   void flush() {
+    // After the conflicts of an earlier test, scripts would run in the lanes of another node.
+    redis.scene.pass(2_100 * MILLI);
     assertThat(ask("RESET; FLUSHALL; SCRIPT FLUSH")).isEqualTo("RESET; OK; OK");
   }
 

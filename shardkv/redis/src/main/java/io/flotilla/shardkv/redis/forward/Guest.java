@@ -1,0 +1,117 @@
+package io.flotilla.shardkv.redis.forward;
+
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.internal.v1.CommitOffer;
+import io.flotilla.internal.v1.ForwardStep;
+import io.flotilla.internal.v1.ForwardedRun;
+import io.flotilla.shardkv.redis.ReplyRoom;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/** A run at its host, where it stands for the connection of its jobs. Owned by the loop. */
+public final class Guest {
+  /** A run has at most so many bytes of requests, and of replies. A larger one stays at home. */
+  public static final int BYTES_MAX = 256 << 10;
+
+  private final Link link;
+  private final long id;
+  private final int requestBytes;
+  private final GuestCaller caller;
+
+  /** The offers whose outcome the origin may still ask for. */
+  private final ArrayDeque<Offer> offers = new ArrayDeque<>(1);
+
+  private long answeredBytes;
+  private boolean isAsked;
+  private boolean isOver;
+
+  Guest(Link link, long id, ForwardedRun run, CallerMemory memory) {
+    this.link = link;
+    this.id = id;
+    this.requestBytes = run.getSerializedSize();
+    this.caller = new GuestCaller(run, memory, this::giveBack);
+    caller.add(requestBytes);
+  }
+
+  public Access access() {
+    return caller;
+  }
+
+  public ReplyRoom room() {
+    return caller;
+  }
+
+  /** Whether its jobs must have no further effect here. */
+  public boolean isOver() {
+    return isOver;
+  }
+
+  /** Sends the reply of the next job. */
+  public void answer(Reply reply) {
+    if (fits(List.of(reply))) {
+      answeredBytes += ReplyWriter.bytesMax(reply);
+      send(ForwardStep.newBuilder().setAnswer(ReplyCodec.encode(reply)));
+    }
+  }
+
+  /** Leaves the jobs without a reply to the origin. */
+  public void giveBack() {
+    if (!isOver) {
+      send(ForwardStep.newBuilder().setEnd(true));
+      withdraw();
+    }
+  }
+
+  /** Whether the run goes on with these replies. */
+  boolean fits(List<Reply> replies) {
+    if (answeredBytes + replies.stream().mapToLong(ReplyWriter::bytesMax).sum() > BYTES_MAX) {
+      giveBack();
+    }
+    return !isOver;
+  }
+
+  void ask(Offer offer, CommitOffer.Builder message) {
+    offers.add(offer);
+    isAsked = true;
+    send(ForwardStep.newBuilder().setOffer(message));
+  }
+
+  void accepted() {
+    while (offers.size() > 1) {
+      offers.remove().release();
+    }
+    vote();
+  }
+
+  void withdraw() {
+    isOver = true;
+    vote();
+  }
+
+  /** A silent origin would delay each commit of the key, so all its guests must go. */
+  void closeIfSilent() {
+    if (isAsked) {
+      link.close();
+    }
+  }
+
+  /** Frees what it holds, once the origin has no more questions. */
+  void release() {
+    offers.forEach(Offer::release);
+    caller.add(-requestBytes);
+  }
+
+  private void vote() {
+    if (isAsked) {
+      isAsked = false;
+      offers.getLast().voted();
+    }
+  }
+
+  private void send(ForwardStep.Builder step) {
+    link.send(id, step.setCharged(caller.takeCharged()));
+  }
+}

@@ -1,0 +1,68 @@
+package io.flotilla.shardkv.redis.forward;
+
+import io.flotilla.internal.v1.RedisValue;
+import io.flotilla.internal.v1.RedisValue.Kind;
+import io.flotilla.shardkv.redis.resp.Reply;
+import java.util.List;
+
+/** Converts replies to messages and back, whatever protocol their connection speaks. Pure. */
+final class ReplyCodec {
+  private ReplyCodec() {}
+
+  static RedisValue encode(Reply reply) {
+    RedisValue.Builder value = RedisValue.newBuilder();
+    if (reply instanceof Reply.Bulk bulk) {
+      value.setKind(Kind.BULK).setData(bulk.bytes());
+    } else if (reply instanceof Reply.Int number) {
+      value.setKind(Kind.INT).setNumber(number.value());
+    } else if (reply instanceof Reply.Status status) {
+      value.setKind(Kind.STATUS).setText(status.text());
+    } else if (reply instanceof Reply.Failure failure) {
+      value.setKind(Kind.FAILURE).setText(failure.line());
+    } else if (reply instanceof Reply.Nil nil) {
+      value.setKind(nil.isArray() ? Kind.NIL_ARRAY : Kind.NIL);
+    } else if (reply instanceof Reply.Verbatim verbatim) {
+      value.setKind(Kind.VERBATIM).setFormat(verbatim.format()).setText(verbatim.text());
+    } else if (reply instanceof Reply.Bool bool) {
+      value.setKind(Kind.BOOL).setNumber(bool.value() ? 1 : 0);
+    } else if (reply instanceof Reply.Numeral numeral) {
+      value.setKind(numeral.isDouble() ? Kind.DOUBLE : Kind.BIG_NUMBER).setText(numeral.text());
+    } else {
+      value.setKind(kindOf((Reply.Aggregate) reply));
+      ((Reply.Aggregate) reply).items().forEach(item -> value.addItems(encode(item)));
+    }
+    return value.build();
+  }
+
+  private static Kind kindOf(Reply.Aggregate aggregate) {
+    if (aggregate instanceof Reply.Members) {
+      return Kind.MEMBERS;
+    } else if (aggregate instanceof Reply.Couples) {
+      return Kind.COUPLES;
+    }
+    return aggregate instanceof Reply.Pairs ? Kind.PAIRS : Kind.ARRAY;
+  }
+
+  static List<Reply> decode(List<RedisValue> values) {
+    return values.stream().map(ReplyCodec::decode).toList();
+  }
+
+  static Reply decode(RedisValue value) {
+    return switch (value.getKind()) {
+      case NIL -> Reply.NIL;
+      case NIL_ARRAY -> Reply.NIL_ARRAY;
+      case STATUS -> new Reply.Status(value.getText());
+      case FAILURE -> new Reply.Failure(value.getText());
+      case INT -> Reply.of(value.getNumber());
+      case BULK -> Reply.of(value.getData());
+      case VERBATIM -> new Reply.Verbatim(value.getFormat(), value.getText());
+      case BOOL -> new Reply.Bool(value.getNumber() != 0);
+      case DOUBLE, BIG_NUMBER -> new Reply.Numeral(value.getKind() == Kind.DOUBLE, value.getText());
+      case ARRAY -> new Reply.Array(decode(value.getItemsList()));
+      case MEMBERS -> new Reply.Members(decode(value.getItemsList()));
+      case PAIRS -> new Reply.Pairs(decode(value.getItemsList()));
+      case COUPLES -> new Reply.Couples(decode(value.getItemsList()));
+      case UNRECOGNIZED -> new Reply.Failure("UNKNOWN this release cannot read the reply");
+    };
+  }
+}
