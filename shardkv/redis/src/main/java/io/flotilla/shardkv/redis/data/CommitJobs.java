@@ -45,7 +45,7 @@ final class CommitJobs {
 
   /** Names the draft that is about to be written. */
   void willWrite(Draft draft) {
-    addsNothing = draft.rows()::addsNothing;
+    addsNothing = new RowWrites(draft.rows())::addsNothing;
   }
 
   /** Whether these are several commands of one connection, which need not be atomic. */

@@ -50,7 +50,7 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
 
   /** The writes of its last or only transaction. */
   List<Write> writes(int level) {
-    List<Write> writes = rows.writes(level, plan);
+    List<Write> writes = new RowWrites(rows).all(level, plan);
     writes.addAll(plan.writes);
     return writes;
   }

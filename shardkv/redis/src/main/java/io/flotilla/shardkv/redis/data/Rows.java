@@ -1,11 +1,8 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.data.OpenCollection.Unsaved;
 import io.flotilla.shardkv.redis.pages.Head;
@@ -14,9 +11,7 @@ import io.flotilla.shardkv.redis.pages.PageFault;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.Compare;
-import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
-import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -236,7 +231,8 @@ public final class Rows {
     return isWritten(key) ? OptionalLong.empty() : OptionalLong.of(read(key).getVersion());
   }
 
-  private GetResponse read(ByteString key) {
+  /** The row as it was read, which is compared from now on. */
+  GetResponse read(ByteString key) {
     GetResponse row = stored.get(key);
     if (row == null) {
       lacksRows = true;
@@ -260,7 +256,7 @@ public final class Rows {
     if (entry.deadline.expiry().hasLease()) {
       // The new value is compared with the old one.
       charge(entry.value.size() / Long.BYTES);
-      if (leasedWrite(key, entry.value, entry).isEmpty()) {
+      if (new RowWrites(this).leasedWrite(key, entry.value, entry).isEmpty()) {
         throw CommandError.ofPort("the key has a lease, which this command cannot keep");
       }
     }
@@ -365,7 +361,7 @@ public final class Rows {
   /** The stored head of a compared key. Empty also if its value was not read, or is damaged. */
   Optional<Head> comparedHead(ByteString key) {
     try {
-      return versionsRead.containsKey(key) && read(key).getCollection()
+      return isCompared(key) && read(key).getCollection()
           ? Optional.of(Head.decode(read(key).getValue()))
           : Optional.empty();
     } catch (PageFault noHead) {
@@ -382,21 +378,8 @@ public final class Rows {
     return bytes;
   }
 
-  /**
-   * Whether each write removes a key, or replaces a value that was read by one that is no longer.
-   * An empty value does not count, because it may have passed the user's quota as a brief claim.
-   */
-  boolean addsNothing() {
-    return written.entrySet().stream()
-        .allMatch(write -> write.getValue().map(entry -> fits(write.getKey(), entry)).orElse(true));
-  }
-
-  private boolean fits(ByteString key, Entry entry) {
-    if (entry.unsaved().isPresent()) {
-      return HeadChange.shrinks(this, key, entry);
-    }
-    int oldBytes = versionsRead.containsKey(key) ? read(key).getValue().size() : 0;
-    return oldBytes > 0 && entry.value().size() <= oldBytes;
+  boolean isCompared(ByteString key) {
+    return versionsRead.containsKey(key);
   }
 
   boolean isStored(ByteString key) {
@@ -418,62 +401,5 @@ public final class Rows {
     List<Compare> compares = new ArrayList<>(versionsRead.size());
     versionsRead.forEach((key, version) -> compares.add(Transaction.version(key, version)));
     return compares;
-  }
-
-  /** One write for each key that the commands have changed, as the feature level allows it. */
-  List<Write> writes(int level, PagePlan plan) {
-    List<Write> writes = new ArrayList<>(written.size());
-    written.forEach(
-        (key, entry) ->
-            writes.add(
-                entry
-                    .map(last -> write(key, plan.heads.getOrDefault(key, last.value), last, level))
-                    .map(
-                        put ->
-                            entry.get().isCollection
-                                ? put.toBuilder().setCollection(true).build()
-                                : put)
-                    .orElseGet(() -> Transaction.delete(key))));
-    return writes;
-  }
-
-  private Write write(ByteString key, ByteString value, Entry entry, int level) {
-    Expiry expiry = entry.deadline().expiry();
-    if (expiry.hasLease()) {
-      return leasedWrite(key, value, entry).orElseThrow();
-    }
-    Write put = Transaction.put(key, value);
-    if (entry.deadline().isNever()) {
-      return put;
-    }
-    // A deadline that is given as a time is fixed, but the stored one may be provisional.
-    boolean isKept =
-        versionsRead.containsKey(key) && Deadline.of(read(key)).equals(entry.deadline());
-    return isKept && level >= FeatureLevel.FIFTH
-        ? Transaction.put(key, value, PutOptions.keepLifetime())
-        : put.toBuilder().setExpiry(expiry).build();
-  }
-
-  /** A put would need the key of the lease, which no read returns. Other writes keep a lease. */
-  private Optional<Write> leasedWrite(ByteString key, ByteString value, Entry entry) {
-    GetResponse row = read(key);
-    if (!Deadline.of(row).equals(entry.deadline)) {
-      return Optional.empty();
-    }
-    if (row.getCollection() || entry.isCollection) {
-      return Optional.of(Transaction.put(key, value, PutOptions.keepLifetime()));
-    }
-    if (value.startsWith(row.getValue())) {
-      return Optional.of(Transaction.append(key, value.substring(row.getValue().size())));
-    }
-    OptionalLong before = DecimalValue.parse(row.getValue());
-    OptionalLong after = DecimalValue.parse(value);
-    if (before.isEmpty() || after.isEmpty()) {
-      return Optional.empty();
-    }
-    long delta = after.getAsLong() - before.getAsLong();
-    return (delta < 0) == (after.getAsLong() < before.getAsLong())
-        ? Optional.of(Transaction.increment(key, delta))
-        : Optional.empty();
   }
 }

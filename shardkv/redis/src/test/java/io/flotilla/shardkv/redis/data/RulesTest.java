@@ -63,7 +63,7 @@ class RulesTest {
 
     assertThat(rows.lacksRows()).isFalse();
     assertThat(rows.compares()).isEmpty();
-    assertThat(rows.writes(FeatureLevel.LATEST, PagePlan.NONE))
+    assertThat(new RowWrites(rows).all(FeatureLevel.LATEST, PagePlan.NONE))
         .containsExactly(Transaction.put(KEY, ByteString.copyFromUtf8("2x")));
   }
 
@@ -91,9 +91,15 @@ class RulesTest {
     assertThat(run("APPEND k x; PTTL k", rows)).isEqualTo(Reply.of(20));
 
     assertThat(rows.compares()).containsExactly(Transaction.version(KEY, 7));
-    assertThat(rows.writes(FeatureLevel.FOURTH, PagePlan.NONE).get(0).getExpiry().getAtMs())
+    assertThat(
+            new RowWrites(rows)
+                .all(FeatureLevel.FOURTH, PagePlan.NONE)
+                .get(0)
+                .getExpiry()
+                .getAtMs())
         .isEqualTo(50);
-    assertThat(rows.writes(FeatureLevel.FIFTH, PagePlan.NONE).get(0).getExpiry().getKeep())
+    assertThat(
+            new RowWrites(rows).all(FeatureLevel.FIFTH, PagePlan.NONE).get(0).getExpiry().getKeep())
         .isTrue();
   }
 

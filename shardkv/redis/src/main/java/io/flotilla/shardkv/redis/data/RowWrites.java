@@ -1,0 +1,95 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.redis.data.Rows.Entry;
+import io.flotilla.v1.Expiry;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Turns what commands have left in their {@link Rows} into writes of the store. Pure. */
+record RowWrites(Rows rows) {
+
+  /** One write for each key that the commands have changed, as the feature level allows it. */
+  List<Write> all(int level, PagePlan plan) {
+    List<Write> writes = new ArrayList<>(rows.written().size());
+    rows.written()
+        .forEach(
+            (key, entry) ->
+                writes.add(
+                    entry
+                        .map(
+                            last ->
+                                write(key, plan.heads.getOrDefault(key, last.value()), last, level))
+                        .map(
+                            put ->
+                                entry.get().isCollection()
+                                    ? put.toBuilder().setCollection(true).build()
+                                    : put)
+                        .orElseGet(() -> Transaction.delete(key))));
+    return writes;
+  }
+
+  private Write write(ByteString key, ByteString value, Entry entry, int level) {
+    Expiry expiry = entry.deadline().expiry();
+    if (expiry.hasLease()) {
+      return leasedWrite(key, value, entry).orElseThrow();
+    }
+    Write put = Transaction.put(key, value);
+    if (entry.deadline().isNever()) {
+      return put;
+    }
+    // A deadline that is given as a time is fixed, but the stored one may be provisional.
+    boolean isKept = rows.isCompared(key) && Deadline.of(rows.read(key)).equals(entry.deadline());
+    return isKept && level >= FeatureLevel.FIFTH
+        ? Transaction.put(key, value, PutOptions.keepLifetime())
+        : put.toBuilder().setExpiry(expiry).build();
+  }
+
+  /** A put would need the key of the lease, which no read returns. Other writes keep a lease. */
+  Optional<Write> leasedWrite(ByteString key, ByteString value, Entry entry) {
+    GetResponse row = rows.read(key);
+    if (!Deadline.of(row).equals(entry.deadline())) {
+      return Optional.empty();
+    }
+    if (row.getCollection() || entry.isCollection()) {
+      return Optional.of(Transaction.put(key, value, PutOptions.keepLifetime()));
+    }
+    if (value.startsWith(row.getValue())) {
+      return Optional.of(Transaction.append(key, value.substring(row.getValue().size())));
+    }
+    OptionalLong before = DecimalValue.parse(row.getValue());
+    OptionalLong after = DecimalValue.parse(value);
+    if (before.isEmpty() || after.isEmpty()) {
+      return Optional.empty();
+    }
+    long delta = after.getAsLong() - before.getAsLong();
+    return (delta < 0) == (after.getAsLong() < before.getAsLong())
+        ? Optional.of(Transaction.increment(key, delta))
+        : Optional.empty();
+  }
+
+  /**
+   * Whether each write removes a key, or replaces a value that was read by one that is no longer.
+   * An empty value does not count, because it may have passed the user's quota as a brief claim.
+   */
+  boolean addsNothing() {
+    return rows.written().entrySet().stream()
+        .allMatch(write -> write.getValue().map(entry -> fits(write.getKey(), entry)).orElse(true));
+  }
+
+  private boolean fits(ByteString key, Entry entry) {
+    if (entry.unsaved().isPresent()) {
+      return HeadChange.shrinks(rows, key, entry);
+    }
+    int oldBytes = rows.isCompared(key) ? rows.read(key).getValue().size() : 0;
+    return oldBytes > 0 && entry.value().size() <= oldBytes;
+  }
+}
