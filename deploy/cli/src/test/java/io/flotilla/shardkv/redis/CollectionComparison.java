@@ -37,6 +37,7 @@ final class CollectionComparison {
 
   private final RandomGenerator random;
   private final RandomScripts grammar;
+  private long millis = 9_000_000_000_000L;
 
   CollectionComparison(RandomGenerator random) throws IOException {
     this.random = random;
@@ -92,7 +93,8 @@ final class CollectionComparison {
 
   private Step command() {
     List<String> words = new ArrayList<>(List.of(grammar.next("command").split(" ")));
-    words.replaceAll(word -> word.equals("_") ? "" : word.replace('~', ' '));
+    words.replaceAll(word -> word.equals("_") ? "" : word.replace('~', ' ').replace('≈', '~'));
+    words.replaceAll(this::withTime);
     boolean isDrawOrScan = words.get(0).matches("SPOP|.RAND.*|.SCAN");
     if (random.nextInt(40) == 0 && !isDrawOrScan) {
       words.remove(words.size() - 1);
@@ -101,6 +103,13 @@ final class CollectionComparison {
     }
     Request request = Request.of(words.toArray(String[]::new));
     return new Step(request, reply -> sorted(request, withoutMinusZero(request, reply)));
+  }
+
+  private String withTime(String word) {
+    millis += word.contains("#") && random.nextInt(3) == 0 ? 1 : 0;
+    return word.contains("§")
+        ? word.replace("§", Long.toString(millis - random.nextInt(12)))
+        : word.replace("#", Long.toString(millis));
   }
 
   private Step inScript(Step step) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param arity the number of words with the name; if negative, the least number
  * @param firstKey the index of the first key; 0 if the command has none
  * @param lastKey the index of the last key; if negative, it counts from the end. It is 0 if the
- *     word before the first key gives their number.
+ *     word before the first key gives their number, and for XREAD.
  * @param keyStep the distance between two keys
  * @param isStoring whether its first argument is one more key, to which it writes what it has
  *     computed from the others
@@ -62,15 +62,16 @@ public record Command(
 
   /** The keys of a request that {@link #fits}. */
   public List<ByteString> keys(Request request) {
+    int start = keysStart(request);
     int end = keysEnd(request);
-    if (end == firstKey + 1 && !isStoring) {
-      return List.of(request.word(firstKey));
+    if (end == start + 1 && !isStoring) {
+      return List.of(request.word(start));
     }
     List<ByteString> keys = new ArrayList<>();
     if (isStoring) {
       keys.add(request.word(1));
     }
-    for (int index = firstKey; index < end; index += keyStep) {
+    for (int index = start; index < end; index += keyStep) {
       keys.add(request.word(index));
     }
     return keys;
@@ -86,9 +87,29 @@ public record Command(
     return firstKey > 0 && lastKey == 0;
   }
 
+  /**
+   * The index of the first key. Those of XREAD follow STREAMS, and each option has one argument.
+   */
+  int keysStart(Request request) {
+    int start = firstKey;
+    while (readsStreams()
+        && start < request.size()
+        && !request.keyword(start - 1).equals("streams")) {
+      start += 2;
+    }
+    return start;
+  }
+
+  private boolean readsStreams() {
+    return name.equals("xread");
+  }
+
   /** The index after the last key. A request with an impossible number of keys has none. */
   int keysEnd(Request request) {
-    if (countsKeys()) {
+    if (readsStreams()) {
+      int words = request.size() - keysStart(request);
+      return words <= 0 || words % 2 != 0 ? 0 : request.size() - words / 2;
+    } else if (countsKeys()) {
       long count = DecimalValue.parse(request.word(firstKey - 1)).orElse(0);
       return count < 0 || count > request.size() - firstKey ? 0 : firstKey + (int) count;
     } else if (lastKey < 0) {

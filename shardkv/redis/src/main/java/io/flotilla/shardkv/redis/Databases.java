@@ -45,7 +45,7 @@ public final class Databases {
       words.set(1, prefix(database).concat(words.get(1)));
     }
     int end = command.keysEnd(request);
-    for (int index = command.firstKey(); index < end; index += command.keyStep()) {
+    for (int index = command.keysStart(request); index < end; index += command.keyStep()) {
       // SAFETY redis-databases-are-apart: the command would use the key of database 0
       words.set(index, prefix(database).concat(words.get(index)));
     }

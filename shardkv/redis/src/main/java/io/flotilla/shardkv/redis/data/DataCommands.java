@@ -99,8 +99,8 @@ public final class DataCommands {
     return Reply.error(
         "unknown command '"
             + CommandTable.quote(request.word(0))
-            + "': Flotilla serves strings, hashes, sets, lists, sorted sets, transactions and"
-            + " scripts, but no blocking pops, streams, pub/sub or server commands");
+            + "': Flotilla serves strings, hashes, sets, lists, sorted sets, streams, transactions and"
+            + " scripts, but no blocking pops, consumer groups, pub/sub or server commands");
   }
 
   /**

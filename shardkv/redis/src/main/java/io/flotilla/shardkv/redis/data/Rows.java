@@ -139,8 +139,8 @@ public final class Rows {
     return trial;
   }
 
-  /** The time of this node, for a script that has no key whose shard it could ask. */
-  long nodeMillis() {
+  /** The time of this node, which costs no read, but differs from that of other nodes. */
+  public long nodeMillis() {
     return guessedMillis;
   }
 

@@ -39,6 +39,8 @@ final class ReplyCodec {
       return Kind.MEMBERS;
     } else if (aggregate instanceof Reply.Couples) {
       return Kind.COUPLES;
+    } else if (aggregate instanceof Reply.Keyed) {
+      return Kind.KEYED;
     }
     return aggregate instanceof Reply.Pairs ? Kind.PAIRS : Kind.ARRAY;
   }
@@ -62,6 +64,7 @@ final class ReplyCodec {
       case MEMBERS -> new Reply.Members(decode(value.getItemsList()));
       case PAIRS -> new Reply.Pairs(decode(value.getItemsList()));
       case COUPLES -> new Reply.Couples(decode(value.getItemsList()));
+      case KEYED -> new Reply.Keyed(decode(value.getItemsList()));
       case UNRECOGNIZED -> new Reply.Failure("UNKNOWN this release cannot read the reply");
     };
   }

@@ -67,6 +67,23 @@ public final class PagedMap {
     return ifRead(() -> seek(key).rank, 0L);
   }
 
+  /**
+   * The first rank of the leaf that holds a rank, or the size for a rank beyond all. Neither this
+   * nor the removal of all before it reads the leaves that are dropped.
+   */
+  public long leafStart(long rank) {
+    return rank >= size() ? size() : ifRead(() -> leafStart(root, rank), 0L);
+  }
+
+  private long leafStart(Page page, long rank) {
+    int index = 0;
+    long start = 0;
+    while (page.height > 0 && start + page.countOf(index) <= rank) {
+      start += page.countOf(index++);
+    }
+    return page.height > 1 ? start + leafStart(edits.child(page, index), rank - start) : start;
+  }
+
   /** Returns the old value. */
   public Optional<ByteString> put(ByteString key, ByteString value) {
     Page added = leafOf(List.of(new Element(key, value)));

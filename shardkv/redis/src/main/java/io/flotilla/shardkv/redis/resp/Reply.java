@@ -65,11 +65,23 @@ public sealed interface Reply {
   record Couples(List<Reply> items) implements Aggregate {
     /** The form of version 3. */
     public Array nested() {
-      return new Array(
-          IntStream.range(0, items.size() / 2)
-              .<Reply>mapToObj(i -> new Array(items.subList(2 * i, 2 * i + 2)))
-              .toList());
+      return inTwos(items);
     }
+  }
+
+  /** A map, as names and values in turns. Version 2 sends an array for each two. */
+  record Keyed(List<Reply> items) implements Aggregate {
+    /** The reply that it is sent as. */
+    public Aggregate form(boolean isResp3) {
+      return isResp3 ? new Pairs(items) : inTwos(items);
+    }
+  }
+
+  private static Array inTwos(List<Reply> items) {
+    return new Array(
+        IntStream.range(0, items.size() / 2)
+            .<Reply>mapToObj(i -> new Array(items.subList(2 * i, 2 * i + 2)))
+            .toList());
   }
 
   /** An error with the general code {@code ERR}. */

@@ -86,6 +86,8 @@ public final class ReplyWriter {
       }
     } else if (reply instanceof Reply.Couples couples && isResp3) {
       aggregate(couples.nested());
+    } else if (reply instanceof Reply.Keyed keyed) {
+      aggregate(keyed.form(isResp3));
     } else {
       aggregate((Reply.Aggregate) reply);
     }

@@ -57,6 +57,8 @@ final class Conversions {
       return isResp3 ? tagged("double", Numbers.parse(text)) : text;
     } else if (reply instanceof Reply.Couples couples && isResp3) {
       return value(couples.nested());
+    } else if (reply instanceof Reply.Keyed keyed) {
+      return value(keyed.form(isResp3));
     } else if (reply instanceof Reply.Members members && isResp3) {
       LuaTable set = run.newTable();
       members.items().forEach(member -> set.set(value(member), true));

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** The commands of the four types, with the arities and key positions of Redis. Immutable. */
+/** The commands of the five types, with the arities and key positions of Redis. Immutable. */
 public final class TypeCommands {
   private static final Command.Kind READ = Command.Kind.READ;
   private static final Command.Kind WRITE = Command.Kind.WRITE;
@@ -103,6 +103,16 @@ public final class TypeCommands {
           read("zscan", -3, with(Scans::scan, Kind.ZSET)),
           counted("zintercard", -3, READ, CombineCommand::zintercard));
 
+  private static final List<Rule> STREAMS =
+      List.of(
+          write("xadd", -5, StreamWrites::xadd),
+          write("xtrim", -4, StreamWrites::xtrim),
+          write("xdel", -3, StreamWrites::xdel),
+          read("xlen", 2, StreamReads::xlen),
+          read("xrange", -4, with(StreamReads::range, false)),
+          read("xrevrange", -4, with(StreamReads::range, true)),
+          rule(new Command("xread", -4, READ, 2, 0, 1), StreamReads::xread));
+
   private TypeCommands() {}
 
   public static List<Rule> rules() {
@@ -111,6 +121,7 @@ public final class TypeCommands {
             SETS,
             LISTS,
             SORTED_SETS,
+            STREAMS,
             combinations("union", Operator.UNION),
             combinations("inter", Operator.INTERSECTION),
             combinations("diff", Operator.DIFFERENCE))

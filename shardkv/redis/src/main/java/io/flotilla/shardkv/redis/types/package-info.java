@@ -1,6 +1,6 @@
 /**
- * The commands of hashes, sets, lists and sorted sets. Each is a pure function over {@code Rows},
- * and {@code TypeCommands} lists them.
+ * The commands of hashes, sets, lists, sorted sets and streams. Each is a pure function over {@code
+ * Rows}, and {@code TypeCommands} lists them.
  *
  * <p>{@code Names}, {@code Scores} and {@code Ranking} say how the elements lie in the paged maps.
  * {@code Contents} reads and writes a whole collection.
@@ -10,5 +10,8 @@
  * Bounds} become a {@code Span} of ranks. {@code Pops}, {@code Samples} and {@code Scans} each
  * serve several types. {@code SetCombinations} and {@code CombineCommand} make a {@code
  * Combination} of several keys.
+ *
+ * <p>{@code StreamWrites} and {@code StreamReads} work on an {@code OpenStream}, whose entries lie
+ * in the order of their {@code EntryId}.
  */
 package io.flotilla.shardkv.redis.types;

@@ -23,6 +23,7 @@ class ReplyCodecTest {
           new Reply.Numeral(false, "15"),
           Reply.array(),
           new Reply.Members(List.of(Reply.OK)),
+          new Reply.Keyed(List.of(Reply.OK, Reply.NIL)),
           new Reply.Couples(List.of(Reply.OK, Reply.NIL)),
           Reply.pairs(Reply.OK, Reply.array(Reply.NIL)));
 

@@ -48,6 +48,13 @@ class TypesTest {
           ZADD k 1 a 2 b 3 c; ZRANGEBYLEX k (a [c                    | *2 $1 b $1 c
           ZADD k 2 a; SADD l a; ZUNION 2 k l WEIGHTS 3 1 WITHSCORES  | *1 *2 $1 a ,7
           ZADD k 1 a; OBJECT ENCODING k                              | $8 skiplist
+          XADD k 5-* a 1; XADD k 5-* b 2; XREVRANGE k + - COUNT 1    | *1 *2 $3 5-1 *2 $1 b $1 2
+          XADD k 5 a 1; XADD k 6 b 2; XREAD STREAMS l k 0 5          | %1 $1 k *1 *2 $3 6-0 *2 $1 b $1 2
+          XADD k MAXLEN 0 5 a 1; TYPE k                              | +stream
+          XADD k 5 a 1; XDEL k 5; RENAME k l; XADD l 5-* a 1         | $3 5-1
+          XADD k 5 a 1; EXPIRE k 9; XTRIM k MINID 6; TTL k           | :9
+          XADD k 5 a 1; MEMORY USAGE k                               | :23
+          XTRIM k MAXLEN 0; XDEL k 1; EXISTS k                       | :0
           """)
   void lastReplyIsThatOfRedis(String commands, String expected) {
     Reply last = Reply.NIL;
