@@ -20,7 +20,10 @@ public final class Sandbox {
     stringMetatable.freeze();
   }
 
-  /** Returns the base functions and the libraries string, table, math, bit and cjson. */
+  /**
+   * Returns the base functions and the libraries string, table, math, bit, cjson, cmsgpack and
+   * struct.
+   */
   public static Sandbox standard() {
     return new Sandbox(Globals.create());
   }

@@ -6,6 +6,7 @@ import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LimitExceeded;
 import io.flotilla.lua.runtime.Limits;
 import io.flotilla.lua.runtime.LuaError;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -52,6 +53,27 @@ class LuaFuzzTest {
             Stream.generate(() -> pick(ODD_VALUES))
                 .limit(random.nextInt(5))
                 .collect(Collectors.joining(",", pick(functions) + "(", ")")));
+  }
+
+  @Test
+  void decodersTakeDamagedInput() {
+    String message =
+        Examples.run("return cmsgpack.pack({a = {1, -200, 2 ^ 40}, [0.1] = ('x'):rep(40)}, 1.5)")
+            .toString();
+    assertSomeSucceed(
+        () ->
+            random.nextBoolean()
+                ? "cmsgpack.unpack(" + damaged(message) + ")"
+                : "struct.unpack(" + damaged(">!4Hc2i3sdI9") + ", " + damaged(message) + ")");
+  }
+
+  /** Returns a literal of the text with some bytes changed. */
+  private String damaged(String text) {
+    int[] bytes = text.chars().toArray();
+    for (int edits = random.nextInt(1, 12); edits > 0; edits--) {
+      bytes[random.nextInt(bytes.length)] = random.nextInt(random.nextBoolean() ? 256 : 4);
+    }
+    return Arrays.stream(bytes).mapToObj(c -> "\\" + c).collect(Collectors.joining("", "'", "'"));
   }
 
   private String damagedSource() {

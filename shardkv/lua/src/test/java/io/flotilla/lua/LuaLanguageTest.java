@@ -29,7 +29,7 @@ class LuaLanguageTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"cmsgpack.pack(1)", "coroutine.wrap(type)", "loadstring('')", "string.dump(type)"})
+      strings = {"cjson.new()", "coroutine.wrap(type)", "loadstring('')", "string.dump(type)"})
   void whatIsLeftOutSaysSo(String source) {
     assertThatThrownBy(() -> Examples.run("pcall(function() " + source + " end)"))
         .isInstanceOf(LeftOut.class)

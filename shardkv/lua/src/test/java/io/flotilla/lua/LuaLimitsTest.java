@@ -28,6 +28,11 @@ class LuaLimitsTest {
       long:sub(1, 20):find(('.-'):rep(8) .. 'b')
       local json = (' '):rep(1e5) .. 1 for i = 1, 1e2 do cjson.decode(json) end
       for i = 1, 1e3 do unpack(list) end
+      for i = 1, 1e3 do cmsgpack.pack(list) end
+      local t = {} for i = 1, 16 do t = {t, t, t, t} end cmsgpack.pack(t)
+      local nils = '\\221\\255\\255\\255\\255' .. ('\\192'):rep(1e5) for i = 1, 1e2 do pcall(cmsgpack.unpack, nils) end
+      for i = 1, 1e2 do struct.size(long) end
+      for i = 1, 1e3 do pcall(struct.unpack, 's', long) end
       for i = 1, 1e3 do table.insert(list, 1, i) end
       for i = 1, 1e3 do table.remove(list, 1) end
       for i = 1, 1e3 do table.maxn(list) end
@@ -56,6 +61,8 @@ class LuaLimitsTest {
       string.find(('a'):rep(1e4), ('a?'):rep(1e4))
       local t = {} t.t = t cjson.encode(t)
       cjson.decode(('['):rep(1e5))
+      cmsgpack.unpack(('\\145'):rep(1e5))
+      cmsgpack.unpack(('\\129'):rep(1e5))
       """;
 
   private static final List<Nest> NESTS =
@@ -132,6 +139,9 @@ class LuaLimitsTest {
     local s = ('x'):rep(1e5) s:gsub('.', {x = s})
     table.concat({('x'):rep(1e3):byte(1, -1)}, ('x'):rep(1e5))
     local t while true do t = {t, a = t} end
+    local s = ('x'):rep(1e6) cmsgpack.pack{s, s, s, s, s, s, s, s, s}
+    cmsgpack.unpack('\\221\\255\\255\\255\\255' .. ('\\144'):rep(1e6))
+    local s = ('x'):rep(1e6) struct.pack('sssssssss', s, s, s, s, s, s, s, s, s)
     local function f(...) return f(1, ...) end f()
     """
         .lines()

@@ -216,7 +216,7 @@ class RedisComparisonTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"computation, 2", "exchange, 2", "exchange, 3"})
+  @CsvSource({"computation, 2", "packing, 2", "exchange, 2", "exchange, 3"})
   void scriptsReplyAsInRedis(String rule, int protocol) throws IOException {
     RandomScripts scripts =
         new RandomScripts(new SplittableRandom(2 * SEED + protocol), "scripts.grammar");

@@ -28,6 +28,10 @@ final class Buffer {
     text.append(piece);
   }
 
+  int length() {
+    return text.length();
+  }
+
   String finish() {
     meter.allocateString(text.length());
     return text.toString();

@@ -62,6 +62,10 @@ public final class Arguments {
     return get(position) == NIL ? fallback : integer(position);
   }
 
+  public long wideInteger(int position, long fallback) {
+    return get(position) == NIL ? fallback : Numbers.toLong(number(position));
+  }
+
   public LuaTable table(int position) {
     return cast(get(position), LuaTable.class, position, "table");
   }
@@ -87,7 +91,7 @@ public final class Arguments {
   private LuaError bad(int position, String problem) {
     int written = callee.kind().equals("method") ? position - 1 : position;
     return run.error(
-        written == 0
+        written == 0 && position == 1
             ? "calling '" + callee.name() + "' on bad self (" + problem + ")"
             : "bad argument #" + written + " to '" + callee.name() + "' (" + problem + ")");
   }

@@ -116,7 +116,7 @@ class RedisScriptsTest {
           redis.pcall('pfadd', 'h', 1)                   ; no 'pfadd'
           pcall(redis.call, 'scan', 0)                   ; no 'scan'
           redis.pcall('memory', 'stats')                 ; no 'memory|stats'
-          pcall(function() return cmsgpack end)          ; 'cmsgpack' is not supported
+          pcall(function() return coroutine end)         ; 'coroutine' is not supported
           pcall(collectgarbage)                          ; 'collectgarbage' is not supported
           redis.pcall('set', '', 1)                      ; a key has 1 to
           redis.pcall('expire', 'k', 4e8)                ; at most 10 years
