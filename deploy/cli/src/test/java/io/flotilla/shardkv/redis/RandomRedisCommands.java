@@ -35,7 +35,9 @@ final class RandomRedisCommands {
           EXPIRE key seconds|PEXPIRE key millis|EXPIRE key seconds when|PEXPIRE key millis when when|\
           EXPIREAT key time when|PEXPIREAT key moment|PEXPIREAT key 1 when|EXPIREAT key 9999999999 when|\
           PERSIST key|TTL key|PTTL key|EXPIRETIME key|PEXPIRETIME key|RENAME key key|RENAMENX key key|\
-          COPY key key|COPY key key copy|PING|UNWATCH""");
+          COPY key key|COPY key key copy|PING|UNWATCH|BITFIELD key|BITFIELD key field|\
+          BITFIELD key field field field|BITFIELD_RO key GET width place|BITFIELD_RO key field|\
+          BITFIELD key INCRBY u1 0 1 OVERFLOW overflow field field field""");
 
   private static final List<String> ON_ALL_KEYS =
       words(
@@ -103,6 +105,11 @@ final class RandomRedisCommands {
                           pick(
                               "NX|xx|GET|KEEPTTL|PERSIST|EX seconds|px millis|EXAT time|PXAT moment"));
                   case "lcs" -> expanded(pick("LEN|IDX|WITHMATCHLEN|MINMATCHLEN index"));
+                  case "field" ->
+                      expanded(
+                          pick(
+                              "GET width place|SET width place operand|incrby width place operand|"
+                                  + "INCRBY width place number|OVERFLOW SAT"));
                   case "copy" -> expanded(pick("REPLACE|replace|DB 0|DB 0 REPLACE|DB 99|DB x"));
                   default -> Stream.of(word(word));
                 });
@@ -119,6 +126,10 @@ final class RandomRedisCommands {
       case "float" -> pick(isX86 && random.nextBoolean() ? INEXACT_FLOATS : FLOATS);
       case "index" -> mostly(random.nextInt(-15, 30), "x|-9223372036854775808");
       case "offset" -> mostly(random.nextInt(100), "-1|x|4294967296");
+      case "width" -> pick("i|u|i|u|i|u|I|") + pick("1|2|5|8|8|16|33|62|63|64|64|65|0");
+      case "place" -> pick("||#") + mostly(random.nextInt(10), "-1|x||4294967296");
+      case "operand" -> mostly(random.nextLong() >> random.nextInt(1, Long.SIZE), "0|1|-1|x");
+      case "overflow" -> pick("WRAP|sat|FAIL|FAIL|never");
       case "bit" -> mostly(random.nextInt(2), "2|-1|x");
       case "seconds" -> mostly(seconds, "0|-5|x|9223372036854775807|-9223372036854775807");
       case "millis" -> mostly(seconds * 1_000, "0|-5|1.5|9223372036854775807");

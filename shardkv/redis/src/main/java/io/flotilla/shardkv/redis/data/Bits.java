@@ -15,13 +15,13 @@ final class Bits {
   private Bits() {}
 
   static Reply getbit(Request request, Rows rows) {
-    long offset = offset(request);
+    long offset = offset(request.word(2), 1);
     return Reply.of(
         (byteAt(rows.valueOrEmpty(request.word(1)), offset) & mask(offset)) == 0 ? 0 : 1);
   }
 
   static Reply setbit(Request request, Rows rows) {
-    long offset = offset(request);
+    long offset = offset(request.word(2), 1);
     boolean isOn = request.text(3).equals("1");
     if (!isOn && !request.text(3).equals("0")) {
       throw new CommandError("bit is not an integer or out of range");
@@ -75,19 +75,20 @@ final class Bits {
     return new Strings.Span(bytes.from() * Byte.SIZE, bytes.to() * Byte.SIZE);
   }
 
-  private static long offset(Request request) {
-    long offset = DecimalValue.parse(request.word(2)).orElse(-1);
-    if (offset < 0 || offset > OFFSET_MAX) {
+  /** Reads an offset that counts units of {@code width} bits, and returns it in bits. */
+  static long offset(ByteString word, int width) {
+    long offset = DecimalValue.parse(word).orElse(-1);
+    if (offset < 0 || offset > OFFSET_MAX / width) {
       throw new CommandError("bit offset is not an integer or out of range");
     }
-    return offset;
+    return offset * width;
   }
 
-  private static int byteAt(ByteString value, long offset) {
+  static int byteAt(ByteString value, long offset) {
     return offset / Byte.SIZE < value.size() ? value.byteAt((int) (offset / Byte.SIZE)) & 0xff : 0;
   }
 
-  private static int mask(long offset) {
+  static int mask(long offset) {
     return 0x80 >> (offset % Byte.SIZE);
   }
 }

@@ -67,6 +67,8 @@ final class CommandTable {
           read("getbit", 3, Bits::getbit),
           read("bitcount", -2, Bits::bitcount),
           write("setbit", 4, Bits::setbit),
+          read("bitfield_ro", -2, BitFields::bitfield),
+          write("bitfield", -2, BitFields::bitfield),
           write("expire", -3, Expiries::expire),
           write("pexpire", -3, Expiries::expire),
           write("expireat", -3, Expiries::expire),

@@ -3,8 +3,9 @@
  *
  * <p>A command is a pure function from {@code Rows} to a reply. {@code CommandTable} lists these
  * functions, which are in {@code Strings}, {@code SetCommand}, {@code Counters}, {@code Bits},
- * {@code CommonSubsequence}, {@code Expiries}, {@code Dumps} and {@code Keys}. Those of collections
- * are in the package {@code types}. {@code RowWrites} turns what they leave into writes.
+ * {@code BitFields}, {@code CommonSubsequence}, {@code Expiries}, {@code Dumps} and {@code Keys}.
+ * Those of collections are in the package {@code types}. {@code RowWrites} turns what they leave
+ * into writes.
  *
  * <p>A {@code ConnectionState} holds a connection's MULTI and {@code WatchedKeys}. Its {@code
  * CommandOrder} is a {@code PipelineOrder}, which keeps all its commands in order, or a {@code

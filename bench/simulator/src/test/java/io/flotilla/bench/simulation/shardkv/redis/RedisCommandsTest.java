@@ -176,11 +176,26 @@ class RedisCommandsTest {
   }
 
   @Test
+  void bitFieldsWrapSaturateOrFail() {
+    ask("SET k A EX 1000");
+
+    assertThat(ask("BITFIELD k SET u8 #1 66 INCRBY u8 0 258; GET k")).isEqualTo("[0 67]; CB");
+    assertThat(ask("BITFIELD k OVERFLOW SAT INCRBY u16 #1 70000 INCRBY i4 4 -99"))
+        .isEqualTo("[65535 -8]");
+    assertThat(ask("BITFIELD k OVERFLOW FAIL INCRBY u16 #1 1")).isEqualTo("[nil]");
+    assertThat(ask("BITFIELD_RO k GET i16 16 GET u8 4294967295; PERSIST k")).isEqualTo("[-1 0]; 1");
+    assertThat(ask("BITFIELD_RO k SET u8 0 1")).contains("only supports the GET");
+  }
+
+  @Test
   void limitsAreNamedAndChangeNothing() {
     assertThat(ask("SET  v")).startsWith("ERR a key has 1 to 4096 bytes");
     assertThat(ask("GET " + "k".repeat(4_097))).startsWith("ERR a key has 1 to 4096 bytes");
     assertThat(ask("SETRANGE k 1048576 x")).contains("maximum allowed size (1048576 bytes)");
     assertThat(ask("SETBIT k 8388608 1")).contains("maximum allowed size");
+    assertThat(ask("BITFIELD k SET u8 0 1 SET u8 8388601 1")).contains("maximum allowed size");
+    assertThat(ask("BITFIELD k INCRBY i64 4294967295 1")).contains("maximum allowed size");
+    assertThat(ask("BITFIELD k" + each(40_000, " SET u8 #%d 1"))).contains("computes or returns");
     assertThat(ask("SET k v EX 400000000")).contains("invalid expire time", "10 years");
     assertThat(ask("MSET" + each(1_025, " k%d v"))).contains("at most 1024 keys");
     assertThat(ask("MULTI" + each(1_025, "; SET k%d v") + "; EXEC"))
