@@ -1,7 +1,5 @@
 package io.flotilla.bench.measure;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -10,13 +8,17 @@ import java.util.stream.IntStream;
 enum RedisCall {
   SET("SET", "value", RedisCall.KEYS),
   GET("GET", "value", RedisCall.KEYS),
-
   HOT("INCR, one key", "counter", 1),
   LIMITER("limiter", "limiter", RedisCall.KEYS),
-  HOT_LIMITER("limiter, one key", "limiter", 1);
+  HOT_LIMITER("limiter, one key", "limiter", 1),
+  HSET("HSET", "hash", RedisCall.KEYS),
+  SADD("SADD", "set", RedisCall.KEYS),
+  ZADD("ZADD", "zset", RedisCall.KEYS),
+  JOB("a job", "{jobs}", 1);
 
   private static final int KEYS = 10_000;
   private static final int VALUE_BYTES = 100;
+  private static final int FIELDS = 10;
 
   static final String SCRIPT =
       """
@@ -45,13 +47,26 @@ enum RedisCall {
     return IntStream.range(0, keyCount).mapToObj(i -> "redis/" + keyName + i).toList();
   }
 
-  ByteString request(String key) {
-    return ReplyWriter.encode(
-        switch (this) {
-          case SET -> Request.of("SET", key, VALUE);
-          case GET -> Request.of("GET", key);
-          case HOT -> Request.of("INCR", key);
-          case LIMITER, HOT_LIMITER -> Request.of("EVALSHA", SCRIPT_SHA1, "1", key, WINDOW_MILLIS);
-        });
+  /**
+   * The commands of one call.
+   *
+   * @param drawn a random number, so that a write to a collection changes it
+   */
+  List<Request> requests(String key, int drawn) {
+    String fresh = Integer.toString(drawn);
+    return switch (this) {
+      case SET -> List.of(Request.of("SET", key, VALUE));
+      case GET -> List.of(Request.of("GET", key));
+      case HOT -> List.of(Request.of("INCR", key));
+      case LIMITER, HOT_LIMITER ->
+          List.of(Request.of("EVALSHA", SCRIPT_SHA1, "1", key, WINDOW_MILLIS));
+      case HSET -> List.of(Request.of("HSET", key, "field" + drawn % FIELDS, fresh));
+      case SADD -> List.of(Request.of("SADD", key, fresh));
+      case ZADD -> List.of(Request.of("ZADD", key, fresh, "member" + drawn % FIELDS));
+      case JOB ->
+          List.of(
+              Request.of("LPUSH", key, VALUE),
+              Request.of("BLMOVE", key, key + "/taken", "RIGHT", "LEFT", "0"));
+    };
   }
 }

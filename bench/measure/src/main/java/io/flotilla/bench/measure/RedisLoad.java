@@ -1,8 +1,11 @@
 package io.flotilla.bench.measure;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.bench.simulation.workload.ReplyReader;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -11,8 +14,12 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /**
  * Connections that each send one request at a time, from one thread. It works like redis-benchmark,
@@ -20,14 +27,15 @@ import java.util.SplittableRandom;
  */
 final class RedisLoad implements AutoCloseable {
   private static final long SILENCE_MILLIS_MAX = 30_000;
+  private static final ByteString WAIT = ReplyWriter.encode(Request.of("WAIT", "1", "0"));
 
   /**
    * A server, and what is sent to it.
    *
-   * @param requests one is drawn for each call
-   * @param replies how many replies each request gets
+   * @param calls draws the commands of a call, which are sent one after the other
+   * @param waits whether each command is sent together with WAIT
    */
-  record Server(HostPort address, List<byte[]> requests, int replies) {}
+  record Server(HostPort address, Function<RandomGenerator, List<Request>> calls, boolean waits) {}
 
   private final Selector selector = Selector.open();
   private final List<Connection> connections = new ArrayList<>();
@@ -35,6 +43,14 @@ final class RedisLoad implements AutoCloseable {
   private final SplittableRandom random = new SplittableRandom(1);
 
   private RedisLoad() throws IOException {}
+
+  /** Sends commands one after the other. */
+  static void send(HostPort address, List<Request> requests) throws IOException {
+    try (RedisLoad load = new RedisLoad()) {
+      load.connections.add(load.new Connection(new Server(address, any -> requests, false)));
+      load.run(0);
+    }
+  }
 
   /** The calls a second of {@code count} connections, which are dealt to the servers in turn. */
   static double rate(List<Server> servers, int count, double seconds) throws IOException {
@@ -89,6 +105,7 @@ final class RedisLoad implements AutoCloseable {
     private final Server server;
     private final SocketChannel channel;
     private final ReplyReader reader = new ReplyReader();
+    private Iterator<Request> call = Collections.emptyIterator();
     private int awaited;
 
     Connection(Server server) throws IOException {
@@ -101,10 +118,12 @@ final class RedisLoad implements AutoCloseable {
 
     /** The empty buffer of a socket takes a request in one write. */
     void send() throws IOException {
-      awaited = server.replies;
-
-      ByteBuffer request =
-          ByteBuffer.wrap(server.requests.get(random.nextInt(server.requests.size())));
+      if (!call.hasNext()) {
+        call = server.calls.apply(random).iterator();
+      }
+      awaited = server.waits ? 2 : 1;
+      ByteString command = ReplyWriter.encode(call.next());
+      ByteBuffer request = (server.waits ? command.concat(WAIT) : command).asReadOnlyByteBuffer();
       while (request.hasRemaining()) {
         channel.write(request);
       }
@@ -120,6 +139,9 @@ final class RedisLoad implements AutoCloseable {
           throw new IOException(server.address + " answered " + failure.line());
         }
         awaited--;
+      }
+      if (awaited == 0 && call.hasNext()) {
+        send();
       }
       return awaited == 0;
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.measure.RedisLoad.Server;
-import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.GroupStatusMessage;
 import java.io.IOException;
@@ -17,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** The Redis port beside a Redis that syncs each write and waits for one of its two replicas. */
 final class RedisPart {
-  private static final int CONNECTIONS = 50;
+  static final int CONNECTIONS = 50;
 
   private final Servers cluster;
   private final List<Long> redisPids = new ArrayList<>();
@@ -46,6 +45,7 @@ final class RedisPart {
       table.row(call.title, theirs.rate(), all.get(2).over(theirs), all.get(1).over(theirs));
     }
     section.add(table);
+    section.add(CollectionSizes.measure(lab.driver, part.cluster, lab.options.isSmoke));
   }
 
   /** Each turn asks for its servers anew, because placement may have moved a leader. */
@@ -57,24 +57,20 @@ final class RedisPart {
   }
 
   private void loadLimiter() throws IOException {
-    List<byte[]> load =
-        List.of(ReplyWriter.encode(Request.of("SCRIPT", "LOAD", RedisCall.SCRIPT)).toByteArray());
-    List<Server> servers = new ArrayList<>(List.of(new Server(redis, load, 1)));
-    cluster.ids().forEach(node -> servers.add(new Server(cluster.redis(node, false), load, 1)));
-    RedisLoad.rate(servers, servers.size(), 0);
+    List<Request> load = List.of(Request.of("SCRIPT", "LOAD", RedisCall.SCRIPT));
+    RedisLoad.send(redis, load);
+    for (int node : cluster.ids()) {
+      RedisLoad.send(cluster.redis(node, false), load);
+    }
   }
 
   private List<Server> ofRedis(RedisCall call) {
-    if (call == RedisCall.GET) {
-      return List.of(server(redis, call.keys(), call::request, 1));
-    }
-    ByteString await = ReplyWriter.encode(Request.of("WAIT", "1", "0"));
-    return List.of(server(redis, call.keys(), key -> call.request(key).concat(await), 2));
+    return List.of(server(redis, call, call.keys(), call != RedisCall.GET));
   }
 
   private List<Server> ofStandalone(RedisCall call) {
     return cluster.ids().stream()
-        .map(node -> server(cluster.redis(node, false), call.keys(), call::request, 1))
+        .map(node -> server(cluster.redis(node, false), call, call.keys(), false))
         .toList();
   }
 
@@ -87,13 +83,15 @@ final class RedisPart {
         key ->
             leaders.getOrDefault(map.shard(map.shardOf(ByteString.copyFromUtf8(key))).owner(), 0);
     return call.keys().stream().collect(Collectors.groupingBy(leader)).entrySet().stream()
-        .map(led -> server(cluster.redis(led.getKey(), true), led.getValue(), call::request, 1))
+        .map(led -> server(cluster.redis(led.getKey(), true), call, led.getValue(), false))
         .toList();
   }
 
-  private static Server server(
-      HostPort address, List<String> keys, Function<String, ByteString> request, int replies) {
+  private static Server server(HostPort address, RedisCall call, List<String> keys, boolean waits) {
     return new Server(
-        address, keys.stream().map(request).map(ByteString::toByteArray).toList(), replies);
+        address,
+        random ->
+            call.requests(keys.get(random.nextInt(keys.size())), random.nextInt(Integer.MAX_VALUE)),
+        waits);
   }
 }

@@ -20,6 +20,7 @@
  * ├ Servers, Setup, Release         Flotilla as it is shipped; what differs; its command
  * ├ Peers, IsolatedClient           etcd, Redis and RheaKV; a client from bench/measure/peers
  * ├ PrefixReader                    a client that scans instead of getting
+ * ├ CollectionSizes                 a large collection against a small one
  * └ RedisLoad, RedisCall            connections that speak the Redis protocol; their commands
  * Section, Table, Contrasts, Text   the results of a part as Markdown
  * Manual                            writes them between the markers of the pages

@@ -90,7 +90,7 @@ record Edits(PageSource source) {
   /** Whether a change at a child's rank begins in a later child. Between two, the key decides. */
   private static boolean isAfter(Page page, int index, long rank, boolean inserts, Page added) {
     long beyond = rank - page.countOf(index);
-    return beyond == 0 && inserts
+    return (beyond == 0 && inserts)
         ? KeyOrder.compare(added.key(0), page.key(index + 1)) >= 0
         : beyond >= 0;
   }

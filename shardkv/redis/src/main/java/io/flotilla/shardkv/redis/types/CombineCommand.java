@@ -14,12 +14,11 @@ import java.util.function.DoubleBinaryOperator;
 
 /** One call of ZUNION, ZINTER or ZDIFF, or of their forms that store or count. Pure. */
 final class CombineCommand {
-  private static final DoubleBinaryOperator SUM = (old, next) -> Combination.orZero(old + next);
 
   private final Request request;
   private final Rows rows;
   private final List<Source> sources = new ArrayList<>();
-  private DoubleBinaryOperator aggregate = SUM;
+  private DoubleBinaryOperator aggregate = CombineCommand::sum;
   private boolean withScores;
   private long limit;
 
@@ -96,10 +95,14 @@ final class CombineCommand {
   /** Unlike {@link Math#min}, these keep the old score if the next is NaN or the other zero. */
   private static DoubleBinaryOperator aggregate(String name) {
     return switch (name) {
-      case "sum" -> SUM;
+      case "sum" -> CombineCommand::sum;
       case "min" -> (old, next) -> next < old ? next : old;
       case "max" -> (old, next) -> next > old ? next : old;
       default -> throw CommandError.syntax();
     };
+  }
+
+  private static double sum(double old, double next) {
+    return Combination.orZero(old + next);
   }
 }
