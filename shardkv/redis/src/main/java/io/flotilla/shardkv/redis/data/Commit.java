@@ -59,7 +59,7 @@ final class Commit {
   }
 
   void start() {
-    if (listener.isContended() && !jobs.all.stream().allMatch(Job::isRead)) {
+    if (!jobs.all.stream().allMatch(Job::isRead)) {
       reads.saveConfirmation();
     }
     if (scripts.isPresent()) {

@@ -27,11 +27,6 @@ interface CommitListener {
   /** Other writers have changed a row, and these declared keys have led there. */
   default void conflicted(List<ByteString> keys) {}
 
-  /** Whether the jobs are on contended keys, so that they will probably write. */
-  default boolean isContended() {
-    return false;
-  }
-
   /** Takes the jobs that have arrived for the only key of a commit of {@code count} jobs. */
   default List<Job> takeLater(int count) {
     return List.of();

@@ -53,8 +53,9 @@ record CommitWrites(
   private void publish(Draft draft, KeyPriorities priorities) {
     List<Compare> compares = draft.compares();
     List<Write> writes = draft.writes(store.level().getAsInt());
+    boolean isCompared = !writes.isEmpty() || (compares.size() > 1 && !jobs.isPipeline());
     // SAFETY redis-unconfirmed-rows-are-checked: a replaced leader would give an old value
-    if (writes.isEmpty() && reads.isUnconfirmed()) {
+    if (!isCompared && reads.isUnconfirmed()) {
       confirm(draft);
       return;
     }

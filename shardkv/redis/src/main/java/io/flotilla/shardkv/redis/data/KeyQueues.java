@@ -220,11 +220,6 @@ final class KeyQueues {
     }
 
     @Override
-    public boolean isContended() {
-      return isOfSlot;
-    }
-
-    @Override
     public List<Job> takeLater(int count) {
       return mayOverlap || running > 1 || loners > 0
           ? List.of()

@@ -94,12 +94,13 @@ class RedisForwardingTest {
   }
 
   @Test
-  void hotKeyCostsThroughThreeNodesWhatItCostsAtItsLeader() {
+  void hotKeyCostsThroughThreeNodesOnlyTheOffersMoreThanAtItsLeader() {
     Cost atLeader = costOf(List.of(HOST), COUNT);
     Cost spread = costOf(ALL, COUNT);
 
     assertThat(spread.entries()).isLessThan(atLeader.entries() * 3 / 2);
-    assertThat(spread.nanos()).isLessThan(atLeader.nanos() * 3 / 2);
+    // At the leader, a commit is one round trip. The offer to the other nodes adds a second one.
+    assertThat(spread.nanos()).isLessThan(atLeader.nanos() * 2);
   }
 
   @Test

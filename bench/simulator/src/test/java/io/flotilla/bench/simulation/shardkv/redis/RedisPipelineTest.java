@@ -33,6 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedisPipelineTest {
   private static final int ROUNDS = 40;
 
+  /** Only a few rounds in a hundred show a disorder where one is allowed. */
+  private static final int DISORDER_ROUNDS = 200;
+
   private final RedisScene redis = new RedisScene();
 
   @BeforeAll
@@ -179,7 +182,7 @@ class RedisPipelineTest {
     redis.ask(writer, pipeline.apply(0));
     redis.simulation.network().jitterCalls(8 * MILLI);
     int disorders = 0;
-    for (int round = 1; round <= ROUNDS; round++) {
+    for (int round = 1; round <= DISORDER_ROUNDS; round++) {
       CompletableFuture<?> written = redis.send(writer, pipeline.apply(round));
       while (!written.isDone()) {
         int ready = Integer.parseInt(redis.ask(reader, "GET {two}ready"));
