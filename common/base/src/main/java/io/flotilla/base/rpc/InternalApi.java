@@ -22,6 +22,11 @@ import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.ChainsRequest;
 import io.flotilla.internal.v1.ChainsResponse;
+import io.flotilla.internal.v1.ChannelBatch;
+import io.flotilla.internal.v1.ChannelCounts;
+import io.flotilla.internal.v1.ChannelGreeting;
+import io.flotilla.internal.v1.ChannelQuery;
+import io.flotilla.internal.v1.ChannelWelcome;
 import io.flotilla.internal.v1.ClockRequest;
 import io.flotilla.internal.v1.ClockResponse;
 import io.flotilla.internal.v1.CompactRequest;
@@ -277,6 +282,16 @@ public final class InternalApi {
   public interface RedisCommits {
     Method<ForwardFrame, ForwardFrame> FORWARD =
         once("RedisCommits/Forward", ForwardFrame.parser(), ForwardFrame.parser(), NODE);
+  }
+
+  /** Carries the messages of Redis' pub/sub. */
+  public interface RedisChannels {
+    Method<ChannelGreeting, ChannelWelcome> GREET =
+        repeatable("RedisChannels/Greet", ChannelGreeting.parser(), ChannelWelcome.parser(), NODE);
+    Method<ChannelBatch, ChannelCounts> DELIVER =
+        once("RedisChannels/Deliver", ChannelBatch.parser(), ChannelCounts.parser(), NODE);
+    Method<ChannelQuery, ChannelCounts> COUNT =
+        repeatable("RedisChannels/Count", ChannelQuery.parser(), ChannelCounts.parser(), NODE);
   }
 
   /** Takes calls around a dead link. */

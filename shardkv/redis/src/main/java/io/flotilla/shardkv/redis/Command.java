@@ -82,6 +82,16 @@ public record Command(
     return name.startsWith("eval");
   }
 
+  /** Whether it is PUBLISH or SPUBLISH. */
+  public boolean publishes() {
+    return name.endsWith("publish");
+  }
+
+  /** The key whose rights hold for the channel of a request that {@link #publishes}. */
+  public static ByteString channelKey(Request request) {
+    return Databases.prefix(request.database()).concat(request.word(1));
+  }
+
   /** Whether a request says how many keys it has. */
   public boolean countsKeys() {
     return firstKey > 0 && lastKey == 0;
@@ -134,6 +144,8 @@ public record Command(
     if (kind == Kind.ADMIN) {
       ByteString prefix = flushedPrefix(request);
       return access.check(prefix.isEmpty() ? Access.Role.ADMIN : Access.Role.WRITE, prefix);
+    } else if (publishes()) {
+      return access.check(Access.Role.WRITE, channelKey(request));
     }
     for (ByteString key : keys(request)) {
       Optional<RpcFailure> refusal = access.check(role(request, key), key);

@@ -99,7 +99,8 @@ public final class RedisCommands {
           client|getname client|id client|setinfo client|setname cluster|info cluster|keyslot
           cluster|myid cluster|nodes cluster|shards cluster|slots command|count command|getkeys
           command|info command|list config|get function|flush memory|usage object|encoding
-          script|exists script|flush script|kill script|load
+          script|exists script|flush script|kill script|load pubsub|channels pubsub|numpat
+          pubsub|numsub pubsub|shardchannels pubsub|shardnumsub
           """);
 
   private static final Map<String, Entry> BY_NAME = new LinkedHashMap<>();

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A client's connection to the Redis port of a simulated node. */
@@ -21,12 +22,16 @@ public final class RedisLink {
   /** Stands for each reply that a closed connection has lost. */
   private static final Reply LOST = new Reply.Failure("UNKNOWN the connection is closed");
 
+  private static final List<Reply> MESSAGES =
+      List.of(Reply.of("message"), Reply.of("pmessage"), Reply.of("smessage"));
+
   private record Pipeline(int size, List<Reply> replies, Consumer<List<Reply>> then) {}
 
   private final Simulation simulation;
   private final ByteStream stream;
   private final ReplyReader reader = new ReplyReader();
   private final ArrayDeque<Pipeline> pending = new ArrayDeque<>();
+  private Optional<Consumer<Reply.Array>> onMessage = Optional.empty();
   private boolean isClosed;
 
   /**
@@ -59,6 +64,11 @@ public final class RedisLink {
     }
   }
 
+  /** Gives {@code listener} the messages for a subscriber, which answer no request. */
+  public void listen(Consumer<Reply.Array> listener) {
+    onMessage = Optional.of(listener);
+  }
+
   /** Stops or resumes the reading of replies. */
   public void pause(boolean isPaused) {
     stream.pause(isPaused);
@@ -76,6 +86,12 @@ public final class RedisLink {
   }
 
   private void take(Reply reply) {
+    if (onMessage.isPresent()
+        && reply instanceof Reply.Array array
+        && array.items().stream().limit(1).anyMatch(MESSAGES::contains)) {
+      onMessage.get().accept(array);
+      return;
+    }
     Check.that(!pending.isEmpty(), "redis: %s answers no request", reply);
     Pipeline first = pending.element();
     first.replies().add(reply);

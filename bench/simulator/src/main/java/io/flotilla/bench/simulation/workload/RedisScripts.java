@@ -32,7 +32,7 @@ final class RedisScripts {
       if ending == 'asks the time' then redis.call('TIME') end
       if ending == 'raises' then error({err = 'RAISED after the writes'}) end
       if ending == 'exceeds' then string.rep('x', 1e9) end
-      if ending == 'publishes' then redis.pcall('PUBLISH', 'channel', element) end
+      if ending == 'lacks a command' then redis.pcall('PFADD', 'log', element) end
       return seen
       """;
 
@@ -44,8 +44,9 @@ final class RedisScripts {
       """;
 
   private static final List<String> ENDINGS =
-      List.of("returns", "returns", "is slow", "asks the time", "raises", "exceeds", "publishes");
-  private static final List<String> WITHOUT_EFFECT = List.of("exceeds", "publishes");
+      List.of(
+          "returns", "returns", "is slow", "asks the time", "raises", "exceeds", "lacks a command");
+  private static final List<String> WITHOUT_EFFECT = List.of("exceeds", "lacks a command");
 
   private final RandomGenerator random;
   private final RedisSteps steps;

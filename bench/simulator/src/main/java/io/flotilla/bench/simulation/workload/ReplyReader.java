@@ -51,6 +51,7 @@ public final class ReplyReader {
         yield new Reply.Verbatim(text.substring(0, FORMAT_CHARS), text.substring(FORMAT_CHARS + 1));
       }
       case '*' -> line.equals("-1") ? Reply.NIL_ARRAY : new Reply.Array(items(in, line, 1));
+      case '>' -> new Reply.Array(items(in, line, 1));
       case '~' -> new Reply.Members(items(in, line, 1));
       case '%' -> new Reply.Pairs(items(in, line, 2));
       default -> throw new IllegalArgumentException("not a reply: " + type + line);

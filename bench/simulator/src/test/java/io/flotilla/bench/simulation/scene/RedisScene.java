@@ -253,7 +253,7 @@ public final class RedisScene {
     return ByteString.copyFromUtf8(text);
   }
 
-  private static String text(Reply reply) {
+  public static String text(Reply reply) {
     if (reply instanceof Reply.Aggregate array) {
       return array.items().stream()
           .map(RedisScene::text)

@@ -87,6 +87,8 @@ final class CommandTable {
           Eval.rule("evalsha", WRITE),
           Eval.rule("eval_ro", READ),
           Eval.rule("evalsha_ro", READ),
+          Publish.rule("publish"),
+          Publish.rule("spublish"),
           read("dump", 2, Dumps::dump),
           write("restore", -4, Dumps::restore),
           write("restore-asking", -4, Dumps::restore),

@@ -37,7 +37,9 @@ final class CommitJobs {
   void learnKeys(Trial trial) {
     if (!trial.uses().isEmpty()) {
       keys =
-          Stream.concat(first().keys().stream(), trial.uses().stream().map(Trial.Use::key))
+          Stream.concat(
+                  first().keys().stream(),
+                  trial.uses().stream().filter(use -> !use.isChannel()).map(Trial.Use::key))
               .distinct()
               .toList();
     }

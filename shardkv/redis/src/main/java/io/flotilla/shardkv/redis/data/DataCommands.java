@@ -100,7 +100,7 @@ public final class DataCommands {
         "unknown command '"
             + CommandTable.quote(request.word(0))
             + "': Flotilla serves strings, hashes, sets, lists, sorted sets, streams, transactions and"
-            + " scripts, but no blocking pops, consumer groups, pub/sub or server commands");
+            + " scripts, but no blocking pops, consumer groups or server commands");
   }
 
   /**

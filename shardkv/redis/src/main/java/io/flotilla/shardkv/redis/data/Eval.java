@@ -14,6 +14,7 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Execution;
 import io.flotilla.shardkv.redis.script.Program;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +58,9 @@ final class Eval {
   private final List<ByteString> keys;
   private final Set<ByteString> declared = new TreeSet<>(KeyOrder.UNSIGNED);
   private final Set<ByteString> undeclared = new TreeSet<>(KeyOrder.UNSIGNED);
+  private final List<Request> published = new ArrayList<>();
   private final Execution execution;
+  private long publishedBytes;
   private boolean isReadOnly;
   private int database;
 
@@ -100,7 +103,7 @@ final class Eval {
       if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
         throw exceeded("the script wrote more than " + TransactionLimits.BYTES_MAX + " bytes");
       }
-      return reply;
+      return published.isEmpty() ? reply : new Reply.Publishing(published, Optional.of(reply));
     } catch (LimitExceeded limit) {
       throw exceeded(String.valueOf(limit.getMessage()));
     } catch (LeftOut library) {
@@ -156,9 +159,26 @@ final class Eval {
     if (isReadOnly && command.get().kind() == Command.Kind.WRITE) {
       return ONLY_READS;
     }
+    if (command.get().publishes()) {
+      return publish(Databases.place(command.get(), call, database));
+    }
     return rule.isPresent()
         ? apply(rule.get(), Databases.place(command.get(), call, database))
         : withoutData(name, call);
+  }
+
+  /** The message leaves after the commit, so the script cannot learn who gets it. */
+  private Reply publish(Request call) {
+    publishedBytes += Publish.check(call);
+    if (publishedBytes > TransactionLimits.BYTES_MAX) {
+      throw withoutEffect("a script publishes at most " + TransactionLimits.BYTES_MAX + " bytes");
+    }
+    ByteString key = Command.channelKey(call);
+    if (!rows.lacksRows() && !rows.lacksPages() && !declared.contains(key)) {
+      trial.use(new Trial.Use(key, Access.Role.WRITE, /* isChannel= */ true));
+    }
+    published.add(call);
+    return Reply.of(0);
   }
 
   /** Gives the error of Redis for a command that scripts lack here, or else ends the script. */

@@ -8,7 +8,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** A pattern of KEYS and SCAN, with {@code *}, {@code ?}, {@code [a-z]} and backslashes. Pure. */
+/**
+ * A pattern of keys or channels, with {@code *}, {@code ?}, {@code [a-z]} and backslashes. Pure.
+ */
 public final class Glob {
   /** Matching one key can take its length times this many steps. */
   private static final int REST_BYTES_MAX = 256;
@@ -92,6 +94,11 @@ public final class Glob {
   /** What all matching keys begin with. */
   public ByteString prefix() {
     return prefix;
+  }
+
+  /** The wildcards and bytes after the prefix. */
+  public int positions() {
+    return rest.size();
   }
 
   /** The most steps that matching a key can take. */

@@ -87,6 +87,12 @@ record Job(
     return connection instanceof Guest guest ? Optional.of(guest) : Optional.empty();
   }
 
+  /** Whether it is a PUBLISH, or an EXEC with one. */
+  boolean publishes() {
+    return rule.command().publishes()
+        || (rule.function() instanceof Multi.Exec exec && exec.commands().publishes());
+  }
+
   boolean isRead() {
     return rule.command().kind() == Command.Kind.READ;
   }

@@ -139,6 +139,10 @@ final class Multi {
     return List.copyOf(keys);
   }
 
+  boolean publishes() {
+    return steps.stream().anyMatch(step -> step.rule().command().publishes());
+  }
+
   /** The commands that use data. */
   List<Request> requests() {
     return steps.stream().map(Step::request).toList();

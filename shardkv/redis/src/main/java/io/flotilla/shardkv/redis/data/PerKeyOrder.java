@@ -56,8 +56,8 @@ final class PerKeyOrder implements CommandOrder {
     Task task =
         over -> queues.add(job.started(store.newDeadlineNanos(), isFirst, reply -> over.run()));
     Mode mode = isQueued ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
-    // A script that declares no keys may use any.
-    boolean isAlone = job.rule().hasScript() && job.keys().isEmpty();
+    // A script that declares no keys may use any, and a message may announce any earlier write.
+    boolean isAlone = (job.rule().hasScript() && job.keys().isEmpty()) || job.publishes();
     held.add(new Entry(isAlone ? Mode.ALONE : mode, job.keys(), task));
     admit();
   }

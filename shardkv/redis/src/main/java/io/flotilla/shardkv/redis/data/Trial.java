@@ -27,8 +27,12 @@ final class Trial {
 
   private static final int MISSING_MAX = 8;
 
-  /** A use of a key that the script has not declared. */
-  record Use(ByteString key, Access.Role role) {}
+  /** A use of a key that the script has not declared, or of a channel with that key's rights. */
+  record Use(ByteString key, Access.Role role, boolean isChannel) {
+    Use(ByteString key, Access.Role role) {
+      this(key, role, /* isChannel= */ false);
+    }
+  }
 
   private final Programs programs;
   private final Lane lane;

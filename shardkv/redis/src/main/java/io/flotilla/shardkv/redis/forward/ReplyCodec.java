@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.forward;
 import io.flotilla.internal.v1.RedisValue;
 import io.flotilla.internal.v1.RedisValue.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 
 /** Converts replies to messages and back, whatever protocol their connection speaks. Pure. */
@@ -27,6 +28,12 @@ final class ReplyCodec {
       value.setKind(Kind.BOOL).setNumber(bool.value() ? 1 : 0);
     } else if (reply instanceof Reply.Numeral numeral) {
       value.setKind(numeral.isDouble() ? Kind.DOUBLE : Kind.BIG_NUMBER).setText(numeral.text());
+    } else if (reply instanceof Reply.Publishing publishing) {
+      value.setKind(Kind.PUBLISHING);
+      publishing.reply().ifPresent(own -> value.addItems(encode(own)));
+      for (Request request : publishing.requests()) {
+        value.addPublishedBuilder().addAllWords(request.words()).setDatabase(request.database());
+      }
     } else {
       value.setKind(kindOf((Reply.Aggregate) reply));
       ((Reply.Aggregate) reply).items().forEach(item -> value.addItems(encode(item)));
@@ -65,6 +72,12 @@ final class ReplyCodec {
       case PAIRS -> new Reply.Pairs(decode(value.getItemsList()));
       case COUPLES -> new Reply.Couples(decode(value.getItemsList()));
       case KEYED -> new Reply.Keyed(decode(value.getItemsList()));
+      case PUBLISHING ->
+          new Reply.Publishing(
+              value.getPublishedList().stream()
+                  .map(each -> new Request(each.getWordsList(), each.getDatabase()))
+                  .toList(),
+              decode(value.getItemsList()).stream().findFirst());
       case UNRECOGNIZED -> new Reply.Failure("UNKNOWN this release cannot read the reply");
     };
   }

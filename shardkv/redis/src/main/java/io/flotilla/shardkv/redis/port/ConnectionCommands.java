@@ -77,6 +77,10 @@ final class ConnectionCommands {
             + ".");
   }
 
+  long id() {
+    return id;
+  }
+
   int protocol() {
     return protocol;
   }

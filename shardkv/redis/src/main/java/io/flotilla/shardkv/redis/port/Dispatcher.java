@@ -38,6 +38,7 @@ final class Dispatcher {
   private final Login login;
   private final DataConnection data;
   private final ConnectionCommands connection;
+  private final Subscriptions subscriptions;
   private final Optional<Redirections> redirections;
 
   /** The slot of the commands that MULTI has queued on the cluster face. */
@@ -49,13 +50,20 @@ final class Dispatcher {
   /**
    * @param onResumed runs when {@link #isWaiting} has turned false
    */
-  Dispatcher(Face face, ByteStream stream, long id, Runnable onResumed, Runnable onQuit) {
+  Dispatcher(
+      Face face,
+      ByteStream stream,
+      ReplyQueue replies,
+      long id,
+      Runnable onResumed,
+      Runnable onQuit) {
     this.face = face;
     this.onResumed = onResumed;
     this.onQuit = onQuit;
     this.login = new Login(stream, face.logins());
     this.data = face.data().open(face.topology().map(Masters.class::cast), stream.memory());
     this.connection = new ConnectionCommands(face, login, id);
+    this.subscriptions = new Subscriptions(face, login, connection, replies, onQuit);
     this.redirections = face.topology().map(Redirections::new);
     isWaiting = true;
     login.reset(
@@ -85,13 +93,14 @@ final class Dispatcher {
     return login.access().isEmpty();
   }
 
-  /** The memory of transactions, which the queue of replies does not see. */
+  /** The memory of transactions and subscriptions, which the queue of replies does not see. */
   long heldBytes() {
-    return data.heldBytes();
+    return data.heldBytes() + subscriptions.heldBytes();
   }
 
   void close() {
     isClosed = true;
+    subscriptions.clear();
     data.reset();
   }
 
@@ -161,7 +170,10 @@ final class Dispatcher {
   }
 
   private void admit(Command command, Request request, Place place, boolean hasRoom) {
-    if (ConnectionCommands.needsNoLogin(command)) {
+    Optional<Reply> whileSubscribed = subscriptions.refusal(command, request);
+    if (whileSubscribed.isPresent()) {
+      refuse(whileSubscribed.get(), place);
+    } else if (ConnectionCommands.needsNoLogin(command)) {
       changeConnection(command, request, place);
     } else {
       check(command, request, hasRoom)
@@ -224,9 +236,11 @@ final class Dispatcher {
           place.answer(reply, connection.protocol());
         };
     if (command.name().equals("quit")) {
+      subscriptions.clear();
       done.accept(Reply.OK);
       onQuit.run();
     } else if (command.name().equals("reset")) {
+      subscriptions.clear();
       data.reset();
       isWaiting = true;
       connection.reset(done);
@@ -293,12 +307,22 @@ final class Dispatcher {
   private void execute(Command command, Request request, Place place) {
     if (command.name().equals("script")) {
       await(over -> script(request, place, over), () -> {});
+    } else if (Subscriptions.serves(command)) {
+      subscribe(request, place);
     } else if (!command.runsScript()) {
       pass(command, request, place);
     } else if (face.scripts().lacks(command, request)) {
       await(over -> face.scripts().fetch(request, over), () -> evaluate(command, request, place));
     } else {
       evaluate(command, request, place);
+    }
+  }
+
+  private void subscribe(Request request, Place place) {
+    if (data.isQueuing()) {
+      refuse(Reply.error("Command not allowed inside a transaction"), place);
+    } else {
+      await(over -> subscriptions.execute(request, place, over), () -> {});
     }
   }
 
@@ -348,7 +372,11 @@ final class Dispatcher {
           place,
           command.kind() == Command.Kind.READ
               ? reply -> place.answerRead(reply, protocol)
-              : reply -> place.answer(reply, protocol));
+              : reply ->
+                  face.channels()
+                      .publish(reply, access, place, last -> place.answer(last, protocol)));
+    } else if (subscriptions.isConfined()) {
+      place.answer(Subscriptions.pong(request), protocol);
     } else if (data.isQueuing()) {
       place.answer(connection.queue(command, request, data), protocol);
     } else {

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.port;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ record Face(
     ServerCommands server,
     SiteRole role,
     ScriptSources scripts,
+    Channels channels,
     MissingCommands missing,
     Traffic traffic,
     Consumer<String> log,

@@ -51,7 +51,7 @@ final class RedisConnection implements ByteStream.Listener {
             + " no more commands. A library that writes a whole pipeline first now hangs; send smaller pipelines";
     this.warning = Optional.of(() -> face.log().accept(problem));
     this.replies = new ReplyQueue(loop, stream, face.meter(), this::advanceSoon);
-    this.dispatcher = new Dispatcher(face, stream, id, this::advanceSoon, this::end);
+    this.dispatcher = new Dispatcher(face, stream, replies, id, this::advanceSoon, this::end);
   }
 
   @Override

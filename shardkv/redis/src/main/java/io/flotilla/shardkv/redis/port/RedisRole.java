@@ -13,6 +13,7 @@ import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.node.DataNode;
+import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
@@ -96,8 +97,17 @@ public final class RedisRole implements NodeRole {
             () -> Topology.otherNodes(operations, node.identity().node()),
             operations::distanceNanos);
     scripts.bind(new LoopServer(seams.loop(), seams.server()));
+    Channels channels =
+        new Channels(
+            seams,
+            new Channels.Cluster(
+                node.self(),
+                () -> operations.map().isPresent(),
+                () -> Topology.otherNodes(operations, node.identity().node()),
+                operations::distanceNanos),
+            log);
     MissingCommands missing = new MissingCommands(seams.meter(), log);
-    Face single = face(seams, operations, client, scripts, missing, Optional.empty());
+    Face single = face(seams, operations, client, scripts, channels, missing, Optional.empty());
     single.data().joinOthers(seams, node.identity().node());
     running =
         Optional.of(
@@ -105,7 +115,8 @@ public final class RedisRole implements NodeRole {
                 seams,
                 client,
                 single,
-                topology.map(any -> face(seams, operations, client, scripts, missing, topology))));
+                topology.map(
+                    any -> face(seams, operations, client, scripts, channels, missing, topology))));
   }
 
   /** Takes the connections of the face that looks like one Redis. */
@@ -134,6 +145,7 @@ public final class RedisRole implements NodeRole {
 
   @Override
   public void stop() {
+    running.ifPresent(parts -> parts.single.channels().stop());
     running.ifPresent(parts -> parts.client.close());
     running = Optional.empty();
   }
@@ -143,6 +155,7 @@ public final class RedisRole implements NodeRole {
       Operations operations,
       FlotillaClient client,
       ScriptSources scripts,
+      Channels channels,
       MissingCommands missing,
       Optional<Topology> topology) {
     EventLoop loop = seams.loop();
@@ -165,6 +178,7 @@ public final class RedisRole implements NodeRole {
         new ServerCommands(loop, clock, release, topology.isPresent(), traffic, map),
         new SiteRole(loop, operations, client),
         scripts,
+        channels,
         missing,
         traffic,
         log,

@@ -29,6 +29,9 @@ final class ReplyQueue {
   private static final int SMALL_REPLY_BYTES = 8 << 10;
   private static final long REPLY_BYTES_MAX = 64L << 20;
 
+  /** The messages that may wait for a subscriber, as in Redis. */
+  private static final int PUSHED_BYTES_MAX = 32 << 20;
+
   /** Smaller changes of the held bytes are not worth the budget's lock. */
   private static final int UNREPORTED_BYTES_MAX = 4 << 10;
 
@@ -41,6 +44,13 @@ final class ReplyQueue {
   private final Meter meter;
   private final Runnable onReply;
   private final ArrayDeque<Place> places = new ArrayDeque<>();
+
+  /** The messages for a subscriber that leave before all replies. */
+  private ByteString pushed = ByteString.EMPTY;
+
+  /** The last confirmation of subscriptions, until it leaves. Messages must not overtake it. */
+  private Optional<Place> confirmation = Optional.empty();
+
   private long queuedBytes;
   private long inputBytes;
   private long reportedBytes;
@@ -139,8 +149,18 @@ final class ReplyQueue {
       if (result instanceof Reply.Failure failure) {
         count(failure);
       }
-      reply = ReplyWriter.encode(result, protocol);
+      set(ReplyWriter.encode(result, protocol));
       expect(reply.size());
+    }
+
+    /** Answers a form of SUBSCRIBE or UNSUBSCRIBE. */
+    void confirm(ByteString confirmations) {
+      confirmation = Optional.of(this);
+      set(confirmations);
+    }
+
+    private void set(ByteString encoded) {
+      reply = encoded;
       queuedBytes += reply.size() - bytes;
       bytes = reply.size();
       report();
@@ -153,6 +173,26 @@ final class ReplyQueue {
     places.add(place);
     queuedBytes += requestBytes;
     return place;
+  }
+
+  /** Queues a message for a subscriber. Returns false if its client has left too many unread. */
+  boolean push(ByteString message) {
+    long unsent = pushed.size() + confirmation.map(place -> place.bytes).orElse(0L);
+    if (unsent > PUSHED_BYTES_MAX || !(stream.isWritable() || hasRoom(message.size()))) {
+      return false;
+    }
+    if (confirmation.isPresent()) {
+      confirmation.get().set(confirmation.get().reply.concat(message));
+    } else {
+      pushed = pushed.concat(message);
+      report();
+      onReply.run();
+    }
+    return !isDiscarded;
+  }
+
+  boolean hasRoom(long bytes) {
+    return memory.hasRoom(bytes);
   }
 
   boolean isEmpty() {
@@ -181,10 +221,16 @@ final class ReplyQueue {
     ByteString ready = ByteString.EMPTY;
     int count = 0;
     for (; !places.isEmpty() && !places.element().reply.isEmpty(); count++) {
-      ready = ready.concat(places.remove().reply);
+      Place first = places.remove();
+      ready = ready.concat(first.reply);
+      if (confirmation.isPresent() && confirmation.get().equals(first)) {
+        confirmation = Optional.empty();
+      }
     }
-    if (count > 0) {
+    if (count > 0 || (!pushed.isEmpty() && stream.isWritable())) {
       queuedBytes -= ready.size();
+      ready = pushed.concat(ready);
+      pushed = ByteString.EMPTY;
       report();
       meter.count("flotilla_redis_commands_total", count);
       stream.write(ready);
@@ -198,6 +244,7 @@ final class ReplyQueue {
     isDiscarded = true;
     places.forEach(Place::wake);
     places.clear();
+    pushed = ByteString.EMPTY;
     memory.add(-reportedBytes);
     reportedBytes = 0;
   }
@@ -212,7 +259,7 @@ final class ReplyQueue {
   }
 
   private void report() {
-    long held = queuedBytes + inputBytes;
+    long held = queuedBytes + inputBytes + pushed.size();
     long change = held - reportedBytes;
     if (!isDiscarded && (Math.abs(change) > UNREPORTED_BYTES_MAX || (held == 0 && change != 0))) {
       reportedBytes = held;

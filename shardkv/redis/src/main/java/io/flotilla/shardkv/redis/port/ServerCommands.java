@@ -6,6 +6,7 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -68,7 +69,8 @@ final class ServerCommands {
     this.traffic = traffic;
     this.map = map;
     this.startedNanos = loop.nanoTime();
-    Stream.concat(DataCommands.table().stream(), OF_PORT.stream())
+    Stream.of(DataCommands.table(), OF_PORT, Channels.COMMANDS)
+        .flatMap(List::stream)
         .forEach(command -> commands.put(command.name(), command));
   }
 
@@ -219,6 +221,10 @@ final class ServerCommands {
     boolean isMovable = command.countsKeys();
     int fixedKeys = command.isStoring() ? 1 : 0;
     List<String> flags = isMovable ? List.of(flag, "movablekeys") : List.of(flag);
+    if (command.publishes() || Subscriptions.serves(command)) {
+      // By this flag, the cluster client of redis-py finds a node for a command without keys.
+      flags = List.of("pubsub");
+    }
     Reply none = new Reply.Members(List.of());
     return Reply.array(
         Reply.of(command.name()),

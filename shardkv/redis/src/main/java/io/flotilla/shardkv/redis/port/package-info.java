@@ -15,6 +15,7 @@
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ Login               who the caller is
  *   ├ Redirections        the nodes to which this client may be sent
+ *   ├ Subscriptions       its part in pub/sub
  *   ├ ConnectionCommands  HELLO, CLIENT, PING and the like
  *   ├ ServerCommands      COMMAND, CONFIG, INFO and ROLE
  *   └ ClusterCommands     CLUSTER

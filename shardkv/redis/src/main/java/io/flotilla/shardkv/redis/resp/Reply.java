@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.resp;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -43,6 +44,14 @@ public sealed interface Reply {
 
   /** No value. Version 2 has one form in place of a byte string, and one in place of an array. */
   record Nil(boolean isArray) implements Reply {}
+
+  /**
+   * The result of a command whose messages are still to be sent. No client gets it in this form.
+   *
+   * @param requests at least one PUBLISH or SPUBLISH
+   * @param reply that of a script; empty if it is the number of receivers
+   */
+  record Publishing(List<Request> requests, Optional<Reply> reply) implements Reply {}
 
   /** A reply that consists of others. */
   sealed interface Aggregate extends Reply {

@@ -35,6 +35,11 @@ public final class ReplyWriter {
       for (Reply item : aggregate.items()) {
         bytes += bytesMax(item);
       }
+    } else if (reply instanceof Reply.Publishing publishing) {
+      bytes += publishing.reply().map(ReplyWriter::bytesMax).orElse(0L);
+      for (Request request : publishing.requests()) {
+        bytes += request.words().stream().mapToLong(word -> FRAMING_BYTES_MAX + word.size()).sum();
+      }
     }
     return bytes;
   }
@@ -44,6 +49,15 @@ public final class ReplyWriter {
     ReplyWriter writer = new ReplyWriter(Math.toIntExact(bytesMax(reply)), protocol == 3);
     writer.write(reply);
     return UnsafeByteOperations.unsafeWrap(writer.out.array(), 0, writer.out.position());
+  }
+
+  /** What a subscriber gets, from items that are encoded already. Large ones are not copied. */
+  public static ByteString push(List<ByteString> items, int protocol) {
+    ByteString bytes = ByteString.copyFromUtf8((protocol == 3 ? ">" : "*") + items.size() + "\r\n");
+    for (ByteString item : items) {
+      bytes = bytes.concat(item);
+    }
+    return bytes;
   }
 
   /** The bytes of a request, as a client sends them. */

@@ -3,7 +3,9 @@ package io.flotilla.shardkv.redis.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +24,10 @@ class ReplyCodecTest {
           new Reply.Numeral(true, "1.5"),
           new Reply.Numeral(false, "15"),
           Reply.array(),
+          new Reply.Publishing(List.of(Request.of("publish", "c", "m")), Optional.empty()),
+          new Reply.Publishing(
+              List.of(new Request(Request.of("spublish", "c", "").words(), 3)),
+              Optional.of(Reply.NIL)),
           new Reply.Members(List.of(Reply.OK)),
           new Reply.Keyed(List.of(Reply.OK, Reply.NIL)),
           new Reply.Couples(List.of(Reply.OK, Reply.NIL)),

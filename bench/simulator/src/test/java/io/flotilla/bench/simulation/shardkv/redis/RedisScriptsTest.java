@@ -112,7 +112,7 @@ class RedisScriptsTest {
       quoteCharacter = '"',
       textBlock =
           """
-          redis.call('publish', 'c', 1)                  ; no 'publish'
+          redis.call('pubsub', 'numpat')                 ; no 'pubsub|numpat'
           redis.pcall('pfadd', 'h', 1)                   ; no 'pfadd'
           pcall(redis.call, 'scan', 0)                   ; no 'scan'
           redis.pcall('memory', 'stats')                 ; no 'memory|stats'
@@ -194,7 +194,7 @@ class RedisScriptsTest {
     String metric = "flotilla_redis_unknown_commands_total";
     long before = redis.simulation.meter().counted(metric);
     ask("PFADD h v; CONFIG SET a b; CONFIG GET a; EVAL `redis.pcall('json.get', 'k')` 0");
-    ask("EVAL `redis.call('get', 'u') redis.pcall('publish', 'c', 1)` 0");
+    ask("EVAL `redis.call('get', 'u') redis.pcall('pfadd', 'c', 1)` 0");
     assertThat(redis.simulation.meter().counted(metric) - before).isEqualTo(4);
   }
 

@@ -1,0 +1,148 @@
+package io.flotilla.shardkv.redis.port;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.RedisCommands;
+import io.flotilla.shardkv.redis.channels.Channels;
+import io.flotilla.shardkv.redis.channels.Subscriber;
+import io.flotilla.shardkv.redis.data.CommandError;
+import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.Optional;
+
+/** Joins a connection to its {@link Subscriber}. Owned by the loop. */
+final class Subscriptions implements Subscriber.Connection {
+  private static final List<String> WHILE_SUBSCRIBED = List.of("ping", "quit", "reset");
+
+  private final Face face;
+  private final Login login;
+  private final ConnectionCommands connection;
+  private final ReplyQueue replies;
+  private final Runnable end;
+  private final Subscriber subscriber;
+
+  Subscriptions(
+      Face face, Login login, ConnectionCommands connection, ReplyQueue replies, Runnable end) {
+    this.face = face;
+    this.login = login;
+    this.connection = connection;
+    this.replies = replies;
+    this.end = end;
+    this.subscriber = face.channels().open(this);
+  }
+
+  static boolean serves(Command command) {
+    return command.kind() == Command.Kind.CONNECTION && Channels.COMMANDS.contains(command);
+  }
+
+  /** Whether the client cannot tell replies from messages, so that it has only a few commands. */
+  boolean isConfined() {
+    return subscriber.isSubscribed() && protocol() == 2;
+  }
+
+  /** Why the connection cannot take this command now. */
+  Optional<Reply> refusal(Command command, Request request) {
+    if (!isConfined()
+        || command.name().endsWith("subscribe")
+        || WHILE_SUBSCRIBED.contains(command.name())) {
+      return Optional.empty();
+    }
+    String name = RedisCommands.nameOf(request);
+    return Optional.of(
+        Reply.error(
+            "Can't execute '"
+                + (RedisCommands.find(name).isPresent() ? name : command.name())
+                + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in"
+                + " this context"));
+  }
+
+  /** The reply to PING while the connection {@link #isConfined}. */
+  static Reply pong(Request request) {
+    return request.size() > 2
+        ? Reply.wrongArity("ping")
+        : Reply.array(
+            Reply.of("pong"), Reply.of(request.size() == 2 ? request.word(1) : ByteString.EMPTY));
+  }
+
+  /** Executes a command that it {@link #serves}. No other command starts before {@code over}. */
+  void execute(Request request, Place place, Runnable over) {
+    if (request.keyword(0).equals("pubsub")) {
+      face.channels()
+          .survey(
+              request,
+              access(),
+              face.topology().isPresent(),
+              reply -> {
+                place.answerRead(reply, protocol());
+                over.run();
+              });
+      return;
+    }
+    face.channels()
+        .whenJoined(
+            () -> {
+              change(request, place);
+              over.run();
+            });
+  }
+
+  private void change(Request request, Place place) {
+    if (place.isClosed()) {
+      return;
+    }
+    try {
+      place.confirm(subscriber.execute(request));
+    } catch (CommandError refusal) {
+      place.answer(refusal.reply(), protocol());
+    }
+  }
+
+  void clear() {
+    subscriber.clear();
+  }
+
+  long heldBytes() {
+    return subscriber.heldBytes();
+  }
+
+  @Override
+  public int protocol() {
+    return connection.protocol();
+  }
+
+  @Override
+  public int database() {
+    return connection.database();
+  }
+
+  @Override
+  public Access access() {
+    return login.access().orElseThrow();
+  }
+
+  @Override
+  public boolean hasRoom(long bytes) {
+    return replies.hasRoom(bytes);
+  }
+
+  @Override
+  public boolean push(ByteString message) {
+    boolean isQueued = replies.push(message);
+    if (!isQueued) {
+      face.log()
+          .accept(
+              "the subscriber of the Redis connection "
+                  + connection.id()
+                  + " reads its messages too slowly, so the node closes that connection");
+    }
+    return isQueued;
+  }
+
+  @Override
+  public void end() {
+    end.run();
+  }
+}
