@@ -59,9 +59,9 @@ public final class SocketStream implements ByteStream {
   /** Gives the stream to {@code acceptor}. A TLS handshake must be over. */
   public void begin(Acceptor acceptor) {
     SslHandler secured = channel().pipeline().get(SslHandler.class);
-    if (secured != null && channel().remoteAddress() instanceof InetSocketAddress other) {
+    if (secured != null && channel().remoteAddress() instanceof InetSocketAddress) {
       String name = CertificateNames.of(secured.engine().getSession());
-      origin = Optional.of(new Origin(other.getHostString() + ":" + other.getPort(), name, ""));
+      origin = Optional.of(new Origin(address(), name, ""));
     }
     listener = Optional.of(acceptor.accept(this));
   }
@@ -112,6 +112,13 @@ public final class SocketStream implements ByteStream {
   @Override
   public CallerMemory memory() {
     return account;
+  }
+
+  @Override
+  public String address() {
+    return channel().remoteAddress() instanceof InetSocketAddress other
+        ? other.getHostString() + ":" + other.getPort()
+        : ByteStream.super.address();
   }
 
   @Override

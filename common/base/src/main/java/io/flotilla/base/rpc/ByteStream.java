@@ -25,6 +25,11 @@ public interface ByteStream {
   /** The account of this connection. */
   CallerMemory memory();
 
+  /** The {@code host:port} of the other side, as far as it has one. */
+  default String address() {
+    return "?:0";
+  }
+
   /** What the other side has presented over TLS; empty in plaintext. */
   Optional<Origin> origin();
 

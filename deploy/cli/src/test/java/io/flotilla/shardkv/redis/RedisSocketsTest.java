@@ -94,6 +94,34 @@ final class RedisSocketsTest {
   }
 
   @Test
+  void clientListShowsTheOpenConnectionsOfTheSameUser() throws Exception {
+    user("add eve");
+    String auth = "AUTH " + user("token eve").strip();
+    try (Client other = new Client(secure, Tls.forClient(admin));
+        Client lister = new Client(secure, Tls.forClient(admin.ca()))) {
+      assertThat(other.call("CLIENT SETNAME hidden")).isEqualTo("+OK");
+      assertThat(lister.call("CLIENT LIST")).startsWith("-NOAUTH");
+      assertThat(lister.call(auth)).isEqualTo("+OK");
+      try (Client worker = new Client(secure, Tls.forClient(admin.ca()))) {
+        assertThat(worker.call(auth)).isEqualTo("+OK");
+        assertThat(worker.call("CLIENT SETNAME worker")).isEqualTo("+OK");
+        assertThat(clientList(lister))
+            .matches("id=.* name= .*\nid=\\d+ addr=127.0.0.1:\\d+ name=worker db=0 resp=2\n");
+      }
+      await(() -> !clientList(lister).contains("worker"));
+    }
+  }
+
+  private static String clientList(Client client) throws IOException {
+    assertThat(client.call("CLIENT LIST")).startsWith("$");
+    StringBuilder list = new StringBuilder();
+    for (String line = client.line(); !line.isEmpty(); line = client.line()) {
+      list.append(line).append('\n');
+    }
+    return list.toString();
+  }
+
+  @Test
   void certificateNeedsNoAuth() throws IOException {
     try (Client client = new Client(secure, Tls.forClient(admin))) {
       assertThat(client.call("INCR certified")).isEqualTo(":1");

@@ -96,7 +96,8 @@ public final class RedisCommands {
   private static final List<String> SUBCOMMANDS_OF_PORT =
       words(
           """
-          client|getname client|id client|setinfo client|setname cluster|info cluster|keyslot
+          client|getname client|id client|list client|setinfo client|setname
+          cluster|info cluster|keyslot
           cluster|myid cluster|nodes cluster|shards cluster|slots command|count command|getkeys
           command|info command|list config|get function|flush memory|usage object|encoding
           script|exists script|flush script|kill script|load pubsub|channels pubsub|numpat

@@ -7,8 +7,10 @@ import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Executes the commands that use no data, and holds what they set. Owned by the loop. */
 final class ConnectionCommands {
@@ -236,8 +238,31 @@ final class ConnectionCommands {
       case "getname/2" -> name.isEmpty() ? Reply.NIL : Reply.of(name);
       case "setname/3" -> rename(request.word(2));
       case "setinfo/4" -> Reply.OK;
-      default -> unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME and SETINFO");
+      case "list/2" -> list();
+      default -> unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME, SETINFO and LIST");
     };
+  }
+
+  /**
+   * Job queues find their workers by name in this list. It hides the connections of other users.
+   */
+  private Reply list() {
+    return new Reply.Verbatim(
+        face.traffic().listed.stream()
+            .filter(other -> other.login.isSameUser(login))
+            .map(ConnectionCommands::describe)
+            .collect(Collectors.joining()));
+  }
+
+  private String describe() {
+    return String.format(
+        Locale.ROOT,
+        "id=%d addr=%s name=%s db=%d resp=%d\n",
+        id,
+        login.address(),
+        name.toStringUtf8(),
+        database,
+        protocol);
   }
 
   private Reply rename(ByteString newName) {

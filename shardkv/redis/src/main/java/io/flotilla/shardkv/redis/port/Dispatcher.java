@@ -64,6 +64,7 @@ final class Dispatcher {
     this.data = face.data().open(face.topology().map(Masters.class::cast), stream.memory());
     this.connection = new ConnectionCommands(face, login, id);
     this.subscriptions = new Subscriptions(face, login, connection, replies, onQuit);
+    face.traffic().listed.add(connection);
     this.redirections = face.topology().map(Redirections::new);
     isWaiting = true;
     login.reset(
@@ -101,6 +102,7 @@ final class Dispatcher {
   void close() {
     isClosed = true;
     subscriptions.clear();
+    face.traffic().listed.remove(connection);
     data.reset();
   }
 

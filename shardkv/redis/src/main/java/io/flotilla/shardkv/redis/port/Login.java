@@ -46,6 +46,14 @@ final class Login {
     return refusal;
   }
 
+  String address() {
+    return stream.address();
+  }
+
+  boolean isSameUser(Login other) {
+    return access.map(Access::name).equals(other.access.map(Access::name));
+  }
+
   boolean isPlaintext() {
     return stream.origin().isEmpty();
   }

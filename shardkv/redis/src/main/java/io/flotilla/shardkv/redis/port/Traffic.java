@@ -1,7 +1,16 @@
 package io.flotilla.shardkv.redis.port;
 
-/** What INFO says about the connections and commands of both faces. Owned by the loop. */
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * What INFO and CLIENT LIST say about the connections and commands of both faces. Owned by the
+ * loop.
+ */
 final class Traffic {
+  /** The open connections, the oldest first. */
+  final Set<ConnectionCommands> listed = new LinkedHashSet<>();
+
   private long connections;
   private int open;
   private long commands;
