@@ -279,6 +279,12 @@ public final class FlotillaClient implements KeyValueStore {
     return core.callerIds;
   }
 
+  /** A transaction that may have {@link TransactionLimits#NODE_KEYS_MAX} keys. */
+  @Internal
+  public CompletableFuture<TransactionResult> transactWide(Transaction transaction) {
+    return core.transactions.transact(options, transaction.request(), run -> {});
+  }
+
   /** A transaction that fails with BUSY after a conflict, instead of locking shard by shard. */
   @Internal
   public CompletableFuture<TransactionResult> transactOnce(Transaction transaction) {

@@ -55,17 +55,22 @@ final class TransactionCalls {
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
-    return transact(options, request, run -> {});
+    return transact(options, request, TransactionLimits.KEYS_MAX, run -> {});
   }
 
-  /** {@code adjust} gets the run before it starts. */
+  /** A transaction of a node. {@code adjust} gets the run before it starts. */
   CompletableFuture<TransactionResult> transact(
       CallOptions options, TransactRequest request, Consumer<TransactionRun> adjust) {
+    return transact(options, request, TransactionLimits.NODE_KEYS_MAX, adjust);
+  }
+
+  private CompletableFuture<TransactionResult> transact(
+      CallOptions options, TransactRequest request, int keysMax, Consumer<TransactionRun> adjust) {
     CompletableFuture<TransactionResult> result = seams.loop().newFuture();
     int bytes = request.getSerializedSize();
     try {
       StrayCall.note(request);
-      Optional<String> problem = TransactionLimits.problemOf(request);
+      Optional<String> problem = TransactionLimits.problemOf(request, keysMax);
       if (problem.isPresent()) {
         throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
       }

@@ -21,7 +21,13 @@ public final class TransactionLimits {
   /** Distinct keys of a transaction; also the length of each of its four lists. */
   public static final int KEYS_MAX = 1_024;
 
-  /** The same limit in release 0.4.0, and so below feature level 5. */
+  /**
+   * What a leader takes from feature level 6 on, for the scripts of the Redis port. Libraries such
+   * as BullMQ remove 1,000 jobs of six keys each in one script.
+   */
+  @Internal public static final int NODE_KEYS_MAX = 8_192;
+
+  /** The limit of keys in release 0.4.0, and so below feature level 5. */
   public static final int KEYS_BEFORE_LEVEL_5_MAX = 128;
 
   /**
@@ -73,8 +79,14 @@ public final class TransactionLimits {
 
   /** Why {@code request} is invalid; empty if it is valid. */
   public static Optional<String> problemOf(TransactRequest request) {
+    return problemOf(request, KEYS_MAX);
+  }
+
+  /** The same with another limit of keys. */
+  @Internal
+  public static Optional<String> problemOf(TransactRequest request, int keysMax) {
     List<ByteString> keys = keys(request);
-    Optional<String> problem = widthProblem(request, KEYS_MAX);
+    Optional<String> problem = widthProblem(request, keysMax);
     problem = problem.or(() -> isKnown(request) ? Optional.empty() : unknown("an option"));
     problem = problem.or(() -> idProblem(request));
     for (Compare compare : request.getComparesList()) {
@@ -102,6 +114,12 @@ public final class TransactionLimits {
   /** Whether {@code request} has so many keys that it needs feature level 5. */
   public static boolean isWide(TransactRequest request) {
     return widthProblem(request, KEYS_BEFORE_LEVEL_5_MAX).isPresent();
+  }
+
+  /** Whether {@code request} has so many keys that it needs feature level 6. */
+  @Internal
+  public static boolean isOfNode(TransactRequest request) {
+    return widthProblem(request, KEYS_MAX).isPresent();
   }
 
   private static Optional<String> widthProblem(TransactRequest request, int most) {

@@ -77,6 +77,10 @@ public final class TransactionIntake {
 
   /** The same for a call that this class {@link #covers}. */
   public static int levelOf(Operation operation) {
+    if (operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_MAX
+        || TransactionLimits.isOfNode(request(operation))) {
+      return FeatureLevel.SIXTH;
+    }
     int level = levelOf(request(operation));
     return operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX
         ? Math.max(level, FeatureLevel.FIFTH)
@@ -100,7 +104,7 @@ public final class TransactionIntake {
   /** Why the call is invalid; empty if it is valid. */
   static Optional<String> problemOf(Operation operation) {
     TransactRequest part = request(operation);
-    return TransactionLimits.problemOf(part)
+    return TransactionLimits.problemOf(part, TransactionLimits.NODE_KEYS_MAX)
         .or(
             () ->
                 switch (operation.getRequestCase()) {
@@ -147,7 +151,7 @@ public final class TransactionIntake {
     if (decide.getParticipantsCount() > 0 && !operation.hasOp()) {
       return Optional.of("a decide with participants needs an operation id");
     }
-    return decide.getParticipantsCount() <= TransactionLimits.KEYS_MAX
+    return decide.getParticipantsCount() <= TransactionLimits.NODE_KEYS_MAX
             && Iterables.all(
                 decide.getParticipantsList(), each -> isShard(each.getShard(), operation))
         ? Optional.empty()

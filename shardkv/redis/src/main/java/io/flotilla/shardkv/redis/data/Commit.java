@@ -1,8 +1,10 @@
 package io.flotilla.shardkv.redis.data;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -159,10 +161,10 @@ final class Commit {
     priorities =
         new KeyPriorities(
             jobs.inTime().client(), store.client()::groupOf, store.random().nextLong() | 1);
+    // A leader takes no more in one request. A script usually reaches its contended keys first.
+    List<ByteString> keys = jobs.keys().stream().limit(TransactionLimits.KEYS_MAX).toList();
     store.when(
-        priorities.take(jobs.keys(), lostNanos, () -> false),
-        any -> readInTurn(),
-        failure -> read());
+        priorities.take(keys, lostNanos, () -> false), any -> readInTurn(), failure -> read());
   }
 
   /** A turn at a key that other nodes want too is dear, so all who wait for it here share it. */

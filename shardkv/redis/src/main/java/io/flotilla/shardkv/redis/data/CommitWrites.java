@@ -170,6 +170,6 @@ record CommitWrites(
       return client.transactIf(transaction, () -> absent.get().haveStayedAbsent(jobs.inTime()));
     }
     // Further tries would hold more and more locks for a round in each shard.
-    return jobs.isPipeline() ? client.transactOnce(transaction) : client.transact(transaction);
+    return jobs.isPipeline() ? client.transactOnce(transaction) : client.transactWide(transaction);
   }
 }

@@ -45,7 +45,7 @@ final class ScriptRuns {
     this.reads = reads;
     this.end = end;
     this.seed = store.random().nextLong();
-    this.keysMax = store.keysMax();
+    this.keysMax = store.scriptKeysMax();
   }
 
   void useLane(Lane next) {
@@ -82,8 +82,8 @@ final class ScriptRuns {
     jobs.learnKeys(trial);
     if (trial.mustBeAlone()) {
       end.handBack();
-    } else if (jobs.all.size() == 1 && jobs.keys().size() > store.keysMax()) {
-      end.answer(List.of(Multi.tooManyKeys(store.keysMax())));
+    } else if (jobs.all.size() == 1 && jobs.keys().size() > keysMax) {
+      end.answer(List.of(Multi.tooManyKeys(keysMax)));
     } else if (draft.rows().lacksRows()) {
       reads.addRows(
           Stream.concat(jobs.keys().stream(), takeGuesses(trial)), () -> draft(then, onSlow));

@@ -40,11 +40,19 @@ record Store(
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
 
+  /** It leaves room for the guards of staged pages in {@link TransactionLimits#NODE_KEYS_MAX}. */
+  private static final int SCRIPT_KEYS_MAX = 8_000;
+
   /** The most keys of a transaction. A leader would refuse more only after some were locked. */
   int keysMax() {
     return level.getAsInt() >= FeatureLevel.FIFTH
         ? TransactionLimits.KEYS_MAX
         : TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
+  }
+
+  /** The most keys that the scripts of a commit may reach. */
+  int scriptKeysMax() {
+    return level.getAsInt() >= FeatureLevel.SIXTH ? SCRIPT_KEYS_MAX : keysMax();
   }
 
   KnownPages newAttempt() {

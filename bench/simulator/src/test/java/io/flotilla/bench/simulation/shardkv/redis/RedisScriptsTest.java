@@ -58,9 +58,27 @@ class RedisScriptsTest {
   @Test
   void theScriptsOfAnExecShareTheLimitOfKeys() {
     String reads =
-        "EVAL `local t = {} for i = 1, 600 do t[i] = ARGV[1] .. i end redis.call('mget', unpack(t))` 0 ";
+        "EVAL `local t = {} for i = 1, 4001 do t[i] = ARGV[1] .. i end redis.call('mget', unpack(t))` 0 ";
 
-    assertThat(ask("MULTI; " + reads + "a; " + reads + "b; EXEC")).endsWith("at most 1024 keys");
+    assertThat(ask("MULTI; " + reads + "a; " + reads + "b; EXEC")).endsWith("at most 8000 keys");
+  }
+
+  /** BullMQ does this whenever it finishes a job while 1,000 others are too old. */
+  @ParameterizedTest
+  @CsvSource({"jobs:", "{jobs}:"})
+  void aScriptRemovesAThousandJobsOfSixKeysEach(String prefix) {
+    String fill =
+        "for i = 1, 1000 do redis.call('hset', ARGV[1] .. i, 'data', i)"
+            + " redis.call('zadd', KEYS[1], i, i) end";
+    String remove =
+        "local n = 0 for _, id in ipairs(redis.call('zrange', KEYS[1], 0, -1)) do"
+            + " local k = ARGV[1] .. id"
+            + " n = n + redis.call('del', k, k .. 'a', k .. 'b', k .. 'c', k .. 'd', k .. 'e') end"
+            + " redis.call('zremrangebyrank', KEYS[1], 0, -1) return n";
+    String keys = "` 1 " + prefix + "done " + prefix;
+
+    assertThat(ask("EVAL `" + fill + keys + "; DBSIZE")).isEqualTo("nil; 1001");
+    assertThat(ask("EVAL `" + remove + keys + "; DBSIZE")).isEqualTo("1000; 0");
   }
 
   @Test
@@ -96,7 +114,7 @@ class RedisScriptsTest {
           string.find(('a'):rep(40), ('a*'):rep(40) .. 'b')                  | steps
           local t = {} t[1] = t return t                                     | too deeply
           local t = {} for i = 1, 60 do t = {t, t} end return t              | no effect
-          for i = 1, 2000 do redis.call('set', i, i) end                     | 1024 keys
+          for i = 1, 8001 do redis.call('set', i, i) end                     | 8000 keys
           for i = 1, 2 do redis.call('set', i, ('x'):rep(6e5)) end           | wrote more
           """)
   void aBadScriptIsNamedAndHasNoEffect(String script, String cause) {

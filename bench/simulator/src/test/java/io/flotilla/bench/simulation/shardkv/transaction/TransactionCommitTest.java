@@ -21,7 +21,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.scene.TransactionScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
@@ -39,6 +38,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What transactions do and cost in a healthy cluster. */
 @Tag("slow")
@@ -146,18 +147,20 @@ final class TransactionCommitTest {
         "at most 1048576 bytes");
   }
 
-  @Test
-  void wideTransactionsWaitForTheFifthLevel() {
+  @ParameterizedTest
+  @CsvSource({"4, 128", "5, 1024"})
+  void widerTransactionsWaitForTheNextLevel(int level, int keys) {
     Scene old = new Scene(new Simulation(1), 4);
-    old.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(FeatureLevel.FOURTH));
+    old.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
     old.node(3).crash(true);
     old.restart(3);
     old.begin();
-    old.cluster().awaitLevel(FeatureLevel.FOURTH);
-    List<Write> writes = IntStream.range(0, 129).mapToObj(i -> delete(bytes("{t}" + i))).toList();
+    old.cluster().awaitLevel(level);
+    List<Write> writes =
+        IntStream.range(0, keys + 1).mapToObj(i -> delete(bytes("{t}" + i))).toList();
 
-    old.await(old.operator().transact(always().then(writes.subList(0, 128))));
-    assertThatThrownBy(() -> old.await(old.operator().transact(always().then(writes))))
+    old.await(old.operator().transactWide(always().then(writes.subList(0, keys))));
+    assertThatThrownBy(() -> old.await(old.operator().transactWide(always().then(writes))))
         .hasMessageContaining("UNSUPPORTED");
   }
 
