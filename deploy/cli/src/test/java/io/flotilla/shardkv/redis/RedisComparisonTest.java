@@ -215,6 +215,36 @@ class RedisComparisonTest {
     }
   }
 
+  /** The stream has as many events as BullMQ keeps, with gaps, and with fields that change. */
+  @Test
+  void aStreamMigratesFromRedisUnlessItHasGroups() throws IOException {
+    int port = HostPort.parse(cluster.orElseThrow().redis().get(0)).port();
+    Request migrate =
+        Request.of("MIGRATE", "127.0.0.1", "" + port, "k", "0", "60000", "COPY", "REPLACE");
+    String fill =
+        """
+        for i = 1, 10100 do
+          local id = redis.call('xadd', 'k', '9000000000000-*', 'event', 'completed', 'jobId', i,
+            i % 3 == 0 and 'returnvalue' or 'failedReason', 'null', 'prev', 'active')
+          if i % 100 == 0 then redis.call('xdel', 'k', id) end
+        end""";
+    List<Request> reads =
+        List.of(Request.of("XRANGE", "k", "-", "+"), Request.of("XADD", "k", "*", "a", "1"));
+    try (Connection theirs = new Connection(redisPort, 2);
+        Connection ours = new Connection(port, 2)) {
+      for (Request change :
+          List.of(Request.of("EVAL", fill, "0"), Request.of("XTRIM", "k", "MAXLEN", "0"))) {
+        assertThat(theirs.ask(List.of(change, migrate))).endsWith(Reply.OK);
+        assertThat(ours.ask(reads)).isEqualTo(theirs.ask(reads));
+      }
+      assertThat(theirs.ask(List.of(Request.of("XGROUP", "CREATE", "k", "g", "0"), migrate)))
+          .last()
+          .asString()
+          .contains("the stream has consumer groups");
+      assertThat(ours.ask(List.of(Request.of("DUMP", "k"))).toString()).contains("with XRANGE");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"computation, 2", "packing, 2", "exchange, 2", "exchange, 3"})
   void scriptsReplyAsInRedis(String rule, int protocol) throws IOException {
@@ -306,7 +336,8 @@ class RedisComparisonTest {
     return TextFormat.escapeBytes(bytes);
   }
 
-  private static final class Connection implements AutoCloseable {
+  /** A connection, which first deletes all keys. */
+  static final class Connection implements AutoCloseable {
     private final Socket socket;
     private final ReplyReader reader = new ReplyReader();
     private final int protocol;

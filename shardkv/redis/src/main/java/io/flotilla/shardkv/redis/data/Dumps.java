@@ -7,6 +7,7 @@ import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.types.Contents;
+import io.flotilla.shardkv.redis.types.OpenStream;
 import java.util.Optional;
 
 /** DUMP and RESTORE, with which the MIGRATE of a Redis moves keys in. Pure. */
@@ -22,6 +23,8 @@ final class Dumps {
     if (kind.isEmpty()) {
       rows.charge(BYTE_WORK * rows.valueOrEmpty(key).size());
       return Strings.bulk(rows.value(key).map(DumpFormat::encode));
+    } else if (kind.get() == Kind.STREAM) {
+      throw CommandError.ofPort("DUMP does not take a stream; read it with XRANGE");
     }
     OpenCollection collection = rows.open(key, kind.get());
     rows.charge(BYTE_WORK * collection.map().bytes());
@@ -52,6 +55,9 @@ final class Dumps {
     if (value instanceof Dumped.Elements all) {
       Contents.write(
           rows.create(request.word(1), all.kind(), deadline), all.kind(), all.elements());
+    } else if (value instanceof Dumped.Entries stream) {
+      new OpenStream(rows.create(request.word(1), Kind.STREAM, deadline), rows)
+          .fill(stream.entries(), stream.lastId());
     } else {
       rows.put(request.word(1), ((Dumped.Text) value).value(), deadline);
     }

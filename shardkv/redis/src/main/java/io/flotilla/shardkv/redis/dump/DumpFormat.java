@@ -44,7 +44,7 @@ public final class DumpFormat {
           case SET -> RdbValues.SET;
           case HASH -> RdbValues.HASH;
           case ZSET -> RdbValues.ZSET;
-          default -> throw CommandError.ofPort("DUMP does not take a " + kind.typeName());
+          case STREAM -> throw new IllegalArgumentException("a stream has no such form");
         };
     int bytes =
         elements.stream()

@@ -12,6 +12,7 @@ final class RdbReader {
   // The first byte of a length or a string says how it goes on.
   static final int LENGTH_14 = 0x40;
   static final int LENGTH_32 = 0x80;
+  private static final int LENGTH_64 = 0x81;
   private static final int INTEGER_8 = 0xc0;
   private static final int INTEGER_16 = 0xc1;
   private static final int INTEGER_32 = 0xc2;
@@ -38,6 +39,12 @@ final class RdbReader {
     }
     require(first == LENGTH_32);
     return Integer.toUnsignedLong(in.getInt());
+  }
+
+  /** Like a length, but with up to 64 bits. */
+  long number() {
+    int first = next(in);
+    return first == LENGTH_64 ? in.getLong() : length(first);
   }
 
   double binaryDouble() {

@@ -26,9 +26,11 @@ final class RdbValues {
   private static final int ZSET_ZIPLIST = 12;
   private static final int HASH_ZIPLIST = 13;
   private static final int LIST_OF_ZIPLISTS = 14;
+
   private static final int HASH_LISTPACK = 16;
   private static final int ZSET_LISTPACK = 17;
   private static final int LIST_OF_LISTPACKS = 18;
+
   private static final int SET_LISTPACK = 20;
 
   // A node of a list holds one large item, or a listpack.
@@ -50,6 +52,8 @@ final class RdbValues {
   Dumped read(int type) {
     if (type == STRING) {
       return new Dumped.Text(in.string());
+    } else if (RdbStream.TYPES.contains(type)) {
+      return new RdbStream().read(in, type, charge);
     }
     Kind kind = kindOf(type);
     switch (type) {
@@ -80,8 +84,8 @@ final class RdbValues {
           throw CommandError.ofPort(
               "the payload has the type "
                   + type
-                  + ", but RESTORE takes only strings, lists, sets, sorted sets and hashes without"
-                  + " TTLs of fields");
+                  + ", but RESTORE takes only strings, lists, sets, sorted sets, streams, and hashes"
+                  + " without TTLs of fields");
     };
   }
 

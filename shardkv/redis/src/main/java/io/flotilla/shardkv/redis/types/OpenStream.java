@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.flotilla.shardkv.redis.data.OpenCollection;
 import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PageFault;
 import io.flotilla.shardkv.redis.pages.PagedMap;
@@ -47,7 +48,7 @@ public final class OpenStream {
     return collection.exists();
   }
 
-  public EntryId lastId() {
+  EntryId lastId() {
     return new EntryId(collection.number(0), collection.number(1));
   }
 
@@ -55,6 +56,12 @@ public final class OpenStream {
   void add(Entry entry) {
     map.put(entry.id.key(), encode(entry.words));
     setLastId(entry.id);
+  }
+
+  /** Replaces everything with entries whose ids ascend. */
+  public void fill(List<Entry> entries, EntryId lastId) {
+    map.fill(entries.stream().map(each -> new Element(each.id.key(), encode(each.words))).toList());
+    setLastId(lastId);
   }
 
   private void setLastId(EntryId id) {
@@ -73,16 +80,17 @@ public final class OpenStream {
   }
 
   /** The entries of those ranks that exist. */
-  public List<Entry> range(long from, long to) {
+  List<Entry> range(long from, long to) {
     return map.range(from, to).stream()
         .map(element -> new Entry(EntryId.of(element.key()), decode(element.value())))
         .toList();
   }
 
   private ByteString encode(List<ByteString> words) {
-    rows.charge((long) WORD_WORK * words.size());
-    byte[] bytes =
-        new byte[words.stream().mapToInt(CodedOutputStream::computeBytesSizeNoTag).sum()];
+    long size = words.stream().mapToLong(CodedOutputStream::computeBytesSizeNoTag).sum();
+    // The entries of a RESTORE share their fields, so they can be far larger than its payload.
+    rows.charge((long) WORD_WORK * words.size() + size);
+    byte[] bytes = new byte[(int) size];
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
       for (ByteString word : words) {

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.data.MemoryPort;
 import io.flotilla.shardkv.redis.pages.Element;
@@ -46,7 +47,7 @@ class DumpFormatTest {
 
   @Test
   void collectionsOfThreeVersionsOfRedisAreRead() throws IOException {
-    for (Sample sample : samples()) {
+    for (Sample sample : samples().stream().filter(it -> !it.type.equals("stream")).toList()) {
       Dumped.Elements read =
           (Dumped.Elements) DumpFormat.decode(ByteString.copyFrom(sample.payload), bytes -> {});
       List<String> words =
@@ -57,6 +58,22 @@ class DumpFormatTest {
       assertThat(DumpFormat.decode(DumpFormat.encode(read.kind(), read.elements()), bytes -> {}))
           .isEqualTo(read);
     }
+  }
+
+  @Test
+  void streamsOfFiveVersionsOfRedisAreRestoredWithTheirLastId() throws IOException {
+    MemoryPort port = new MemoryPort(64);
+    assertThat(samples())
+        .filteredOn(sample -> sample.type.equals("stream"))
+        .hasSize(5)
+        .allSatisfy(
+            sample -> {
+              assertThat(restore(port, sample.payload)).isEqualTo(Reply.OK);
+              assertThat(words(port.call("XRANGE", "k", "-", "+")))
+                  .containsExactlyElementsOf(sample.words);
+              assertThat(port.call("XADD", "k", "*", "a", "1"))
+                  .isEqualTo(Reply.of("18446744073709551615-10"));
+            });
   }
 
   /** A set with one member twice, an empty list, a score that is NaN, and a field without value. */
@@ -84,7 +101,9 @@ class DumpFormatTest {
       outcomes.add(outcomeOf(sealed(body)));
     }
     assertThat(outcomes)
-        .contains("abc", "12345", "ab".repeat(10), "hash", "set", "list", "zset")
+        .contains("abc", "12345", "ab".repeat(10), "hash", "set", "list", "zset", "stream")
+        .anyMatch(outcome -> outcome.contains("consumer groups"))
+        .anyMatch(outcome -> outcome.contains("producers"))
         .contains("ERR Bad data format")
         .anyMatch(outcome -> outcome.contains("maximum allowed size"))
         .anyMatch(outcome -> outcome.contains("RESTORE takes only"));
@@ -102,6 +121,25 @@ class DumpFormatTest {
     assertThat(port.call("LLEN", "k")).isEqualTo(Reply.of(2));
   }
 
+  /** The entries of one node all share a field of 700 KB. */
+  @Test
+  void aStreamThatExpandsToAGigabyteIsRefusedWithoutEffect() {
+    ByteBuffer node = ByteBuffer.allocate(1 << 20).order(ByteOrder.LITTLE_ENDIAN);
+    node.putInt(0).put(HexFormat.of().parseHex("ffff" + "c5dc02" + "0001" + "0101" + "f0"));
+    node.putInt(700_000).put(new byte[700_003]).put(HexFormat.of().parseHex("0001"));
+    for (int i = 1; i <= 1_500; i++) {
+      node.put(HexFormat.of().parseHex("02010001" + "%04x02".formatted(0xc000 + i) + "80010401"));
+    }
+    node.put((byte) 0xff).putInt(0, node.position());
+    String body = HexFormat.of().formatHex(node.array(), 0, node.position());
+    String stream = "0f0110%032x80%08x%s45dc010000".formatted(0, node.position(), body);
+    MemoryPort port = new MemoryPort(PagedMap.PAGE_BYTES);
+
+    assertThat(restore(port, sealed(HexFormat.of().parseHex(stream))).toString())
+        .contains("too much");
+    assertThat(port.call("EXISTS", "k")).isEqualTo(Reply.of(0));
+  }
+
   private static Reply restore(MemoryPort port, byte[] payload) {
     return port.call(
         "RESTORE", "k", "0", new String(payload, StandardCharsets.ISO_8859_1), "REPLACE");
@@ -115,6 +153,12 @@ class DumpFormatTest {
       case ZSET -> Stream.of(Double.toString(Scores.decode(element.value())), key);
       default -> Stream.of(key);
     };
+  }
+
+  private static Stream<String> words(Reply reply) {
+    return reply instanceof Reply.Array array
+        ? array.items().stream().flatMap(DumpFormatTest::words)
+        : Stream.of(((Reply.Bulk) reply).bytes().toStringUtf8());
   }
 
   private static List<Sample> samples() throws IOException {
@@ -148,6 +192,15 @@ class DumpFormatTest {
   private static String outcomeOf(byte[] payload) {
     try {
       Dumped value = DumpFormat.decode(ByteString.copyFrom(payload), bytes -> {});
+      if (value instanceof Dumped.Entries stream) {
+        assertThat(stream.entries())
+            .extracting(entry -> entry.id().key())
+            .isSortedAccordingTo(KeyOrder.UNSIGNED)
+            .doesNotHaveDuplicates();
+        assertThat(stream.entries())
+            .noneMatch(entry -> entry.words().isEmpty() || entry.id().isAfter(stream.lastId()));
+        return "stream";
+      }
       return value instanceof Dumped.Elements all
           ? all.kind().typeName()
           : ((Dumped.Text) value).value().toStringUtf8();
