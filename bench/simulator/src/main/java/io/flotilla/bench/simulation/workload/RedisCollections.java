@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * Makes the commands on collections for a {@link RedisWorkload}, and judges their replies by {@link
  * RedisTokens}. Jobs pass through two lists, members through two sets, and timers from a sorted set
- * into a hash. Copies of these are made and dropped, so that pages lose their heads.
+ * into a hash. Copies of these are made and dropped, so that pages lose their heads. {@link
+ * RedisEvents} adds a stream.
  */
 final class RedisCollections {
   private static final int ADDED_MAX = 12;
@@ -70,6 +71,7 @@ final class RedisCollections {
   private final RandomGenerator random;
   private final Consumer<String> reach;
   private final Map<Family, RedisTokens> models = new TreeMap<>();
+  private final RedisEvents events;
 
   /** With a tag, the keys of a family share a slot, and work in cluster mode too. */
   private final boolean hasTags;
@@ -80,14 +82,18 @@ final class RedisCollections {
     this.simulation = simulation;
     this.random = random;
     this.reach = reach;
+    this.events = new RedisEvents(simulation, random, reach);
     this.hasTags = random.nextBoolean();
     for (Family family : Family.values()) {
       models.put(family, new RedisTokens(family.name().toLowerCase(Locale.ROOT)));
     }
   }
 
-  /** A few exchanges on one family, which begin now. */
+  /** A few exchanges on one family or on the stream, which begin now. */
   List<Exchange> any() {
+    if (random.nextInt(4) == 0) {
+      return Stream.generate(events::any).limit(random.nextInt(1, 5)).toList();
+    }
     Family family = Family.values()[random.nextInt(Family.values().length)];
     return Stream.generate(() -> any(family)).limit(random.nextInt(1, 5)).toList();
   }
@@ -105,19 +111,22 @@ final class RedisCollections {
     };
   }
 
-  /** A look at each family. */
+  /** A look at each family, and at the stream. */
   List<Exchange> looks() {
-    return Stream.of(Family.values()).map(this::look).toList();
+    return Stream.concat(Stream.of(Family.values()).map(this::look), Stream.of(events.look()))
+        .toList();
   }
 
   List<String> keys() {
-    return Stream.of(Family.values())
-        .flatMap(family -> Stream.of("first", "second", "copy").map(key -> word(family, key)))
-        .toList();
+    Stream<String> ofFamilies =
+        Stream.of(Family.values())
+            .flatMap(family -> Stream.of("first", "second", "copy").map(key -> word(family, key)));
+    return Stream.concat(ofFamilies, Stream.of(RedisEvents.KEY)).toList();
   }
 
   void judge() {
     models.values().forEach(RedisTokens::judge);
+    events.judge();
   }
 
   private Exchange add(Family family) {
@@ -195,7 +204,7 @@ final class RedisCollections {
   }
 
   /** Throws for an error that no fault explains. */
-  private static boolean isAnswer(Reply reply) {
+  static boolean isAnswer(Reply reply) {
     if (!(reply instanceof Reply.Failure failure)) {
       return true;
     }
@@ -206,7 +215,7 @@ final class RedisCollections {
     return false;
   }
 
-  private static boolean isUnknown(Reply reply) {
+  static boolean isUnknown(Reply reply) {
     return !isAnswer(reply) && ((Reply.Failure) reply).line().startsWith("UNKNOWN");
   }
 

@@ -97,6 +97,8 @@ public final class RedisWorkload {
             "redis pop",
             "redis move between collections",
             "redis collection with pages",
+            "redis stream trimmed",
+            "redis stream id ahead of the clock",
             "redis scan",
             "redis scan of all masters",
             "redis masters share a scan",

@@ -16,6 +16,7 @@
  * FollowingLoad                                  the same calls, by clients that follow a successor
  * RedisWorkload                                  clients of the Redis port
  * ├ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
+ * ├ RedisEvents                                  commands on a stream, and their judge
  * └ RedisCollections, RedisTokens, RedisPages    commands on collections, and their judges
  * PlainStore                                     all unary calls, behind the library's interface
  * PlainChanges, PlainResponses                   watches and feeds without the library

@@ -29,6 +29,7 @@ class RedisTypesTest {
   @Test
   void commandTellsTheKeysThatARequestCounts() {
     assertThat(ask("COMMAND GETKEYS ZUNIONSTORE d 2 a b WEIGHTS 1 2")).isEqualTo("[d a b]");
+    assertThat(ask("COMMAND GETKEYS XREAD COUNT 2 STREAMS a b 0 0")).isEqualTo("[a b]");
     assertThat(ask("COMMAND GETKEYS LMPOP 2 a b LEFT")).isEqualTo("[a b]");
     assertThat(ask("COMMAND INFO zunionstore zunion sunionstore zrangestore"))
         .contains(
@@ -65,6 +66,7 @@ class RedisTypesTest {
                 "ZUNIONSTORE shared 1 shared",
                 "ZUNIONSTORE own 1 hidden",
                 "SMOVE shared own x",
+                "XREAD COUNT 1 STREAMS own hidden 0 0",
                 "EVAL `return redis.call('zunionstore', 'shared', 1, 'own')` 0"))
         .allSatisfy(command -> assertThat(as(user, command)).startsWith("NOPERM"));
   }
@@ -89,6 +91,13 @@ class RedisTypesTest {
       found.addAll(words.subList(1, words.size()));
     } while (!cursor.equals("0"));
     assertThat(found).hasSameSizeAs(members).containsAll(members);
+  }
+
+  @Test
+  void aScanFindsAStreamByItsTypeAlsoWhenItIsEmpty() {
+    ask("XADD s MAXLEN 0 * a 1; RPUSH l a");
+
+    assertThat(ask("SCAN 0 COUNT 100 TYPE stream; OBJECT ENCODING s")).isEqualTo("[0 [s]]; stream");
   }
 
   private String as(Access user, String command) {
