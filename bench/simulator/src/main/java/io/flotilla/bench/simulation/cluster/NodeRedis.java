@@ -8,6 +8,7 @@ import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.PageCache;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.port.RedisRole;
@@ -62,7 +63,7 @@ final class NodeRedis {
                 ordersPipelines,
                 /* mayFlushAll= */ true,
                 new ScriptLanes(this::openScriptLane),
-                pageBytes),
+                new PageCache(pageBytes)),
             "simulated",
             warning -> simulation.meter().count("redis warnings", 1));
     SimNetwork ports = simulation.network();

@@ -64,7 +64,13 @@ public final class RedisScene {
       node.restart();
     }
     scene.begin();
-    scene.cluster().awaitLatestLevel();
+    scene
+        .cluster()
+        .awaitLevel(
+            scene.cluster().nodes().stream()
+                .mapToInt(ClusterNode::featureLevel)
+                .min()
+                .orElseThrow());
     library = scene.client("library", Duration.ofSeconds(10));
   }
 

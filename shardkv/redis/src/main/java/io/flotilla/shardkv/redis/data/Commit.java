@@ -33,9 +33,12 @@ final class Commit {
   private final CommitListener listener;
   private final CommitEnd end;
   private final CommitReads reads;
-  private final Optional<ScriptRuns> scripts;
+
   private final CommitWrites writes;
   private KeyPriorities priorities;
+
+  /** Present also once jobs without scripts have shown too much work for the loop. */
+  private Optional<ScriptRuns> scripts;
 
   /** Those that the last draft may have left. The sweeper clears any that this fails to. */
   private List<PageKey> notes = List.of();
@@ -96,7 +99,7 @@ final class Commit {
   }
 
   private void read() {
-    scripts.ifPresent(runs -> runs.useLane(Lane.INLINE));
+    scripts.ifPresent(ScriptRuns::useFirstLane);
     reads.begin(this::run);
   }
 
@@ -121,11 +124,22 @@ final class Commit {
     run();
   }
 
+  private void moveToSlowLane() {
+    scripts = Optional.of(new ScriptRuns(store, jobs, reads, end));
+    if (reads.hasRows()) {
+      run();
+    } else {
+      read();
+    }
+  }
+
   private void follow(Draft draft) {
-    if (draft.rows().lacksRows()) {
+    if (draft.rows().needsSlowLane() && scripts.isEmpty()) {
+      moveToSlowLane();
+    } else if (draft.rows().lacksRows()) {
       read();
     } else if (draft.rows().lacksPages()) {
-      reads.addPages(draft.rows().lackingPages(), this::run, this::retry);
+      reads.addPages(draft.rows(), this::run, this::retry);
     } else if (!draft.rows().lackingTime().isEmpty()) {
       reads.addTimes(draft.rows().lackingTime(), this::run);
     } else if (end.admits(draft)) {

@@ -49,7 +49,7 @@ final class CommitEnd {
     } else if (IntStream.range(1, replies.size())
         .anyMatch(i -> jobs.all.get(i).lacksRoomFor(replies.get(i)))) {
       handBack();
-    } else if (!jobs.held.add(Math.max(0, draft.madeBytes(jobs.all) - jobs.held.bytes()))) {
+    } else if (!jobs.held.raiseTo(draft.madeBytes(jobs.all))) {
       fail(replies.size(), HeldValues.noRoom());
     } else {
       draft.rows().trial().ifPresent(trial -> missing = List.copyOf(trial.missing()));

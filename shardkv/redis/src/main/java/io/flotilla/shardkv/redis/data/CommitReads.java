@@ -62,6 +62,10 @@ final class CommitReads {
     return isUnconfirmed;
   }
 
+  boolean hasRows() {
+    return !stored.isEmpty();
+  }
+
   /** Reads the rows of all keys of the jobs. */
   void begin(Runnable then) {
     beganNanos = store.loop().nanoTime();
@@ -97,12 +101,16 @@ final class CommitReads {
   }
 
   /**
-   * Reads pages. One of another version than its head names is damaged, unless that head has
-   * changed.
+   * Reads the pages that a run has lacked, if there is room for all that it has used. One of
+   * another version than its head names is damaged, unless that head has changed.
    */
-  void addPages(List<Name> names, Runnable then, Runnable onConflict) {
+  void addPages(Rows rows, Runnable then, Runnable onConflict) {
+    if (!jobs.held.raiseTo(rows.pageBytes())) {
+      failed.accept(HeldValues.noRoom());
+      return;
+    }
     pages.beginRound();
-    readPages(names, then, onConflict);
+    readPages(rows.lackingPages(), then, onConflict);
   }
 
   private void readPages(List<Name> names, Runnable then, Runnable onConflict) {

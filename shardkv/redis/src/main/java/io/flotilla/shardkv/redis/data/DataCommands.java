@@ -31,11 +31,12 @@ public final class DataCommands {
    *
    * @param isOrdered whether a connection's commands on different keys keep their order too
    * @param mayFlushAll whether a flush may delete the whole store
-   * @param pageBytes the size of the pages of collections, which only tests choose
+   * @param pages serves both faces of the port. Only tests choose its size of pages.
    */
-  public record Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes, int pageBytes) {
+  public record Options(
+      boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes, PageCache pages) {
     public Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes) {
-      this(isOrdered, mayFlushAll, lanes, PagedMap.PAGE_BYTES);
+      this(isOrdered, mayFlushAll, lanes, new PageCache(PagedMap.PAGE_BYTES));
     }
   }
 
@@ -71,7 +72,7 @@ public final class DataCommands {
             epochMillis,
             random,
             options.lanes(),
-            new PageCache(options.pageBytes()),
+            options.pages(),
             hotKeys,
             onMissing);
     this.queues = new KeyQueues(store);

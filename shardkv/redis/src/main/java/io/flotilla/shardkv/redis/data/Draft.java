@@ -30,7 +30,7 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
    */
   static Draft of(List<Job> jobs, Supplier<Rows> unchanged) {
     Draft draft = run(jobs, unchanged);
-    if (draft.rows.lacksRows() || draft.rows.lacksPages()) {
+    if (draft.rows.lacksRows() || draft.rows.lacksPages() || draft.rows.needsSlowLane()) {
       return draft;
     }
     PagePlan plan = PagePlan.of(draft.rows);
@@ -104,14 +104,14 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
   }
 
   /**
-   * The bytes of the writes and replies beyond those of the requests, which the connection counts.
-   * It also counts the reply of a read, which it can still refuse.
+   * The bytes of the pages, and of the writes and replies beyond those of the requests, which the
+   * connection counts. A read's single value was counted when it arrived.
    */
   long madeBytes(List<Job> jobs) {
-    long bytes = rows.writtenBytes() + plan.bytes();
+    long bytes = rows.pageBytes() + rows.writtenBytes() + plan.bytes();
     for (int i = 0; i < replies.size(); i++) {
       Job job = jobs.get(i);
-      if (!job.isRead() || job.name().equals("exec")) {
+      if (!job.isRead() || replies.get(i) instanceof Reply.Aggregate) {
         bytes += ReplyWriter.bytesMax(replies.get(i));
         for (ByteString word : job.request().words()) {
           bytes -= word.size();

@@ -18,6 +18,7 @@ final class HeldValues {
   private final CallerMemory memory;
   private long bytes;
   private long countedBytes;
+  private long readBytes;
   private boolean isRefused;
 
   HeldValues(CallerMemory memory) {
@@ -32,11 +33,17 @@ final class HeldValues {
   CompletableFuture<Outcome> counting(CompletableFuture<Outcome> get) {
     return get.thenApply(
         outcome -> {
-          if (!add(outcome.getGet().getValue().size())) {
+          readBytes += outcome.getGet().getValue().size();
+          if (!raiseTo(readBytes)) {
             throw noRoom();
           }
           return outcome;
         });
+  }
+
+  /** Counts at least so many bytes in all, and returns whether there is room. */
+  boolean raiseTo(long total) {
+    return add(Math.max(0, total - bytes));
   }
 
   /** Returns whether there is room. It asks for the sum, as it would for a reply of that size. */
@@ -66,6 +73,7 @@ final class HeldValues {
     }
     bytes = 0;
     countedBytes = 0;
+    readBytes = 0;
     isRefused = false;
   }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * The pages that this node has used last. A page is handed out only for the stamp that a head's
  * tree names, so nothing here can be stale. Any thread.
  */
-final class PageCache {
+public final class PageCache {
   private static final long KEPT_BYTES_MAX = 16 << 20;
 
   /** The memory of a page beside its entries and its key, and that of each entry. */
@@ -37,7 +37,8 @@ final class PageCache {
           .weigher(PageCache::bytes)
           .build();
 
-  PageCache(int pageBytes) {
+  /** Makes an empty one, for a node that splits its pages above this size. */
+  public PageCache(int pageBytes) {
     this.pageBytes = pageBytes;
   }
 

@@ -12,7 +12,6 @@ import java.util.Set;
 
 /** The pages that one run over {@link Rows} has used, and those that it lacks. Pure. */
 final class PageUse {
-  private static final long BYTES_MAX = 32 << 20;
 
   /** After so many pages no further job joins a commit, because few more fit a transaction. */
   private static final int SHARED_PAGES_MAX = 128;
@@ -37,6 +36,10 @@ final class PageUse {
   /** With any, the run means nothing. */
   Set<Name> lacking() {
     return lacking;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   boolean hasUsedEnough() {
@@ -69,7 +72,7 @@ final class PageUse {
         throw PageFault.damaged();
       }
       if (!used.contains(name)) {
-        if (bytes + ref.pageBytes() > BYTES_MAX) {
+        if (!rows.allows(bytes + ref.pageBytes())) {
           // The refusal needs none of the pages that this command has asked for.
           if (!lackedBeforeCommand) {
             lacking.clear();
@@ -103,7 +106,7 @@ final class PageUse {
 
     @Override
     public void charge(long units) {
-      if (!rows.mayCharge(units)) {
+      if (!rows.allows(rows.work() + units)) {
         throw tooMuch();
       }
       rows.charge(units);

@@ -38,13 +38,13 @@ import java.util.stream.Stream;
  */
 public final class Rows {
 
-  /** The work after which no further command joins a commit. A unit takes about a nanosecond. */
-  private static final long SHARED_WORK_MAX = 2_000_000;
+  /** The work after which no further command joins a commit. A unit takes a few nanoseconds. */
+  private static final long SHARED_WORK_MAX = 1 << 20;
 
-  /**
-   * The commands run on the loop of the node's groups, so even one transaction has a limit. A byte
-   * of its replies counts as a unit too.
-   */
+  /** The loop also runs the node's groups, so more work than this needs the slow lane. */
+  private static final long LOOP_WORK_MAX = 2 * SHARED_WORK_MAX;
+
+  /** The limit of one transaction in that lane. A byte of its replies counts as a unit too. */
   private static final long WORK_MAX = 32 << 20;
 
   /**
@@ -90,6 +90,7 @@ public final class Rows {
   private Optional<Trial> trial = Optional.empty();
   private Function<ByteString, GetResponse> standIn = key -> GetResponse.getDefaultInstance();
   private boolean lacksRows;
+  private boolean needsSlowLane;
   private long work;
 
   /**
@@ -111,7 +112,7 @@ public final class Rows {
     this.guessedMillis = guessedMillis;
   }
 
-  /** The rows for jobs with scripts. */
+  /** The rows for jobs with scripts or with much work. */
   Rows(
       NavigableMap<ByteString, GetResponse> stored,
       Map<ByteString, Long> times,
@@ -286,13 +287,24 @@ public final class Rows {
   /** Accounts for work that a command is about to do. */
   public void charge(long units) {
     work += units;
-    if (work > WORK_MAX) {
+    if (!allows(work)) {
       throw CommandError.ofPort("the transaction computes or returns too much; split it");
     }
   }
 
-  boolean mayCharge(long units) {
-    return work + units <= WORK_MAX;
+  /** Whether the run may reach so many units of work, or so many bytes of pages. */
+  boolean allows(long total) {
+    if (total > LOOP_WORK_MAX && total <= WORK_MAX && trial.filter(Trial::isSlow).isEmpty()) {
+      needsSlowLane = true;
+      trial.ifPresent(Trial::exceed);
+      return false;
+    }
+    return total <= WORK_MAX;
+  }
+
+  /** Whether a command was refused work that the slow lane allows. The run then means nothing. */
+  boolean needsSlowLane() {
+    return needsSlowLane;
   }
 
   /** Runs several commands. If that throws, none of their writes remains. */
@@ -330,6 +342,11 @@ public final class Rows {
 
   List<PageCache.Name> lackingPages() {
     return List.copyOf(pages.lacking());
+  }
+
+  /** The size of the pages that the commands have used or lacked. */
+  long pageBytes() {
+    return pages.bytes();
   }
 
   KnownPages known() {

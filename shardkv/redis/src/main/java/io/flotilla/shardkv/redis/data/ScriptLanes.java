@@ -21,7 +21,7 @@ public final class ScriptLanes {
     INLINE(2_000, 1 << 20),
     /** A thread that also compiles. */
     QUICK(20_000, 1 << 20),
-    /** A thread on which a long script delays only its like. */
+    /** A thread on which a long script or a large command delays only its like. */
     SLOW(10_000_000, 32 << 20);
 
     final long steps;

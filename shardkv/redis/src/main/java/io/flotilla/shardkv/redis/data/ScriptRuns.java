@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Makes the drafts of a {@link Commit} that has scripts, in the {@link ScriptLanes}. No draft
- * leaves here unless the caller may use all its keys. Owned by the loop.
+ * Makes the drafts of a {@link Commit} that has scripts or much work, in the {@link ScriptLanes}.
+ * No draft leaves here unless the caller may use all its keys. Owned by the loop.
  */
 final class ScriptRuns {
   /** A script may read this many keys ahead, and two more for each that it has really used. */
@@ -46,6 +46,12 @@ final class ScriptRuns {
     this.end = end;
     this.seed = store.random().nextLong();
     this.keysMax = store.scriptKeysMax();
+    useFirstLane();
+  }
+
+  /** Jobs without a script are here only because they need the slow lane. */
+  void useFirstLane() {
+    lane = jobs.hasScript() ? Lane.INLINE : Lane.SLOW;
   }
 
   void useLane(Lane next) {
@@ -64,6 +70,7 @@ final class ScriptRuns {
    */
   void draft(Consumer<Draft> then, Runnable onSlow) {
     Runnable again = () -> draft(then, onSlow);
+    String subject = jobs.hasScript() ? "the script" : "the command";
     store
         .lanes()
         .run(
@@ -74,7 +81,7 @@ final class ScriptRuns {
             made ->
                 made.ifPresentOrElse(
                     draft -> check(draft.trial().uses(), again, () -> follow(draft, then, onSlow)),
-                    () -> end.giveUp("the script has waited too long for others or for keys")));
+                    () -> end.giveUp(subject + " has waited too long for others or for keys")));
   }
 
   private void follow(Draft draft, Consumer<Draft> then, Runnable onSlow) {

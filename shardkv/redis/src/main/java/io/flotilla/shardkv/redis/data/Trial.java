@@ -78,6 +78,10 @@ final class Trial {
     return lane == Lane.INLINE ? programs.find(source) : Optional.of(programs.of(source));
   }
 
+  boolean isSlow() {
+    return lane == Lane.SLOW;
+  }
+
   int keysMax() {
     return keysMax;
   }
@@ -167,7 +171,7 @@ final class Trial {
 
   /** Whether this draft will be dropped, so that further commands would only waste time. */
   boolean mustRunAgain() {
-    return mustBeAlone || (isExceeded && lane != Lane.SLOW);
+    return mustBeAlone || (isExceeded && !isSlow());
   }
 
   void exceed() {

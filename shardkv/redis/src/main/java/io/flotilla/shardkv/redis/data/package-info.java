@@ -25,7 +25,8 @@
  * the connection's node and {@code GuestJobs} at the leader, by way of the package {@code forward}.
  *
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
- * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs.
+ * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs. Commands with too much
+ * work for the loop go the same way.
  *
  * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}, and {@code
  * KeyspaceInfo} counts the keys for INFO. {@code HeldValues} counts what a command has read and

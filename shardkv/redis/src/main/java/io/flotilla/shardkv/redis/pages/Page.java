@@ -5,7 +5,10 @@ import static io.flotilla.shardkv.redis.pages.PageFault.requireIntact;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * encoded, so that a page takes little more memory than its row. Immutable.
  */
 public final class Page {
+  /** Each change reads two fields of each entry above it, which must not cost a buffer each. */
+  private static final VarHandle LONG_AT =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   static final Page EMPTY = of(0, List.of());
 
   /** A level more needs at least twice the insertions. */
@@ -180,7 +187,7 @@ public final class Page {
   }
 
   private long refField(int index, int offset) {
-    return ByteBuffer.wrap(data).getLong(starts[index + 1] - PageRef.SIZE + offset);
+    return (long) LONG_AT.get(data, starts[index + 1] - PageRef.SIZE + offset);
   }
 
   /** Like {@link Arrays#binarySearch}, among the entries from {@code first} on. */

@@ -63,7 +63,7 @@ final class Samples {
     charge(count, rows);
     Set<Long> ranks = new LinkedHashSet<>();
     for (long last = map.size() - count; last < map.size(); last++) {
-      if (!ranks.add(rows.random().nextLong(last + 1))) {
+      if (!ranks.add(below(last + 1, rows))) {
         ranks.add(last);
       }
     }
@@ -75,8 +75,15 @@ final class Samples {
       return List.of();
     }
     charge(count, rows);
-    return map.at(
-        LongStream.generate(() -> rows.random().nextLong(map.size())).limit(count).toArray());
+    return map.at(LongStream.generate(() -> below(map.size(), rows)).limit(count).toArray());
+  }
+
+  /**
+   * A run that lacks a page skips that pop, so the next one draws from a larger set. A remainder
+   * would then lead to a page that the next run does not need. A fraction leads to the same.
+   */
+  private static long below(long bound, Rows rows) {
+    return (long) (rows.random().nextDouble() * bound);
   }
 
   private static void charge(long count, Rows rows) {

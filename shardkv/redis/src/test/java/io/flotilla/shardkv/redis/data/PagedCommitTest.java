@@ -105,6 +105,21 @@ class PagedCommitTest {
   }
 
   @Test
+  void manyRandomPopsFindTheirPagesTogether() {
+    for (int part = 0; part < 5; part++) {
+      Stream<String> members =
+          IntStream.range(part * 10_000, (part + 1) * 10_000).mapToObj(i -> "m".repeat(50) + i);
+      port.call(Stream.concat(Stream.of("SADD", "k"), members).toArray(String[]::new));
+    }
+
+    port.call("EVAL", "for i = 1, 50 do redis.call('SPOP', KEYS[1]) end", "1", "k");
+
+    assertThat(port.runs).isLessThan(10);
+    assertThat(port.pagesRead).isLessThan(150);
+    assertThat(port.call("SCARD", "k")).isEqualTo(Reply.of(49_950));
+  }
+
+  @Test
   void theLargestElementsComeAndGoBesideEachOtherInOneTransactionEach() {
     ByteString large = ByteString.copyFrom(new byte[PagedMap.ELEMENT_BYTES_MAX]);
     for (int rank : List.of(0, 1, 0, 1)) {

@@ -19,8 +19,17 @@ final class PagedScene {
   /** No two of these fit a page. */
   static final String JOB = "j".repeat(3_000);
 
-  final RedisScene redis = new RedisScene();
-  final Scene scene = redis.scene;
+  final RedisScene redis;
+  final Scene scene;
+
+  PagedScene() {
+    this(new RedisScene());
+  }
+
+  PagedScene(RedisScene redis) {
+    this.redis = redis;
+    this.scene = redis.scene;
+  }
 
   /** Sends commands over a new connection. */
   String ask(int node, String commands) {

@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.shardkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.RpcHandler;
@@ -13,12 +14,17 @@ import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
+import io.flotilla.shardkv.redis.pages.PagedMap;
+import io.flotilla.shardkv.redis.sweep.Sweeper;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -284,6 +290,66 @@ class RedisForwardingTest {
       assertThat(port.execute(set + "secret", user)).startsWith("NOPERM denied");
     }
     assertThat(redis.ask(redis.connect(1), "MGET {hot}own secret")).isEqualTo("[x nil]");
+  }
+
+  @Test
+  void randomPopsOfGuestsTakeEachMemberOnce() {
+    redis = open(node -> node.useRedisPages(256, Sweeper.PAUSE_NANOS));
+    String members = IntStream.range(0, 2_000).mapToObj(i -> " " + i).collect(Collectors.joining());
+    redis.ask(redis.connect(1), "SADD {hot}set" + members);
+    Load load = new Load(OTHERS, "SPOP {hot}set").await(200);
+    long doubts = counted(IN_DOUBT);
+
+    strikeOnce(KindCase.ANSWER, Fate.KILLS);
+    List<List<String>> popped = load.await(200).stop();
+
+    assertThat(counted(IN_DOUBT)).isGreaterThan(doubts);
+    String rest = redis.ask(redis.connect(1), "SMEMBERS {hot}set").replaceAll("[\\[\\]]", "");
+    assertThat(
+            Stream.concat(popped.stream().flatMap(List::stream), Stream.of(rest.split(" ")))
+                .map(Integer::valueOf)
+                .sorted())
+        .isEqualTo(IntStream.range(0, 2_000).boxed().toList());
+  }
+
+  /** The script rewrites more pages than fit a transaction, so they go ahead of the offer. */
+  @ParameterizedTest
+  @CsvSource({"OFFER, BREAKS", "ANSWER, KILLS"})
+  void largeWriteOfAGuestCountsOnceAndLeavesNoPage(KindCase step, Fate fate) {
+    redis = open(node -> node.useRedisPages(PagedMap.PAGE_BYTES, 1_000 * RedisScene.MILLI));
+    PagedScene paged = new PagedScene(redis);
+    String job = "j".repeat(60_000);
+    paged.ask(1, "RPUSH {hot}list" + (" " + job).repeat(20));
+    int pages = paged.rowsOf("{hot}list").size();
+    int before = new Load(List.of(1, 4), COUNT).await(100).stop().size();
+    String script =
+        "local n = redis.call('INCR', KEYS[1]) for i = 0, 19 do"
+            + " redis.call('LSET', KEYS[2], i, ARGV[1] .. n) end return n";
+
+    strikeOnce(step, fate);
+    String reply = paged.ask(1, "EVAL `" + script + "` 2 {hot}n {hot}list " + job);
+
+    assertThat(fates.apply(step)).isEqualTo(Fate.PASSES);
+    assertThat(reply).isEqualTo(Integer.toString(before + 1));
+    redis.scene.node(HOST).crash(false);
+    redis.scene.restart(HOST);
+    redis.scene.pass(6_000 * RedisScene.MILLI);
+    assertThat(paged.ask(4, "GET {hot}n; LRANGE {hot}list 0 -1").replace("j", ""))
+        .isEqualTo(reply + "; [" + String.join(" ", Collections.nCopies(20, reply)) + "]");
+    assertThat(paged.rowsOf("{hot}list")).hasSize(pages);
+  }
+
+  @Test
+  void nothingIsForwardedBesideNodesOfAnEarlierRelease() {
+    redis =
+        open(
+            node ->
+                node.configure(
+                    config ->
+                        node.id() == 4 ? config : config.withFeatureLevel(FeatureLevel.FIFTH)));
+
+    requireCountedOnce(new Load(OTHERS, COUNT + "; " + COUNT).await(100).stop());
+    assertThat(counted(FORWARDED)).isZero();
   }
 
   private void strikeOnce(KindCase chosen, Fate fate) {

@@ -1,0 +1,117 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
+import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.JOB;
+import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.SECOND;
+import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.push;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.sim.SimCallerMemory;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Commands that touch much of a collection, beside other clients, in virtual time. */
+@Tag("slow")
+class RedisLargeCommandsTest {
+
+  private static final int MEMBERS = 20_000;
+
+  private final PagedScene paged = new PagedScene();
+  private final RedisScene redis = paged.redis;
+  private final Scene scene = paged.scene;
+
+  @Test
+  void largeWorkLeavesTheLoopAndOthersAreServed() {
+    paged.ask(1, "SADD set" + words(MEMBERS, "m") + "; " + push("list", 900));
+    scene.cluster().nodes().get(0).occupyScriptLane("slow-scripts", 2 * SECOND);
+
+    List<CompletableFuture<List<String>>> large =
+        Stream.of(
+                "SINTERCARD 2 set set",
+                "SADD other" + words(MEMBERS, "m"),
+                "COPY list copy",
+                "MULTI; LPOS list x; EXEC",
+                "EVAL `return redis.call('SINTERCARD', 1, KEYS[1])` 1 set")
+            .map(commands -> redis.send(redis.connect(1), commands))
+            .toList();
+    scene.pass(SECOND);
+
+    assertThat(paged.ask(1, "SADD small x; SISMEMBER set m7; " + push("few", 9)))
+        .isEqualTo("1; 1; 9");
+    assertThat(large).noneMatch(CompletableFuture::isDone);
+    assertThat(large.stream().map(replies -> String.join("; ", scene.await(replies))))
+        .containsExactly("20000", "20000", "1", "OK; QUEUED; [nil]", "20000");
+    assertThat(paged.ask(2, "SCARD other; LLEN copy")).isEqualTo("20000; 900");
+  }
+
+  @Test
+  void cachedPagesAndHeldRepliesCountAgainstTheBudget() {
+    paged.ask(1, "SADD {t}a" + words(300, JOB) + "; SADD {t}b x");
+    SimCallerMemory memory = scene.node(1).callerMemory();
+    assertThat(paged.ask(1, "SINTERCARD 1 {t}a")).isEqualTo("300");
+
+    memory.limit(300_000);
+    assertThat(paged.ask(1, "SINTERCARD 1 {t}a")).startsWith("TRYAGAIN");
+    assertThat(paged.ask(1, "SISMEMBER {t}a x")).isEqualTo("0");
+
+    // Each of these replies has room alone, and waits for the confirmation of its two keys.
+    List<CompletableFuture<List<String>>> reads =
+        Stream.generate(
+                () ->
+                    redis.send(redis.connect(1), "MULTI; SCARD {t}a; SRANDMEMBER {t}b -5000; EXEC"))
+            .limit(8)
+            .toList();
+    assertThat(reads.stream().map(read -> scene.await(read).get(3).substring(0, 2)))
+        .contains("[3")
+        .isSubsetOf("[3", "TR");
+    scene.pass(SECOND);
+    assertThat(memory.heldBytes()).isZero();
+  }
+
+  @Test
+  void aLargeReadOfAHotCollectionEndsSoon() {
+    String element = "e".repeat(50);
+    String pairs = words(3_000, "1 " + element);
+    paged.ask(1, "RPUSH {t}list" + words(3_000, element) + "; ZADD {t}zset" + pairs);
+    paged.ask(1, "HSET {t}hash" + words(4_000, element));
+    boolean[] isBusy = {true};
+    for (int i = 0; i < 6; i++) {
+      keepBusy(
+          redis.connect(1 + i % 3),
+          List.of(
+                  "LMOVE {t}list {t}list LEFT RIGHT",
+                  "ZINCRBY {t}zset 1 " + element + i,
+                  "HINCRBY {t}hash n 1")
+              .get(i / 2),
+          isBusy);
+    }
+    scene.pass(50 * MILLI);
+
+    for (int node : List.of(1, 4)) {
+      for (String read : List.of("LRANGE {t}list 0 -1", "ZRANGE {t}zset 0 -1", "HGETALL {t}hash")) {
+        long begin = redis.simulation.now();
+        assertThat(paged.ask(node, read).length()).as(read).isGreaterThan(150_000);
+        assertThat(redis.simulation.now() - begin).as(read).isLessThan(200 * MILLI);
+      }
+    }
+    isBusy[0] = false;
+  }
+
+  private void keepBusy(RedisLink link, String command, boolean[] isBusy) {
+    if (isBusy[0]) {
+      var unused = redis.send(link, command).thenRun(() -> keepBusy(link, command, isBusy));
+    }
+  }
+
+  private static String words(int count, String start) {
+    return IntStream.range(0, count).mapToObj(i -> " " + start + i).collect(Collectors.joining());
+  }
+}
