@@ -24,7 +24,9 @@ import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.ChangeCheck;
 import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSink;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.client.watch.Watcher;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.QueryRequest;
@@ -230,6 +232,12 @@ public final class FlotillaClient implements KeyValueStore {
   @Internal
   public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long upTo) {
     return new ChangeCheck(core.watchers, key, after, upTo, options.deadlineNanos()).start();
+  }
+
+  /** A watch that has not started, and that gives its changes to {@code sink} on the loop. */
+  @Internal
+  public Watcher watcher(WatchSpec spec, WatchSink sink) {
+    return new Watcher(core.watchers, spec, options.deadlineNanos(), sink);
   }
 
   @Override

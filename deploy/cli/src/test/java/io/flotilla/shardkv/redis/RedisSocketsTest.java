@@ -122,6 +122,36 @@ final class RedisSocketsTest {
   }
 
   @Test
+  void blockedClientThatHalfClosesOrResetsTakesNothing() throws Exception {
+    try (Client producer = new Client(plain, Tls.NONE);
+        Client closing = new Client(plain, Tls.NONE)) {
+      closing.send("BLPOP jobs 0\r\nLPUSH jobs late\r\n");
+      try (Client resetting = new Client(plain, Tls.NONE)) {
+        resetting.socket.setSoLinger(true, 0);
+        resetting.send("BLPOP jobs 0\r\nLPUSH jobs late\r\n");
+        await(() -> blockedClients(producer) == 2);
+      }
+      closing.socket.shutdownOutput();
+
+      assertThat(closing.line()).startsWith("-ERR the client has closed its side");
+      await(() -> blockedClients(producer) == 0);
+      assertThat(producer.call("LPUSH jobs a")).isEqualTo(":1");
+      assertThat(producer.call("LLEN jobs")).isEqualTo(":1");
+    }
+  }
+
+  private static int blockedClients(Client client) throws IOException {
+    client.send("INFO clients\r\nPING\r\n");
+    int count = -1;
+    for (String line = client.line(); !line.equals("+PONG"); line = client.line()) {
+      if (line.startsWith("blocked_clients:")) {
+        count = Integer.parseInt(line.substring("blocked_clients:".length()));
+      }
+    }
+    return count;
+  }
+
+  @Test
   void certificateNeedsNoAuth() throws IOException {
     try (Client client = new Client(secure, Tls.forClient(admin))) {
       assertThat(client.call("INCR certified")).isEqualTo(":1");

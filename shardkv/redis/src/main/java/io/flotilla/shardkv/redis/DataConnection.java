@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -17,6 +18,9 @@ public interface DataConnection {
    */
   void execute(
       Command command, Request request, Access access, ReplyRoom room, Consumer<Reply> done);
+
+  /** The last command, if it may block and has no reply yet. No other may be executed meanwhile. */
+  Optional<BlockedCommand> blocked();
 
   /** Whether MULTI has been given, and neither EXEC nor DISCARD since. */
   boolean isQueuing();

@@ -169,8 +169,12 @@ public final class RedisScene {
     }
 
     public String execute(String text, Access access) {
+      return scene.await(send(text, access));
+    }
+
+    public CompletableFuture<String> send(String text, Access access) {
       Caller caller = new Caller(request(text), access);
-      return text(scene.await(start(commands, caller, 0, CallerMemory.UNLIMITED)));
+      return start(commands, caller, 0, CallerMemory.UNLIMITED).thenApply(RedisScene::text);
     }
 
     @Override

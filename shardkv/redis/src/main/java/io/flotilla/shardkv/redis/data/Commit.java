@@ -48,7 +48,7 @@ final class Commit {
 
   Commit(Store store, List<Job> given, CommitListener listener) {
     this.store = store;
-    this.jobs = new CommitJobs(store, given);
+    this.jobs = new CommitJobs(store, given, listener.isOfSlot());
     this.listener = listener;
     this.priorities = new KeyPriorities(store.client(), store.client()::groupOf, 0);
     this.end = new CommitEnd(store, jobs, listener, this::release);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.shardkv.redis.resp.Reply;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,25 @@ final class CommitEnd {
       draft.rows().trial().ifPresent(trial -> missing = List.copyOf(trial.missing()));
       return true;
     }
+    return false;
+  }
+
+  /** Returns whether all jobs still want these replies. If not, the others must begin again. */
+  boolean hasConsent(List<Reply> replies) {
+    List<Job> rest = new ArrayList<>(jobs.all.size());
+    for (int i = 0; i < jobs.all.size(); i++) {
+      Job job = jobs.all.get(i);
+      if (i >= replies.size() || job.mayCommit(replies.get(i))) {
+        rest.add(job);
+      } else {
+        job.fail(new FlotillaException(Code.BUSY, "the node cannot confirm the caller's rights"));
+      }
+    }
+    if (rest.size() == jobs.all.size()) {
+      return true;
+    }
+    release.run();
+    listener.ended(rest, false);
     return false;
   }
 

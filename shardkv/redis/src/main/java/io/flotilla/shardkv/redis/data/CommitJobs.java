@@ -11,13 +11,17 @@ final class CommitJobs {
   final List<Job> all;
   final HeldValues held;
   private final Store store;
+  private final boolean isOfSlot;
   private List<ByteString> keys;
   private BooleanSupplier addsNothing = () -> false;
 
   /**
-   * @param all those of one key, or those of one connection. A job with absent keys is alone.
+   * @param all those of one queue, or those of one connection. A job with absent keys is alone.
+   * @param isOfSlot whether they come from the queue of a slot, and so stay together after a
+   *     conflict
    */
-  CommitJobs(Store store, List<Job> all) {
+  CommitJobs(Store store, List<Job> all, boolean isOfSlot) {
+    this.isOfSlot = isOfSlot;
     this.store = store;
     this.all = all;
     this.keys = Job.keysOf(all);
@@ -52,7 +56,7 @@ final class CommitJobs {
 
   /** Whether these are several commands of one connection, which need not be atomic. */
   boolean isPipeline() {
-    return all.size() > 1 && keys.size() > 1;
+    return !isOfSlot && all.size() > 1 && keys.size() > 1;
   }
 
   /** Whether one is of another node, which must agree to each write. */

@@ -27,6 +27,11 @@ interface CommitListener {
   /** Other writers have changed a row, and these declared keys have led there. */
   default void conflicted(List<ByteString> keys) {}
 
+  /** Whether its jobs come from the queue of a slot. */
+  default boolean isOfSlot() {
+    return false;
+  }
+
   /** Takes the jobs that have arrived for the only key of a commit of {@code count} jobs. */
   default List<Job> takeLater(int count) {
     return List.of();

@@ -53,10 +53,10 @@ record CommitWrites(
   private void publish(Draft draft, KeyPriorities priorities) {
     List<Compare> compares = draft.compares();
     List<Write> writes = draft.writes(store.level().getAsInt());
-    boolean isCompared = !writes.isEmpty() || (compares.size() > 1 && !jobs.isPipeline());
+
     // SAFETY redis-unconfirmed-rows-are-checked: a replaced leader would give an old value
-    if (!isCompared && reads.isUnconfirmed()) {
-      confirm(draft);
+    if (writes.isEmpty() && reads.isUnconfirmed()) {
+      commit(compares, writes, draft.replies(), priorities);
       return;
     }
     if (jobs.isPipeline() && writes.isEmpty() && compares.size() > 1) {
@@ -72,19 +72,6 @@ record CommitWrites(
       return;
     }
     answerReads(draft.replies());
-  }
-
-  private void confirm(Draft draft) {
-    store.when(
-        reads.changed(draft.rows().keysRead()),
-        changed -> {
-          if (changed.isEmpty()) {
-            answerReads(draft.replies());
-          } else {
-            onConflict.run();
-          }
-        },
-        end::failAll);
   }
 
   /** A first job with one key took effect when that key was read, which was before all others. */
@@ -118,6 +105,9 @@ record CommitWrites(
 
   private void commit(
       List<Compare> compares, List<Write> writes, List<Reply> replies, KeyPriorities priorities) {
+    if (!writes.isEmpty() && !end.hasConsent(replies)) {
+      return;
+    }
     Consumer<FlotillaException> failed = failure -> end.fail(replies.size(), failure);
     if (jobs.isTooLate()) {
       end.giveUp("reading the keys has taken too long");

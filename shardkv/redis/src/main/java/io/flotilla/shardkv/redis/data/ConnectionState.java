@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.redis.BlockedCommand;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Failures;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,14 +28,21 @@ final class ConnectionState implements DataConnection {
   private final Store store;
   private final Keyspace keyspace;
   private final CommandOrder order;
+  private final BiFunction<Job, Blocking.Wait, Waiter> newWaiter;
+  private Optional<Waiter> waiter = Optional.empty();
   private WatchedKeys watched;
   private Optional<Multi> multi = Optional.empty();
 
   /** The memory of the transactions between their EXEC and its reply. */
   private long runningBytes;
 
-  ConnectionState(Store store, CommandOrder order, Keyspace keyspace) {
+  ConnectionState(
+      Store store,
+      CommandOrder order,
+      Keyspace keyspace,
+      BiFunction<Job, Blocking.Wait, Waiter> newWaiter) {
     this.store = store;
+    this.newWaiter = newWaiter;
     this.keyspace = keyspace;
     this.order = order;
     this.watched = new WatchedKeys(store);
@@ -89,10 +98,31 @@ final class ConnectionState implements DataConnection {
     if (keys.size() > ManyKeys.ATOMIC_KEYS_MAX && ManyKeys.serves(rule.command())) {
       addAlone(room, done, reply -> new ManyKeys(store, rule, request, room, reply).next());
     } else if (keys.size() <= store.keysMax()) {
-      order.add(job(rule, request, keys, Optional.empty(), access, room, done));
+      Job job = job(rule, request, keys, Optional.empty(), access, room, done);
+      if (rule.function() instanceof Blocking command) {
+        block(command, job);
+      } else {
+        order.add(job);
+      }
     } else {
       done.accept(Multi.tooManyKeys(store.keysMax()));
     }
+  }
+
+  private void block(Blocking command, Job job) {
+    try {
+      waiter = command.waitOf(job.request()).map(wait -> newWaiter.apply(job, wait));
+    } catch (CommandError error) {
+      job.done().accept(error.reply());
+      return;
+    }
+    waiter.ifPresentOrElse(it -> order.addAlone(it::start), () -> order.add(job));
+  }
+
+  @Override
+  public Optional<BlockedCommand> blocked() {
+    waiter = waiter.filter(it -> !it.isOver());
+    return waiter.map(BlockedCommand.class::cast);
   }
 
   private void addAlone(ReplyRoom room, Consumer<Reply> done, Consumer<Consumer<Reply>> work) {

@@ -42,6 +42,7 @@ public final class DataCommands {
 
   private final Store store;
   private final KeyQueues queues;
+  private final WaitLines lines;
   private final Options options;
   private final Cursors cursors = new Cursors();
 
@@ -76,6 +77,7 @@ public final class DataCommands {
             hotKeys,
             onMissing);
     this.queues = new KeyQueues(store);
+    this.lines = new WaitLines(store);
     this.options = options;
   }
 
@@ -101,7 +103,7 @@ public final class DataCommands {
         "unknown command '"
             + CommandTable.quote(request.word(0))
             + "': Flotilla serves strings, hashes, sets, lists, sorted sets, streams, transactions and"
-            + " scripts, but no blocking pops, consumer groups or server commands");
+            + " scripts, but no consumer groups or server commands");
   }
 
   /**
@@ -114,6 +116,9 @@ public final class DataCommands {
     CommandOrder order =
         options.isOrdered() ? new PipelineOrder(store, queues) : new PerKeyOrder(store, queues);
     return new ConnectionState(
-        store, order, new Keyspace(store, cursors, masters, memory, options.mayFlushAll()));
+        store,
+        order,
+        new Keyspace(store, cursors, masters, memory, options.mayFlushAll()),
+        (job, wait) -> new Waiter(store, queues, lines, job, wait));
   }
 }

@@ -148,7 +148,7 @@ final class Eval {
   private Reply call(Request call) {
     execution.charge(COMMAND_STEPS);
     String name = call.keyword(0);
-    Optional<Rule> rule = CommandTable.ruleOf(name).filter(found -> !found.hasScript());
+    Optional<Rule> rule = CommandTable.ruleOf(name).filter(Eval::mayCall);
     Optional<Command> command = rule.map(Rule::command).or(() -> find(name, WITHOUT_DATA));
     if (command.isEmpty() || RedisCommands.isMissingSubcommand(RedisCommands.nameOf(call))) {
       return missing(call);
@@ -179,6 +179,13 @@ final class Eval {
     }
     published.add(call);
     return Reply.of(0);
+  }
+
+  /** Of the blocking pops, Redis 7.0 allows only BLMPOP and BZMPOP. */
+  private static boolean mayCall(Rule rule) {
+    return RedisCommands.find(rule.command().name())
+        .filter(entry -> entry.use() == RedisCommands.Use.NO_SCRIPT)
+        .isEmpty();
   }
 
   /** Gives the error of Redis for a command that scripts lack here, or else ends the script. */

@@ -46,7 +46,7 @@ final class GuestJobs {
     }
     return Optional.of(
         new Job(
-            job.getIsExec() ? exec(store, rules, requests, watched) : rules.get(0),
+            job.getIsExec() ? exec(store, rules, requests, watched) : single(rules.get(0), job),
             job.getIsExec() ? EXEC : requests.get(0),
             job.getKeysList(),
             store.newDeadlineNanos(),
@@ -56,6 +56,10 @@ final class GuestJobs {
             guest,
             guest.access(),
             guest::answer));
+  }
+
+  private static Rule single(Rule rule, ForwardedJob job) {
+    return job.hasIsFirstAttempt() ? Blocking.Attempt.of(rule, job.getIsFirstAttempt()) : rule;
   }
 
   private static Rule exec(

@@ -11,11 +11,13 @@ import io.flotilla.shardkv.redis.forward.Guest;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A command, or all commands of one EXEC, on its way to the store.
@@ -27,7 +29,7 @@ import java.util.function.Consumer;
  * @param guards the watched keys of an EXEC, if it has any
  * @param memory the room that its connection has for it
  * @param connection tells the jobs of one connection from those of others; a {@link Guest} if that
- *     connection is at another node
+ *     connection is at another node, and a {@link Waiter} for the attempt of a blocking command
  * @param access the rights for the keys that a script has not declared
  */
 record Job(
@@ -78,6 +80,31 @@ record Job(
         rule, request, keys, later, mayOverlap, guards, memory, connection, access, done);
   }
 
+  /** An attempt at this blocking command. The least of its {@code sources} is its first key. */
+  Job attempt(Waiter waiter, Request next, boolean isFirst, long nanos, List<ByteString> sources) {
+    ByteString first = Collections.min(sources, KeyOrder.UNSIGNED);
+    return new Job(
+        Blocking.Attempt.of(rule, isFirst),
+        next,
+        Stream.concat(Stream.of(first), keys.stream().filter(key -> !key.equals(first))).toList(),
+        nanos,
+        /* mayOverlap= */ false,
+        guards,
+        memory,
+        waiter,
+        access,
+        waiter::answered);
+  }
+
+  boolean isAttempt() {
+    return rule.function() instanceof Blocking.Attempt;
+  }
+
+  /** Whether a write may be sent now, by which the job gets this reply. */
+  boolean mayCommit(Reply reply) {
+    return !(connection instanceof Waiter waiter) || waiter.mayCommit(reply);
+  }
+
   /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */
   Optional<WatchedKeys> absent() {
     return guards.filter(WatchedKeys::hasAbsentKeys);
@@ -110,6 +137,9 @@ record Job(
   void fail(FlotillaException failure) {
     if (connection instanceof Guest guest) {
       guest.giveBack();
+      return;
+    } else if (connection instanceof Waiter waiter) {
+      waiter.failed(failure);
       return;
     }
     done.accept(

@@ -20,13 +20,16 @@ import java.util.function.LongConsumer;
  * Executes the jobs of one key in the order of their arrival, whatever their connections. Those
  * that have gathered during a commit share the next one, so they never conflict with each other.
  *
- * <p>After a conflict, the jobs on {@linkplain Contention contended} keys of a slot share one
- * queue, even if they have several keys. That queue sends them to the node that leads the slot,
- * where they join its own. Owned by the loop.
+ * <p>After a conflict, the jobs on {@linkplain Contention contended} keys share the queue of their
+ * anchor's slot, even if they have several keys. That queue sends them to the node that leads the
+ * slot, where they join its own. Owned by the loop.
  */
 final class KeyQueues {
   /** A key counts once for each job that has it. */
   private static final int COMMIT_KEYS_MAX = 1_024;
+
+  /** A job with more keys in several slots would hold up its queue for too long. */
+  private static final int SPREAD_KEYS_MAX = 32;
 
   private final Store store;
 
@@ -52,19 +55,38 @@ final class KeyQueues {
   void add(Job job) {
     List<ByteString> keys = job.keys();
     if (job.guest().isPresent()) {
-      contention.note(keys);
-      queueOfSlot(keys.get(0)).add(job);
+      ByteString anchor = job.guest().get().anchor();
+      int slot = KeySlot.slot(anchor);
+      contention.note(keys.stream().filter(key -> KeySlot.slot(key) == slot).toList());
+      contention.join(job);
+      queueOfSlot(anchor).add(job);
     } else if (keys.size() == 1 && job.absent().isEmpty()) {
+      if (job.isAttempt()) {
+        contention.join(job);
+      }
       queues.computeIfAbsent(keys.get(0), this::newQueue).add(job);
-    } else if (job.absent().isEmpty() && contention.covers(keys)) {
-      queueOfSlot(keys.get(0)).add(job);
+    } else if ((job.isAttempt() || contention.covers(keys)) && mayShare(job)) {
+      queueOfSlot(contention.join(job).orElse(keys.get(0))).add(job);
     } else {
       new Commit(store, List.of(job), new Unqueued()).start();
     }
   }
 
+  /** A job that needs a group without a leader would stall the jobs on other groups' keys. */
+  private boolean mayShare(Job job) {
+    List<ByteString> keys = job.keys();
+    if (job.absent().isPresent()) {
+      return false;
+    }
+    return keys.stream().mapToInt(KeySlot::slot).distinct().count() == 1
+        || ((job.isAttempt() || !job.isRead())
+            && keys.size() <= SPREAD_KEYS_MAX
+            && keys.stream().allMatch(key -> store.client().callerIds().leaderOf(key).isPresent()));
+  }
+
   private KeyQueue newQueue(ByteString key) {
-    KeyQueue queue = contention.covers(List.of(key)) ? queueOfSlot(key) : new KeyQueue(key, false);
+    KeyQueue queue =
+        contention.anchorOf(key).map(this::queueOfSlot).orElseGet(() -> new KeyQueue(key, false));
     queue.keys.add(key);
     return queue;
   }
@@ -162,7 +184,17 @@ final class KeyQueues {
     }
 
     private boolean isOutdated() {
-      return isOfSlot ? store.loop().nanoTime() - untilNanos >= 0 : contention.covers(keys);
+      return isOfSlot
+          ? store.loop().nanoTime() - untilNanos >= 0 || hasLostItsKeys()
+          : contention.covers(keys);
+    }
+
+    private boolean hasLostItsKeys() {
+      return !keys.isEmpty()
+          && contention
+              .anchorOf(keys.get(0))
+              .filter(anchor -> KeySlot.slot(anchor) != KeySlot.slot(key))
+              .isPresent();
     }
 
     /** Has the waiting jobs find their queues anew, in their order. */
@@ -184,7 +216,7 @@ final class KeyQueues {
       runs.forEach(
           (connection, jobs) -> {
             if (contention.covers(jobs.get(0).keys())
-                && SentJobs.send(store, host, jobs, rest -> cameBack(connection, rest))) {
+                && SentJobs.send(store, host, key, jobs, rest -> cameBack(connection, rest))) {
               behindSlow.put(connection, new ArrayDeque<>(1));
             }
           });
@@ -217,6 +249,11 @@ final class KeyQueues {
     private void start(int count) {
       running++;
       new Commit(store, take(count), this).start();
+    }
+
+    @Override
+    public boolean isOfSlot() {
+      return isOfSlot;
     }
 
     @Override

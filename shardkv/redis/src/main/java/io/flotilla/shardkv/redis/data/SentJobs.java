@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.data;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -31,9 +32,11 @@ final class SentJobs implements Errand.Jobs {
   /**
    * Returns whether it has sent the jobs. Reads alone conflict with nothing, so they stay.
    *
+   * @param anchor a key of the slot whose queue they join there
    * @param onEnd gets those that this node must run itself
    */
-  static boolean send(Store store, Hosts.Host host, List<Job> jobs, Consumer<List<Job>> onEnd) {
+  static boolean send(
+      Store store, Hosts.Host host, ByteString anchor, List<Job> jobs, Consumer<List<Job>> onEnd) {
     Access access = jobs.get(0).access();
     if (jobs.stream().allMatch(Job::isRead)
         || access.overQuota().isPresent()
@@ -43,6 +46,7 @@ final class SentJobs implements Errand.Jobs {
     ForwardedRun run =
         ForwardedRun.newBuilder()
             .addAllJobs(jobs.stream().map(SentJobs::encode).toList())
+            .setAnchor(anchor)
             .setUser(access.number())
             .addAllWritablePrefixes(access.writablePrefixes())
             .build();
@@ -67,6 +71,8 @@ final class SentJobs implements Errand.Jobs {
           .setIsExec(true)
           .addAllWatchedKeys(exec.watched().keys())
           .addAllWatchedVersions(exec.watched().marks());
+    } else if (job.rule().function() instanceof Blocking.Attempt attempt) {
+      message.setIsFirstAttempt(attempt.isFirst());
     }
     for (Request request : requests) {
       message.addRequestsBuilder().addAllWords(request.words()).setDatabase(request.database());
@@ -86,8 +92,10 @@ final class SentJobs implements Errand.Jobs {
   }
 
   @Override
-  public boolean isInTime() {
-    return !store.isTooLateFor(open.element().deadlineNanos());
+  public boolean mayCommit(List<Reply> replies) {
+    Iterator<Job> jobs = open.iterator();
+    return !store.isTooLateFor(open.element().deadlineNanos())
+        && replies.stream().allMatch(reply -> jobs.hasNext() && jobs.next().mayCommit(reply));
   }
 
   @Override

@@ -24,6 +24,9 @@
  * <p>{@code Contention} knows the keys on which nodes conflict. Their jobs are {@code SentJobs} at
  * the connection's node and {@code GuestJobs} at the leader, by way of the package {@code forward}.
  *
+ * <p>A {@code Blocking} command is a {@code Waiter}, whose attempts are jobs. Between them it rests
+ * in the {@code WaitLines}, which watch its keys.
+ *
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
  * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs. Commands with too much
  * work for the loop go the same way.

@@ -30,8 +30,8 @@ public final class Errand {
     /** Whether the caller has room for the next replies, and may use so many more keys. */
     boolean admit(List<Reply> replies, int charged);
 
-    /** Whether a commit of the next job may still begin. */
-    boolean isInTime();
+    /** Whether a commit that gives the next jobs these replies may still begin. */
+    boolean mayCommit(List<Reply> replies);
 
     /** The client for calls that end by the deadline of the next job. */
     FlotillaClient client();
@@ -84,7 +84,7 @@ public final class Errand {
   private void consider(CommitOffer next, int charged) {
     List<Reply> replies = ReplyCodec.decode(next.getRepliesList());
     promised.clear();
-    if (jobs.isInTime() && jobs.admit(replies, charged)) {
+    if (jobs.mayCommit(replies) && jobs.admit(replies, charged)) {
       offer = next;
       promised.addAll(replies);
       host.accept(ForwardStep.newBuilder().setAccept(true));

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.forward;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.internal.v1.CommitOffer;
@@ -19,6 +20,7 @@ public final class Guest {
   private final Link link;
   private final long id;
   private final int requestBytes;
+  private final ByteString anchor;
   private final GuestCaller caller;
 
   /** The offers whose outcome the origin may still ask for. */
@@ -31,9 +33,15 @@ public final class Guest {
   Guest(Link link, long id, ForwardedRun run, CallerMemory memory) {
     this.link = link;
     this.id = id;
+    this.anchor = run.getAnchor();
     this.requestBytes = run.getSerializedSize();
     this.caller = new GuestCaller(run, memory, this::giveBack);
     caller.add(requestBytes);
+  }
+
+  /** A key of the slot whose queue takes its jobs. */
+  public ByteString anchor() {
+    return anchor;
   }
 
   public Access access() {

@@ -82,6 +82,11 @@ public record Head(Kind kind, long id, List<Long> numbers, Page first, Page seco
     return START_BYTES + numbers.size() * Long.BYTES + roots;
   }
 
+  /** The number of elements. */
+  public long size() {
+    return first.count;
+  }
+
   /** The size of all elements. */
   public long bytes() {
     return first.bytes + second.bytes;

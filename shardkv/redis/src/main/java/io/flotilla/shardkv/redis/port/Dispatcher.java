@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.RedisNode;
+import io.flotilla.shardkv.redis.BlockedCommand;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Databases;
@@ -48,7 +49,8 @@ final class Dispatcher {
   private boolean isClosed;
 
   /**
-   * @param onResumed runs when {@link #isWaiting} has turned false
+   * @param onResumed runs when {@link #isWaiting} has turned false, or a command has begun to wait
+   *     for its keys
    */
   Dispatcher(
       Face face,
@@ -83,11 +85,15 @@ final class Dispatcher {
   }
 
   /**
-   * Whether a login or a question to other nodes is under way, before which no further command may
-   * start.
+   * Whether a login, a question to other nodes or a blocking command is under way, before which no
+   * further command may start.
    */
   boolean isWaiting() {
     return isWaiting;
+  }
+
+  Optional<BlockedCommand> blocked() {
+    return data.blocked();
   }
 
   boolean isAnonymous() {
@@ -377,6 +383,7 @@ final class Dispatcher {
               : reply ->
                   face.channels()
                       .publish(reply, access, place, last -> place.answer(last, protocol)));
+      data.blocked().ifPresent(blocked -> await(over -> follow(blocked, over), () -> {}));
     } else if (subscriptions.isConfined()) {
       place.answer(Subscriptions.pong(request), protocol);
     } else if (data.isQueuing()) {
@@ -384,6 +391,18 @@ final class Dispatcher {
     } else {
       place.answerRead(connection.execute(command, request), protocol);
     }
+  }
+
+  private void follow(BlockedCommand blocked, Runnable over) {
+    blocked.listen(
+        () -> {
+          face.blocked().add(blocked);
+          onResumed.run();
+        },
+        () -> {
+          face.blocked().remove(blocked);
+          over.run();
+        });
   }
 
   private static int slotOf(List<ByteString> keys) {

@@ -20,6 +20,7 @@ record Face(
     DataCommands data,
     ServerCommands server,
     SiteRole role,
+    BlockedClients blocked,
     ScriptSources scripts,
     Channels channels,
     MissingCommands missing,

@@ -3,6 +3,8 @@ package io.flotilla.shardkv.redis.port;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
+import io.flotilla.shardkv.redis.BlockedCommand;
+import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.RequestReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -15,9 +17,23 @@ import java.util.function.Consumer;
  *
  * <p>Many libraries write a whole pipeline before they read. So unread replies stop the reading
  * only when they fill the connection's share of the port's budget.
+ *
+ * <p>Only a connection that reads learns that its client has left. So it reads on behind a blocking
+ * command, and ends that command if it cannot.
  */
 final class RedisConnection implements ByteStream.Listener {
   private static final long STUCK_NANOS = 5_000_000_000L;
+
+  private static final long BLOCKED_BACKLOG_BYTES_MAX = 1 << 20;
+
+  /** The memory of a piece of the backlog, apart from its bytes. */
+  private static final int PIECE_BYTES = 80;
+
+  private static final Reply STOPPING = new Reply.Failure("LOADING this node is stopping");
+  private static final Reply LEFT =
+      Reply.error("the client has closed its side of the connection, so the command has ended");
+  private static final Reply CROWDED =
+      new Reply.Failure("TRYAGAIN too many commands wait behind this blocking command");
 
   private final EventLoop loop;
   private final ByteStream stream;
@@ -60,7 +76,7 @@ final class RedisConnection implements ByteStream.Listener {
       take(bytes);
     }
     if (bytes.hasRemaining() && !isEnding) {
-      backlogBytes += bytes.remaining();
+      backlogBytes += PIECE_BYTES + bytes.remaining();
       backlog.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
     }
     settle();
@@ -75,6 +91,7 @@ final class RedisConnection implements ByteStream.Listener {
   @Override
   public void onEnd() {
     hasClientEnded = true;
+    dispatcher.blocked().ifPresent(this::limit);
     advanceSoon();
   }
 
@@ -85,6 +102,7 @@ final class RedisConnection implements ByteStream.Listener {
     backlog.clear();
     replies.discard();
     dispatcher.close();
+    dispatcher.blocked().ifPresent(blocked -> blocked.release(LEFT));
     onClosed.accept(this);
   }
 
@@ -145,19 +163,20 @@ final class RedisConnection implements ByteStream.Listener {
     while (!backlog.isEmpty() && canStart()) {
       take(backlog.element());
       if (!backlog.element().hasRemaining()) {
-        backlogBytes -= backlog.remove().capacity();
+        backlogBytes -= PIECE_BYTES + backlog.remove().capacity();
       }
     }
     settle();
   }
 
   private void settle() {
+    dispatcher.blocked().ifPresent(this::limit);
     if (isEnding) {
       backlog.clear();
       backlogBytes = 0;
     }
     replies.holdInput(backlogBytes + reader.heldBytes() + dispatcher.heldBytes());
-    if (isPaused == backlog.isEmpty()) {
+    if (isPaused == mayRead()) {
       isPaused = !isPaused;
       stream.pause(isPaused);
     }
@@ -168,6 +187,23 @@ final class RedisConnection implements ByteStream.Listener {
     }
     if ((isEnding || hasClientEnded) && backlog.isEmpty() && replies.isEmpty()) {
       stream.close();
+    }
+  }
+
+  private boolean mayRead() {
+    return backlog.isEmpty()
+        || (dispatcher.blocked().isPresent()
+            && backlogBytes < BLOCKED_BACKLOG_BYTES_MAX
+            && hasRoom());
+  }
+
+  /** As in Redis, the commands behind a blocked one do not run for a client that has left. */
+  private void limit(BlockedCommand blocked) {
+    if (hasClientEnded || isEnding) {
+      isEnding = true;
+      blocked.release(hasClientEnded ? LEFT : STOPPING);
+    } else if (blocked.isWaiting() && !mayRead()) {
+      blocked.release(CROWDED);
     }
   }
 

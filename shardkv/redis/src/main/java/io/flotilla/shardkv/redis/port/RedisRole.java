@@ -131,7 +131,7 @@ public final class RedisRole implements NodeRole {
 
   /**
    * Takes no more commands, and closes each connection after its last reply. So a planned stop
-   * leaves no client in doubt about a command.
+   * leaves no client in doubt about a command. Blocked commands end with an error.
    */
   public void drain(Runnable then) {
     onDrained = Optional.of(then);
@@ -160,6 +160,7 @@ public final class RedisRole implements NodeRole {
       Optional<Topology> topology) {
     EventLoop loop = seams.loop();
     Supplier<Optional<ShardMap>> map = operations::map;
+    SiteRole role = new SiteRole(loop, operations, client);
     return new Face(
         loop,
         seams.meter(),
@@ -176,7 +177,8 @@ public final class RedisRole implements NodeRole {
             missing::count,
             options),
         new ServerCommands(loop, clock, release, topology.isPresent(), traffic, map),
-        new SiteRole(loop, operations, client),
+        role,
+        new BlockedClients(loop, seams.meter(), traffic, role),
         scripts,
         channels,
         missing,

@@ -107,7 +107,7 @@ final class ReplyQueue {
     /** After its wait, a command is the first of its connection, so a second would gain nothing. */
     @Override
     public boolean mayWait() {
-      return !hasWaited && !isDiscarded;
+      return !hasWaited && !isDiscarded && reply.isEmpty();
     }
 
     @Override
@@ -150,6 +150,8 @@ final class ReplyQueue {
         count(failure);
       }
       set(ReplyWriter.encode(result, protocol));
+      // A blocking command can end while its attempt waits for room.
+      wake();
       expect(reply.size());
     }
 

@@ -13,6 +13,7 @@ final class Traffic {
 
   private long connections;
   private int open;
+  private int blocked;
   private long commands;
 
   /** Counts a new connection, and returns its id. */
@@ -25,12 +26,18 @@ final class Traffic {
     open--;
   }
 
+  /** Changes the number of blocked clients, and returns it. */
+  int countBlocked(int change) {
+    blocked += change;
+    return blocked;
+  }
+
   void countCommand() {
     commands++;
   }
 
   String clients() {
-    return ServerCommands.lines("connected_clients:" + open, "blocked_clients:0");
+    return ServerCommands.lines("connected_clients:" + open, "blocked_clients:" + blocked);
   }
 
   String stats() {

@@ -7,6 +7,7 @@
  * ├ Traffic               the connections and commands, for INFO
  * ├ MissingCommands       the calls of commands that the port lacks
  * ├ SiteRole              whether the cluster is a standby
+ * ├ BlockedClients        the commands that wait for their keys, which a standby releases
  * ├ ScriptSources         the scripts by their SHA-1, which the nodes share
  * └ Topology              which node a cluster client should ask for a slot
  *   └ ToldMasters         what it has told clients lately, so that their scans miss no shard

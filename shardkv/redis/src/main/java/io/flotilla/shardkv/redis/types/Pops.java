@@ -9,9 +9,11 @@ import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.types.BlockingPop.Pop;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -45,43 +47,85 @@ final class Pops {
     return count.isPresent() ? new Reply.Couples(replies) : new Reply.Array(replies);
   }
 
-  static Reply lmove(Request request, Rows rows) {
+  /** Serves BLPOP and BRPOP. */
+  static Pop blpop(Request request, boolean isTop) {
+    return named(
+        request,
+        request.words().subList(1, request.size() - 1),
+        (key, rows) ->
+            take(rows.open(key, Kind.LIST).map(), isTop, 1).stream().map(Replies::value).toList());
+  }
+
+  /** Serves BZPOPMIN and BZPOPMAX. */
+  static Pop bzpop(Request request, boolean isTop) {
+    return named(
+        request,
+        request.words().subList(1, request.size() - 1),
+        (key, rows) -> Scored.inTurns(take(Ranking.open(rows, key), isTop, 1), rows));
+  }
+
+  static Pop lmove(Request request) {
     return move(
         request,
-        rows,
         Arguments.isSecond(request, 3, "left", "right"),
         Arguments.isSecond(request, 4, "left", "right"));
   }
 
-  static Reply rpoplpush(Request request, Rows rows) {
-    return move(request, rows, /* isFromTop= */ true, /* isToTop= */ false);
+  static Pop rpoplpush(Request request) {
+    return move(request, /* isFromTop= */ true, /* isToTop= */ false);
   }
 
-  private static Reply move(Request request, Rows rows, boolean isFromTop, boolean isToTop) {
-    List<Element> taken = take(Lists.open(request, rows), isFromTop, 1);
-    if (!taken.isEmpty()) {
-      PagedMap destination = rows.open(request.word(2), Kind.LIST).map();
-      destination.insert(isToTop ? destination.size() : 0, taken.get(0).value());
-    }
-    return Replies.first(taken, Replies::value);
+  private static Pop move(Request request, boolean isFromTop, boolean isToTop) {
+    return new Pop(
+        List.of(request.word(1)),
+        (key, rows) -> {
+          List<Element> taken = take(rows.open(key, Kind.LIST).map(), isFromTop, 1);
+          if (!taken.isEmpty()) {
+            PagedMap destination = rows.open(request.word(2), Kind.LIST).map();
+            destination.insert(isToTop ? destination.size() : 0, taken.get(0).value());
+          }
+          return taken.stream().findFirst().map(Replies::value);
+        },
+        Reply.NIL);
   }
 
-  static Reply lmpop(Request request, Rows rows) {
+  static Pop lmpop(Request request) {
     Choice choice = Choice.of(request, "left", "right");
-    return choice.first(
+    return choice.pop(
         request,
-        key ->
+        (key, rows) ->
             take(rows.open(key, Kind.LIST).map(), choice.isTop(), choice.count()).stream()
                 .map(Replies::value));
   }
 
-  static Reply zmpop(Request request, Rows rows) {
+  static Pop zmpop(Request request) {
     Choice choice = Choice.of(request, "min", "max");
-    return choice.first(
+    return choice.pop(
         request,
-        key ->
+        (key, rows) ->
             take(Ranking.open(rows, key), choice.isTop(), choice.count()).stream()
                 .map(each -> new Reply.Array(Scored.inTurns(List.of(each), rows))));
+  }
+
+  /** The words of BLMPOP or BZMPOP at the places that they have in LMPOP or ZMPOP. */
+  static Request shifted(Request request) {
+    return new Request(Arguments.from(request, 1), request.database());
+  }
+
+  /** A pop whose reply begins with the name of its key. */
+  private static Pop named(
+      Request request, List<ByteString> keys, BiFunction<ByteString, Rows, List<Reply>> take) {
+    return new Pop(
+        keys,
+        (key, rows) -> {
+          List<Reply> taken = take.apply(key, rows);
+          Reply name = Reply.of(Databases.nameOf(key, request.database()));
+          return taken.isEmpty()
+              ? Optional.empty()
+              : Optional.of(
+                  new Reply.Array(Stream.concat(Stream.of(name), taken.stream()).toList()));
+        },
+        Reply.NIL_ARRAY);
   }
 
   private static List<Element> take(PagedMap list, boolean isTop, long count) {
@@ -114,15 +158,14 @@ final class Pops {
       return new Choice(request.words().subList(2, end), isTop, count);
     }
 
-    Reply first(Request request, Function<ByteString, Stream<Reply>> pop) {
-      for (ByteString key : keys) {
-        List<Reply> taken = pop.apply(key).toList();
-        if (!taken.isEmpty()) {
-          return Reply.array(
-              Reply.of(Databases.nameOf(key, request.database())), new Reply.Array(taken));
-        }
-      }
-      return Reply.NIL_ARRAY;
+    Pop pop(Request request, BiFunction<ByteString, Rows, Stream<Reply>> take) {
+      return named(
+          request,
+          keys,
+          (key, rows) -> {
+            List<Reply> taken = take.apply(key, rows).toList();
+            return taken.isEmpty() ? taken : List.of(new Reply.Array(taken));
+          });
     }
   }
 }

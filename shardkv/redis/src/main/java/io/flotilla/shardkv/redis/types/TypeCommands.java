@@ -6,9 +6,11 @@ import io.flotilla.shardkv.redis.data.Rule;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.types.BlockingPop.Pop;
 import io.flotilla.shardkv.redis.types.Combination.Operator;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The commands of the five types, with the arities and key positions of Redis. Immutable. */
@@ -62,9 +64,9 @@ public final class TypeCommands {
           write("rpushx", -3, with(Lists::pushIfExists, true)),
           write("lpop", -2, with(Pops::pop, false)),
           write("rpop", -2, with(Pops::pop, true)),
-          counted("lmpop", -4, WRITE, Pops::lmpop),
-          rule(new Command("lmove", 5, WRITE, 1, 2, 1), Pops::lmove),
-          rule(new Command("rpoplpush", 3, WRITE, 1, 2, 1), Pops::rpoplpush),
+          counted("lmpop", -4, WRITE, atOnce(Pops::lmpop)),
+          rule(new Command("lmove", 5, WRITE, 1, 2, 1), atOnce(Pops::lmove)),
+          rule(new Command("rpoplpush", 3, WRITE, 1, 2, 1), atOnce(Pops::rpoplpush)),
           write("lset", 4, Lists::lset),
           write("ltrim", 4, Lists::ltrim),
           write("linsert", 5, ListSearches::linsert),
@@ -84,7 +86,7 @@ public final class TypeCommands {
           write("zremrangebylex", 4, Bounds.LEX::remove),
           write("zpopmin", -2, with(Pops::zpop, false)),
           write("zpopmax", -2, with(Pops::zpop, true)),
-          counted("zmpop", -4, WRITE, Pops::zmpop),
+          counted("zmpop", -4, WRITE, atOnce(Pops::zmpop)),
           read("zcard", 2, SortedSets::zcard),
           read("zscore", 3, SortedSets::zscore),
           read("zmscore", -3, SortedSets::zmscore),
@@ -113,6 +115,17 @@ public final class TypeCommands {
           read("xrevrange", -4, with(StreamReads::range, true)),
           rule(new Command("xread", -4, READ, 2, 0, 1), StreamReads::xread));
 
+  private static final List<Rule> BLOCKING_POPS =
+      List.of(
+          blockingPop("blpop", Kind.LIST, request -> Pops.blpop(request, false)),
+          blockingPop("brpop", Kind.LIST, request -> Pops.blpop(request, true)),
+          blockingPop("bzpopmin", Kind.ZSET, request -> Pops.bzpop(request, false)),
+          blockingPop("bzpopmax", Kind.ZSET, request -> Pops.bzpop(request, true)),
+          blockingMove("blmove", 6, Pops::lmove),
+          blockingMove("brpoplpush", 4, Pops::rpoplpush),
+          blockingCounted("blmpop", Kind.LIST, Pops::lmpop),
+          blockingCounted("bzmpop", Kind.ZSET, Pops::zmpop));
+
   private TypeCommands() {}
 
   public static List<Rule> rules() {
@@ -122,6 +135,7 @@ public final class TypeCommands {
             LISTS,
             SORTED_SETS,
             STREAMS,
+            BLOCKING_POPS,
             combinations("union", Operator.UNION),
             combinations("inter", Operator.INTERSECTION),
             combinations("diff", Operator.DIFFERENCE))
@@ -144,6 +158,24 @@ public final class TypeCommands {
 
   private static <T> BiFunction<Request, Rows, Reply> with(Variants<T> function, T variant) {
     return (request, rows) -> function.apply(request, rows, variant);
+  }
+
+  private static BiFunction<Request, Rows, Reply> atOnce(Function<Request, Pop> form) {
+    return (request, rows) -> form.apply(request).first(rows);
+  }
+
+  private static Rule blockingPop(String name, Kind kind, Function<Request, Pop> form) {
+    return rule(new Command(name, -3, WRITE, 1, -2, 1), new BlockingPop(kind, -1, form));
+  }
+
+  private static Rule blockingMove(String name, int arity, Function<Request, Pop> form) {
+    return rule(new Command(name, arity, WRITE, 1, 2, 1), new BlockingPop(Kind.LIST, -1, form));
+  }
+
+  private static Rule blockingCounted(String name, Kind kind, Function<Request, Pop> form) {
+    return rule(
+        new Command(name, -5, WRITE, 3, 0, 1),
+        new BlockingPop(kind, 1, form.compose(Pops::shifted)));
   }
 
   private static Rule read(String name, int arity, BiFunction<Request, Rows, Reply> function) {

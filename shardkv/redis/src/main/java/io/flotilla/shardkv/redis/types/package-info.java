@@ -8,8 +8,8 @@
  * <p>{@code Hashes}, {@code Sets}, {@code Lists}, {@code ListSearches} and {@code SortedSets} have
  * the simple commands. {@code AddCommand} is ZADD, and {@code RangeCommand} is ZRANGE, whose {@code
  * Bounds} become a {@code Span} of ranks. {@code Pops}, {@code Samples} and {@code Scans} each
- * serve several types. {@code SetCombinations} and {@code CombineCommand} make a {@code
- * Combination} of several keys.
+ * serve several types, and a {@code BlockingPop} waits for one of these pops. {@code
+ * SetCombinations} and {@code CombineCommand} make a {@code Combination} of several keys.
  *
  * <p>{@code StreamWrites} and {@code StreamReads} work on an {@code OpenStream}, whose entries lie
  * in the order of their {@code EntryId}.
