@@ -1,7 +1,5 @@
 package io.flotilla.shardkv.redis.types;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.data.Rows;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -9,9 +7,8 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
 
-/** XLEN, XRANGE, XREVRANGE and XREAD. Pure. */
+/** XLEN, XRANGE and XREVRANGE. Pure. */
 final class StreamReads {
   private StreamReads() {}
 
@@ -55,63 +52,6 @@ final class StreamReads {
         throw new CommandError("invalid " + (isStart ? "start" : "end") + " ID for the interval");
       }
       return new Bound(id, isExcluded);
-    }
-  }
-
-  /** It answers at once, also with BLOCK. */
-  static Reply xread(Request request, Rows rows) {
-    Options options = Options.of(request);
-    List<Reply> found = new ArrayList<>();
-    for (int i = options.firstKey; i < options.firstKey + options.keys; i++) {
-      OpenStream stream = OpenStream.at(request.word(i), rows);
-      long from = stream.upTo(seen(request.text(i + options.keys), stream));
-      long count = Math.min(options.count, stream.map.size() - from);
-      if (count > 0) {
-        found.add(Reply.of(Databases.nameOf(request.word(i), request.database())));
-        found.add(Replies.array(stream.range(from, from + count), OpenStream.Entry::reply));
-      }
-    }
-    return found.isEmpty() ? Reply.NIL_ARRAY : new Reply.Keyed(found);
-  }
-
-  private static EntryId seen(String text, OpenStream stream) {
-    if (text.equals(">")) {
-      throw new CommandError(
-          "The > ID can be specified only when calling XREADGROUP using the GROUP <group>"
-              + " <consumer> option.");
-    }
-    return text.equals("$") ? stream.lastId() : EntryId.parse(text, 0);
-  }
-
-  /** What XREAD has before its keys. */
-  private record Options(long count, OptionalLong blockMillis, int firstKey, int keys) {
-    static Options of(Request request) {
-      long count = 0;
-      OptionalLong blockMillis = OptionalLong.empty();
-      int i = 1;
-      for (; i + 1 < request.size() && !request.keyword(i).equals("streams"); i += 2) {
-        if (Arguments.isSecond(request, i, "block", "count")) {
-          count = Arguments.integer(request, i + 1);
-        } else {
-          blockMillis = OptionalLong.of(timeout(request.word(i + 1)));
-        }
-      }
-      int words = request.size() - i - 1;
-      Arguments.require(words > 0);
-      if (words % 2 != 0) {
-        throw new CommandError(
-            "Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
-      }
-      return new Options(count > 0 ? count : Long.MAX_VALUE, blockMillis, i + 1, words / 2);
-    }
-
-    private static long timeout(ByteString word) {
-      long millis =
-          Arguments.atLeast(Long.MIN_VALUE, word, "timeout is not an integer or out of range");
-      if (millis < 0) {
-        throw new CommandError("timeout is negative");
-      }
-      return millis;
     }
   }
 }

@@ -113,7 +113,7 @@ public final class TypeCommands {
           read("xlen", 2, StreamReads::xlen),
           read("xrange", -4, with(StreamReads::range, false)),
           read("xrevrange", -4, with(StreamReads::range, true)),
-          rule(new Command("xread", -4, READ, 2, 0, 1), StreamReads::xread));
+          rule(new Command("xread", -4, READ, 2, 0, 1), new ReadCommand()));
 
   private static final List<Rule> BLOCKING_POPS =
       List.of(

@@ -11,7 +11,7 @@
  * serve several types, and a {@code BlockingPop} waits for one of these pops. {@code
  * SetCombinations} and {@code CombineCommand} make a {@code Combination} of several keys.
  *
- * <p>{@code StreamWrites} and {@code StreamReads} work on an {@code OpenStream}, whose entries lie
- * in the order of their {@code EntryId}.
+ * <p>{@code StreamWrites}, {@code StreamReads} and {@code ReadCommand}, which is XREAD, work on an
+ * {@code OpenStream}, whose entries lie in the order of their {@code EntryId}.
  */
 package io.flotilla.shardkv.redis.types;
