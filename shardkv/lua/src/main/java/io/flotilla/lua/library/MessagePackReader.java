@@ -103,7 +103,12 @@ final class MessagePackReader {
     LuaTable table = run.newTable();
     for (long i = 1; i <= count; i++) {
       Object key = hasKeys ? value() : Double.valueOf((double) i);
-      Operations.rawSet(run, table, key, value());
+      Object value = value();
+      if (value == NIL) {
+        // Lua makes room even for a nil, which decides the length of a list with holes.
+        Operations.rawSet(run, table, key, true);
+      }
+      Operations.rawSet(run, table, key, value);
     }
     run.meter().ascend(JsonWriter.LEVELS);
     return table;
