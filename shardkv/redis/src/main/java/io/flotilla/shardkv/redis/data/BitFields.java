@@ -10,8 +10,10 @@ import java.util.OptionalLong;
 
 /** BITFIELD and BITFIELD_RO, which see a value as integers of any width at any bit. Pure. */
 final class BitFields {
+  private static final int FIELD_WORK = 100;
+
   /** A write cuts the value and joins it again, without copying it. */
-  private static final int WRITE_WORK = 1_000;
+  private static final int WRITE_WORK = 2_000;
 
   private enum Action {
     GET,
@@ -106,7 +108,7 @@ final class BitFields {
       throw new CommandError("BITFIELD_RO only supports the GET subcommand");
     }
     ByteString value = rows.valueOrEmpty(request.word(1));
-    rows.charge((long) WRITE_WORK * writes.size());
+    rows.charge((long) FIELD_WORK * operations.size() + (long) WRITE_WORK * writes.size());
     // The value grows even for a write that fails.
     long lastByte = writes.stream().mapToLong(it -> it.field().lastByte()).max().orElse(-1);
     boolean isChanged = lastByte >= value.size();

@@ -195,7 +195,7 @@ class RedisCommandsTest {
     assertThat(ask("SETBIT k 8388608 1")).contains("maximum allowed size");
     assertThat(ask("BITFIELD k SET u8 0 1 SET u8 8388601 1")).contains("maximum allowed size");
     assertThat(ask("BITFIELD k INCRBY i64 4294967295 1")).contains("maximum allowed size");
-    assertThat(ask("BITFIELD k" + each(40_000, " SET u8 #%d 1"))).contains("computes or returns");
+    assertThat(ask("BITFIELD k" + each(16_000, " SET u8 #%d 1"))).contains("computes or returns");
     assertThat(ask("SET k v EX 400000000")).contains("invalid expire time", "10 years");
     assertThat(ask("MSET" + each(1_025, " k%d v"))).contains("at most 1024 keys");
     assertThat(ask("MULTI" + each(1_025, "; SET k%d v") + "; EXEC"))
