@@ -210,6 +210,7 @@
   <subpackage name="lua" strategyOnMismatch="disallowed">
     <disallow class="java.util.Timer"/>
     <allow class="java\.util\.((function|regex|stream)\.)?[A-Z].*" regex="true"/>
+    <allow class="java.nio.ByteOrder"/>
     <allow class="java.nio.charset.StandardCharsets"/>
     <allow pkg="java.math"/>
     <allow pkg="io.flotilla.lua"/>
