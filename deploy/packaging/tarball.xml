@@ -42,7 +42,7 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- The manual, with every file that it links to. -->
+    <!-- The manual and the examples. .build/Manual.java knows where the files that it links to are. -->
     <fileSet>
       <directory>${project.build.directory}/manual</directory>
       <outputDirectory></outputDirectory>
@@ -62,8 +62,10 @@
         <include>deploy/helm/flotilla/**</include>
         <include>deploy/k8s/**</include>
         <include>deploy/monitoring/**</include>
-        <include>deploy/testkit/src/test/java/io/flotilla/recipes/**</include>
       </includes>
+      <excludes>
+        <exclude>deploy/monitoring/alerts_test.yaml</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
