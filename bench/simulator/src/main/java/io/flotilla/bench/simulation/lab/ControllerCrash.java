@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A move survives the crash of the controller that drives it, and waits while there is none. */
 final class ControllerCrash implements Scenario {
-  private static final long OUTAGE_MILLIS = 10_000;
+  private static final long OUTAGE_MILLIS = 5_000;
 
   /**
    * The result of one crash.
@@ -38,7 +38,7 @@ final class ControllerCrash implements Scenario {
   }
 
   Outcome play(Story story, long seed) {
-    story.say("%s", TwoGroups.SETTING);
+    story.say("%s", TwoGroups.AS_IN_MOVE);
     story.part("The controller's leader crashes");
     Ending ofLeader = crash(story, seed, false);
     story.because(
@@ -47,7 +47,9 @@ final class ControllerCrash implements Scenario {
             + " has already taken, and any command of an older epoch.");
     story.part("The same again, but all three nodes of the controller crash");
     Ending ofAll = crash(story, seed, true);
-    story.because("Only the frozen shard had to wait for the controller, and no write was lost.");
+    story.because(
+        "Only the frozen shard had to wait for the controller, and no write was lost. After a longer"
+            + " outage, the append would have failed at its deadline, which is 10 s by default.");
     return new Outcome(ofLeader, ofAll);
   }
 

@@ -21,7 +21,8 @@ public final class Lab {
           new ShardMove(),
           new StaleMap(),
           new MoveRetry(),
-          new ControllerCrash());
+          new ControllerCrash(),
+          new TwoPhase());
 
   private Lab() {}
 

@@ -30,7 +30,7 @@ final class MoveRetry implements Scenario {
   }
 
   Outcome play(Story story, long seed) {
-    story.say("%s", TwoGroups.SETTING);
+    story.say("%s", TwoGroups.AS_IN_MOVE);
     TwoGroups lab = new TwoGroups(story, seed);
     lab.step(
         "A client has written \"x\" to k. It numbers the writes of its session, as in the lab"

@@ -32,6 +32,7 @@ final class ShardMove implements Scenario {
 
   Outcome play(Story story, long seed) {
     story.say("%s", TwoGroups.SETTING);
+    story.legend(TwoGroups.LEGEND);
     TwoGroups lab = new TwoGroups(story, seed);
     lab.tap.tell(story);
     lab.step("A client has written \"x\" to k. Group 2 is new and has no shard.");

@@ -33,7 +33,7 @@ final class StaleMap implements Scenario {
   }
 
   Outcome play(Story story, long seed) {
-    story.say("%s", TwoGroups.SETTING);
+    story.say("%s", TwoGroups.AS_IN_MOVE);
     TwoGroups lab = new TwoGroups(story, seed);
     lab.step("A client has written \"x\" to k. Its own copy of the map says: group 1.");
     story.because(
@@ -47,8 +47,7 @@ final class StaleMap implements Scenario {
     lab.tap.tell(story);
     String value = lab.get();
     List<ClientTap.Exchange> first = lab.tap.exchanges();
-    story.event(
-        lab.nowNanos(), "The client has read \"%s\", with %d requests.", value, first.size());
+    story.event(lab.nowNanos(), "The client has read \"%s\", with %d gets.", value, first.size());
     story.because(
         "Group 1 does not trust the client's map. Its own log says that the shard has left, and"
             + " where to. The client follows such a hint if its epoch is higher than the one that"
@@ -56,7 +55,7 @@ final class StaleMap implements Scenario {
     lab.tap.tell(story);
     String again = lab.get();
     List<ClientTap.Exchange> second = lab.tap.exchanges();
-    story.event(lab.nowNanos(), "It has read \"%s\" again, with %d request.", again, second.size());
+    story.event(lab.nowNanos(), "It has read \"%s\" again, with %d get.", again, second.size());
     story.because("The map only says where to ask first. The groups' logs keep the answers right.");
     return new Outcome(value, first, second);
   }

@@ -9,6 +9,7 @@ import io.flotilla.bench.simulation.fault.MoveStep;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.judge.ReplicaView;
 import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.rules.Phase;
@@ -17,17 +18,21 @@ import io.flotilla.sim.NetworkTiming;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * The cluster of the labs on shards: the controller and two groups, each on three nodes of its own.
  * Group 1 has both shards, and the labs move that of {@link #KEY} to group 2. One thread.
  */
 final class TwoGroups {
+  /** All labs but the first begin with this. */
+  static final String AS_IN_MOVE =
+      "The lab \"move\" explains this cluster and its tables. Group 1 has the keys k and a.";
+
   static final String SETTING =
       "One Raft group can do only as much as its leader, so the keys are hashed into shards, and"
           + " each shard belongs to one of several Raft groups. One more Raft group, the"
@@ -40,8 +45,8 @@ final class TwoGroups {
 
   private static final int SHARDS = 2;
   private static final int SHARD = KeySlot.shard(KEY, SHARDS);
-  private static final Duration DEADLINE = Duration.ofMinutes(1);
-  private static final String LEGEND =
+
+  static final String LEGEND =
       "How to read the tables: each row is a whole Raft group, and shows what its committed log"
           + " says about shard 0. In the controller's map, the owner has the shard and the target"
           + " should get it. The epoch counts the shard's owners, as a term counts elections. A"
@@ -72,9 +77,14 @@ final class TwoGroups {
     join(1, List.of(4, 5, 6));
     join(2, List.of(7, 8, 9));
     scene.cluster().awaitLatestLevel();
-    client = scene.cluster().client("client", DEADLINE, tap::around);
+    client = scene.cluster().client("client", settings(), tap::around);
     scene.await(append("x"));
-    beganNanos = simulation.now();
+    restartClock();
+  }
+
+  /** The lab starts now. */
+  void restartClock() {
+    beganNanos = scene.simulation().now();
   }
 
   /** The time since the start of the lab. */
@@ -84,7 +94,11 @@ final class TwoGroups {
 
   /** A client whose messages are not printed. */
   FlotillaClient otherClient() {
-    return scene.client("other client", DEADLINE);
+    return scene.cluster().client("other client", settings(), UnaryOperator.identity());
+  }
+
+  private ClientConfig settings() {
+    return ClientConfig.of(scene.cluster().addresses());
   }
 
   CompletableFuture<Void> append(String text) {
@@ -127,21 +141,27 @@ final class TwoGroups {
 
   /** The key's value in a group, whether or not it is served there. */
   Optional<String> copyIn(int gid) {
-    ReplicaView furthest =
-        scene.watch().replicas().stream()
-            .filter(replica -> replica.group.gid() == gid)
-            .max(Comparator.comparingLong(ObservedReplica::applied))
-            .orElseThrow()
-            .view;
-    return phase(gid) == Phase.ABSENT
-        ? Optional.empty()
-        : Optional.ofNullable(furthest.rows(SHARD).get(KEY)).map(row -> row.value().toStringUtf8());
+    return phase(gid) == Phase.ABSENT ? Optional.empty() : copyIn(gid, KEY);
+  }
+
+  Optional<String> copyIn(int gid, ByteString key) {
+    return Optional.ofNullable(furthest(gid).rows(KeySlot.shard(key, SHARDS)).get(key))
+        .map(row -> row.value().toStringUtf8());
+  }
+
+  /** The replica of a group that has applied the most. */
+  ReplicaView furthest(int gid) {
+    return scene.watch().replicas().stream()
+        .filter(replica -> replica.group.gid() == gid)
+        .max(Comparator.comparingLong(ObservedReplica::applied))
+        .orElseThrow()
+        .view;
   }
 
   /** Prints an event, and what the three groups know about the shard after it. */
   @FormatMethod
   void step(String format, Object... arguments) {
-    story.legend(LEGEND);
+
     story.event(nowNanos(), format, arguments);
     ShardEntry entry = entry();
     String map = "owner group " + entry.owner() + ", target group " + entry.target();
@@ -165,7 +185,7 @@ final class TwoGroups {
         isAbsent ? "-" : Long.toString(state.tally().sessions()));
   }
 
-  private String leader(int gid) {
+  String leader(int gid) {
     return scene.leader(gid).map(node -> "node" + node).orElse("none");
   }
 

@@ -40,7 +40,8 @@ final class LabTest {
             "move",
             "stale-map",
             "move-retry",
-            "controller-crash");
+            "controller-crash",
+            "two-phase");
   }
 
   @Test
@@ -58,7 +59,7 @@ final class LabTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"election", "logs-b", "move", "controller-crash"})
+  @ValueSource(strings = {"election", "logs-b", "move"})
   void theTablesAreExplainedOnce(String name) {
     assertThat(told(name)).containsOnlyOnce("How to read the tables");
   }
@@ -225,7 +226,26 @@ final class LabTest {
       assertThat(ending.value()).isEqualTo("xy");
     }
     assertThat(outcome.ofLeader().frozenMillis()).isBetween(20L, 3_000L);
-    assertThat(outcome.ofAll().frozenMillis()).isGreaterThan(10_000);
+    assertThat(outcome.ofAll().frozenMillis()).isBetween(5_000L, 10_000L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aDeadClientsTransactionTakesEffectInBothGroupsOrInNone(long seed) {
+    TwoPhase.Outcome outcome = new TwoPhase().play(Story.silent(), seed);
+
+    assertThat(List.of(outcome.after().k(), outcome.after().a())).containsExactly("xyz", "xy");
+    assertThat(outcome.after().waitMillis()).isLessThan(500);
+    assertThat(List.of(outcome.before().k(), outcome.before().a())).containsExactly("xz", "x");
+    assertThat(outcome.before().waitMillis()).isBetween(1_000L, 1_500L);
+  }
+
+  @Test
+  void aRetryShowsHowItsClientLearnsOfTheMove() {
+    assertThat(told("move-retry"))
+        .containsSubsequence(
+            "LOST", "what has changed in the map?", "changes of the map", "at group 2")
+        .doesNotContain("How to read the tables");
   }
 
   private static String told(String name) {
