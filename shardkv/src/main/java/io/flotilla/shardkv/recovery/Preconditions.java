@@ -2,6 +2,7 @@ package io.flotilla.shardkv.recovery;
 
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Plural;
 import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
@@ -72,8 +73,8 @@ final class Preconditions {
     if (!lacking.isEmpty() && !order.nothingLeft()) {
       throw refused(
           lacking.get(0).getGid(),
-          lacking.size()
-              + " shards would lose rows, because files are missing, such as "
+          Plural.of(lacking.size(), "shard")
+              + " would lose rows, because files are missing, such as "
               + lacking.get(0).getUnreadable().getMissing()
               + ". Put them back and restart the nodes, which loses nothing, or give those rows up"
               + " with --nothing-left");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.AdminClient;
 import io.flotilla.internal.v1.LostGroup;
@@ -224,10 +225,10 @@ public final class Recovery {
         plan.getShardsList().stream().mapToLong(shard -> shard.getCounts().getRows()).sum();
     listener.say(
         "moving "
-            + plan.getShardsCount()
-            + " shards with "
-            + records
-            + " records to groups that serve");
+            + Plural.of(plan.getShardsCount(), "shard")
+            + " with "
+            + Plural.of(records, "record")
+            + " to groups that serve");
     listener.evacuating(
         plan.getGroupsList().stream().map(group -> group.getGid()).toList(),
         plan.getShardsCount(),

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.InternalApi.Backup;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.text.Plural;
 import io.flotilla.internal.v1.BackupCloseRequest;
 import io.flotilla.internal.v1.BackupOpenRequest;
 import io.flotilla.internal.v1.BackupOpenResponse;
@@ -87,8 +88,8 @@ final class Saver {
                     + " is taken from node "
                     + taken.replica.getNode()
                     + ", because a newer copy is damaged; its last "
-                    + (version - taken.version)
-                    + " changes are lost");
+                    + Plural.of(version - taken.version, "change is", "changes are")
+                    + " lost");
           }
         });
     return lines;

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.base.text.Plural;
 import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.backup.BackupSeries;
@@ -64,7 +65,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
   }
 
   private void print(ArchiveSurvey survey) {
-    print("archive", survey.pieces() + " pieces");
+    print("archive", Plural.of(survey.pieces(), "piece"));
     survey.spans().forEach(span -> print("restores", span.first() + " to " + span.last()));
     survey.stepsBack().forEach(shell()::warn);
     List<String> problems = survey.problems();

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.KeyNames;
@@ -178,7 +179,10 @@ final class BenchCommand extends EndpointsCommand {
   private void clean() {
     try (FlotillaClient client = FlotillaClient.connect(config())) {
       long count = Await.end(client.deleteRange(Range.prefix(KeyNames.PREFIX)));
-      shell().say("removed %d keys that start with %s", count, KeyNames.PREFIX);
+      shell()
+          .say(
+              "removed %s with %s",
+              Plural.of(count, "key that starts", "keys that start"), KeyNames.PREFIX);
     }
   }
 

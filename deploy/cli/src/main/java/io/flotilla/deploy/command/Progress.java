@@ -1,5 +1,6 @@
 package io.flotilla.deploy.command;
 
+import io.flotilla.base.text.Plural;
 import io.flotilla.copies.CopySeams;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -15,7 +16,7 @@ public final class Progress implements CopySeams.Display {
   private long drawnNanos = startNanos;
   private boolean drawn;
 
-  /** Progress of {@code what}, a plural noun. */
+  /** Progress of {@code what}, which begins with a plural noun in -s. */
   public Progress(Shell shell, String what) {
     this.shell = shell;
     this.what = what;
@@ -59,6 +60,7 @@ public final class Progress implements CopySeams.Display {
       shell.err().print("\r\u001b[K");
     }
     double seconds = Math.max(1e-9, (System.nanoTime() - startNanos) / NANOS);
-    shell.say("%s %d %s in %.1f s (%.0f/s)", verb, done, what, seconds, done / seconds);
+    String things = Plural.of(done, what.replaceFirst("s\\b", ""), what);
+    shell.say("%s %s in %.1f s (%.0f/s)", verb, things, seconds, done / seconds);
   }
 }

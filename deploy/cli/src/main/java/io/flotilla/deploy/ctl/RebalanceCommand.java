@@ -1,5 +1,6 @@
 package io.flotilla.deploy.ctl;
 
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Exit;
@@ -75,8 +76,8 @@ final class RebalanceCommand extends WaitingCommand {
   private static String total(RebalanceResponse plan) {
     return String.format(
         Locale.ROOT,
-        "%d moves, %.1f MB, about %.1f s if each group copies %.0f MB/s",
-        plan.getMovesCount(),
+        "%s, %.1f MB, about %.1f s if each group copies %.0f MB/s",
+        Plural.of(plan.getMovesCount(), "move"),
         plan.getMovesList().stream().mapToLong(PlannedMove::getBytes).sum() / MEGABYTE,
         plan.getExpectedSeconds(),
         plan.getBytesPerSecond() / MEGABYTE);

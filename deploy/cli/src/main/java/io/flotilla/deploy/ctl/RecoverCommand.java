@@ -5,6 +5,7 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
@@ -216,7 +217,7 @@ final class RecoverCommand extends ListingCommand {
 
     @Override
     public void evacuating(List<Integer> gids, int shards, long records) {
-      String detail = shards + " shards of the groups " + gids;
+      String detail = Plural.of(shards, "shard") + " of the groups " + gids;
       notice.send(ByteString.EMPTY, detail, OptionalLong.of(records));
     }
 

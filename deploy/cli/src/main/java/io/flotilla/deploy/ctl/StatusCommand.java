@@ -2,6 +2,7 @@ package io.flotilla.deploy.ctl;
 
 import static java.util.stream.Collectors.joining;
 
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Exit;
@@ -41,13 +42,12 @@ final class StatusCommand extends ListingCommand {
     }
     shell()
         .print(
-            "cluster %s, controller on nodes %s, led by node %d, map version %d, %d moves under"
-                + " way",
+            "cluster %s, controller on nodes %s, led by node %d, map version %d, %s under way",
             Printable.of(status.getCluster()),
             status.getControllersList().stream().map(String::valueOf).collect(joining(",")),
             status.getControllerLeader(),
             status.getMapVersion(),
-            status.getLiveMoves());
+            Plural.of(status.getLiveMoves(), "move"));
     PlacementText.leaderZones(status.getLeaderZonesList()).ifPresent(shell().out()::println);
     reserved.ifPresent(found -> shell().out().println(found.line()));
     SiteStatus.of(status.getSitesList(), reserved, Instant.now())

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.deploy.command.Await;
@@ -100,8 +101,8 @@ public final class DeleteCommand extends DataCommand {
             .toList();
     shell()
         .say(
-            "would remove %d keys%s; nothing was changed",
-            count, ends.isEmpty() ? "" : ": " + String.join(" to ", ends));
+            "would remove %s%s; nothing was changed",
+            Plural.of(count, "key"), ends.isEmpty() ? "" : ": " + String.join(" to ", ends));
   }
 
   private Range range() {

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
@@ -206,8 +207,8 @@ public final class ImportCommand extends DataCommand {
   private void interrupted(InputFile file, Importer importer) {
     shell()
         .say(
-            "flotilla: %s: interrupted; the first %d records were imported, and maybe some"
+            "flotilla: %s: interrupted; the first %s imported, and maybe some"
                 + " after them; import it again to complete it",
-            file, importer.imported());
+            file, Plural.of(importer.imported(), "record was", "records were"));
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -87,11 +88,11 @@ public final class Importer {
       drain();
       throw CommandFailure.of(
           Exit.UNKNOWN,
-          "%s:%d: %s; the file changed after it was checked; %d records were imported",
+          "%s:%d: %s; the file changed after it was checked; %s imported",
           file,
           bad.line(),
           bad.reason(),
-          imported.get());
+          Plural.of(imported.get(), "record was", "records were"));
     }
     drain();
   }

@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -127,12 +128,19 @@ final class LostReplay {
     int marked = file.writes().size() - steps.size();
     return String.format(
             Locale.ROOT,
-            "replayed %d keys; %d had their lost state already, and %d conflicts were %s",
-            written,
+            "replayed %s; %d had their lost state already, and %s %s",
+            Plural.of(written, "key"),
             steps.size() - written - skipped,
-            onConflict == OnConflict.OVERWRITE ? conflictsIn(steps).size() : skipped,
+            Plural.of(
+                onConflict == OnConflict.OVERWRITE ? conflictsIn(steps).size() : skipped,
+                "conflict was",
+                "conflicts were"),
             onConflict == OnConflict.OVERWRITE ? "overwritten" : "skipped")
-        + (marked == 0 ? "" : "; " + marked + " keys with may_be_older were left out");
+        + (marked == 0
+            ? ""
+            : "; "
+                + Plural.of(marked, "key with may_be_older was", "keys with may_be_older were")
+                + " left out");
   }
 
   private List<ImportStep> read(List<JsonLine.Change> changes) {
@@ -189,7 +197,7 @@ final class LostReplay {
           conflicts.size(),
           KeyText.of(conflicts.get(0).change().key()),
           doubtAbout(conflicts),
-          written == 0 ? "nothing was written" : written + " keys were written before that",
+          written == 0 ? "nothing was written" : writtenBefore(written),
           CHOICES);
     }
   }
@@ -211,8 +219,12 @@ final class LostReplay {
   private CommandFailure stopped(int exit, String why) {
     return CommandFailure.of(
         written > 0 ? Exit.afterAnEffect(exit) : exit,
-        "%s; %d keys were written before that; import the file again to complete it",
+        "%s; %s; import the file again to complete it",
         why,
-        written);
+        writtenBefore(written));
+  }
+
+  private static String writtenBefore(long keys) {
+    return Plural.of(keys, "key was", "keys were") + " written before that";
   }
 }

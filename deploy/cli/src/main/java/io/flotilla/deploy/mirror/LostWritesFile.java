@@ -2,6 +2,7 @@ package io.flotilla.deploy.mirror;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
@@ -101,7 +102,7 @@ final class LostWritesFile implements LostWrites, AutoCloseable {
     }
     close();
     savedDigest = OptionalLong.of(digest);
-    shell.say("saved %d lost write%s in %s", writes, writes == 1 ? "" : "s", target);
+    shell.say("saved %s in %s", Plural.of(writes, "lost write"), target);
   }
 
   /** Drops a list that is not finished. */

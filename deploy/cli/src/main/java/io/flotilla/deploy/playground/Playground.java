@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
@@ -90,8 +91,12 @@ final class Playground implements AutoCloseable {
   /** Prints the addresses and example commands. */
   void greet(Shell shell, String command) {
     shell.print(
-        "playground serves: %d nodes, %d groups of %d, %d shards, in %s",
-        layout.nodes(), layout.groups(), layout.replicas(), layout.shards(), layout.dir());
+        "playground serves: %s, %s of %d, %s, in %s",
+        Plural.of(layout.nodes(), "node"),
+        Plural.of(layout.groups(), "group"),
+        layout.replicas(),
+        Plural.of(layout.shards(), "shard"),
+        layout.dir());
     for (int node : layout.nodeIds()) {
       int at = node - 1;
       shell.print(
@@ -187,9 +192,8 @@ final class Playground implements AutoCloseable {
     }
     if (found > 0 && found != layout.nodes()) {
       throw CommandFailure.usage(
-          "%s holds a playground of %d nodes; start it with --nodes %d, or choose another"
-              + " --dir",
-          layout.dir(), found, found);
+          "%s holds a playground of %s; start it with --nodes %d, or choose another" + " --dir",
+          layout.dir(), Plural.of(found, "node"), found);
     }
   }
 

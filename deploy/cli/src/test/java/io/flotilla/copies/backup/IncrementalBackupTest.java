@@ -60,7 +60,7 @@ final class IncrementalBackupTest {
     Path second = next("saved 3 changes");
     assertThat(Files.isSameFile(records(first), records(second))).isTrue();
     node.run("put", "k3", "again").succeeded();
-    next("saved 1 changes");
+    next("saved 1 change");
     Path last = next("saved 0 changes");
 
     assertThat(List.of(first, second)).noneMatch(Files::exists);
@@ -90,7 +90,7 @@ final class IncrementalBackupTest {
     Files.writeString(mended.resolve("index.json"), "damaged");
     next("is damaged", "taking a full backup", "saved 500 records");
     node.run("put", "k1", "v".repeat(100_000)).succeeded();
-    next("saved 1 changes");
+    next("saved 1 change");
     next("larger than its full backup", "saved 500 records");
     for (int i = 0; i < BackupJob.INCREMENTS_MAX; i++) {
       next("saved 0 changes");
@@ -160,7 +160,7 @@ final class IncrementalBackupTest {
     next("saved 500 records");
     node.run("put", "k1", "v".repeat(100), "--ttl", "1h").succeeded();
 
-    next("saved 1 changes");
+    next("saved 1 change");
   }
 
   private static ChangePage firstShard(FlotillaClient client, long since) {

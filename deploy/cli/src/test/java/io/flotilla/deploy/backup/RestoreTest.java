@@ -119,7 +119,7 @@ final class RestoreTest {
     }
 
     assertThat(old.run("ctl", "restore", backup, "--prefix", "a/").succeeded().err())
-        .contains("restored 2 records", "deleted 1 keys");
+        .contains("restored 2 records", "deleted 1 key");
     assertThat(old.run("ctl", "restore", backup, "--prefix", "c/").exit()).isOne();
     old.run("ctl", "restore", backup, "--prefix", "").refused("all keys");
 
@@ -141,7 +141,7 @@ final class RestoreTest {
     CommandResult prefix = old.run("ctl", "restore", backup, "--dry-run", "--prefix=a/");
     assertThat(prefix.succeeded().out().lines())
         .containsExactlyInAnyOrder("add\ta/1", "change\ta/2", "delete\ta/\\x0a3");
-    assertThat(prefix.err()).contains("would add 1 keys, change 1 and delete 1");
+    assertThat(prefix.err()).contains("would add 1 key, change 1 and delete 1");
     assertThat(old.run("ctl", "restore", backup, "--dry-run", "--overwrite").out().lines())
         .containsExactlyInAnyOrder("add\ta/1", "change\ta/2");
     assertThat(old.run("ctl", "restore", backup, "--dry-run", "--only-missing").out())
@@ -173,7 +173,7 @@ final class RestoreTest {
     old.run("put-many", "a/2", "new", "a/3", "new").succeeded();
 
     assertThat(old.run("ctl", "restore", backup, "--only-missing", "--prefix=a/").succeeded().err())
-        .contains("added 1 keys");
+        .contains("added 1 key");
 
     assertThat(old.run("scan").out()).isEqualTo("a/1\tsecret\na/2\tnew\na/3\tnew\n");
     old.run("ctl", "restore", backup, "--only-missing", "--overwrite").refused("takes none of");

@@ -96,10 +96,10 @@ final class LostReplayTest {
     assertThat(rows()).isEqualTo("ada=100 bob=5 cart=full");
 
     assertThat(run(HEADER + WRITES, "--skip-conflicts").succeeded().err())
-        .contains("only a part", "1 conflicts were skipped");
+        .contains("only a part", "1 conflict was skipped");
     assertThat(rows()).isEqualTo("ada=70 bob=5 order=paid");
     assertThat(run(HEADER + WRITES, "--overwrite-conflicts").succeeded().err())
-        .contains("1 conflicts were overwritten")
+        .contains("1 conflict was overwritten")
         .doesNotContain("only a part");
     assertThat(rows()).isEqualTo(AFTER);
   }
@@ -128,7 +128,7 @@ final class LostReplayTest {
       assertThat(run(file, option, "--dry-run").succeeded().out()).contains("doubtful\tx\n");
       CommandResult replay = run(file, option).succeeded();
       assertThat(replay.err()).doesNotContain("transactions");
-      assertThat(replay.out() + replay.err()).contains("1 keys with may_be_older were left out");
+      assertThat(replay.out() + replay.err()).contains("1 key with may_be_older was left out");
       assertThat(rows()).isEqualTo(AFTER);
     }
   }
@@ -154,7 +154,7 @@ final class LostReplayTest {
     assertThatThrownBy(replay::write).hasMessageContaining("1024 keys were written before that");
 
     client.delete("z" + TransactionLimits.KEYS_MAX).join();
-    assertThat(run(file.toString()).succeeded().err()).contains("replayed 1 keys; 1024 had");
+    assertThat(run(file.toString()).succeeded().err()).contains("replayed 1 key; 1024 had");
   }
 
   @Test

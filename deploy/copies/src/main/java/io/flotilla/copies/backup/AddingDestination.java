@@ -1,5 +1,6 @@
 package io.flotilla.copies.backup;
 
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
@@ -55,7 +56,7 @@ final class AddingDestination implements Destination {
   public void end() {
     added.addAndGet(seams.await(writer.finish()));
     if (isOnlyMissing) {
-      seams.say("added %d keys that were missing", added.get());
+      seams.say("added %s missing", Plural.of(added.get(), "key that was", "keys that were"));
     }
   }
 

@@ -2,6 +2,7 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.ReservedWriter;
@@ -216,8 +217,8 @@ final class ClusterDestination implements Destination {
     if (own.isEmpty()) {
       seams.warn(
           "the backup's "
-              + saved.getUsersCount()
-              + " users are not restored, because users need TLS; without it, anyone who reaches"
+              + Plural.of(saved.getUsersCount(), "user is", "users are")
+              + " not restored, because users need TLS; without it, anyone who reaches"
               + " the cluster has full access");
     } else if (own.get().getUsersCount() == 0) {
       usersAtTheEnd = saved;

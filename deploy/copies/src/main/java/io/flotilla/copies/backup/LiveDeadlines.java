@@ -2,6 +2,7 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
@@ -25,7 +26,12 @@ final class LiveDeadlines {
   void read(FlotillaClient client, CopySeams seams, ByteString prefix) {
     Destination.scanKeys(client, seams, prefix, rows -> rows.forEach(this::hold));
     if (!leased.isEmpty()) {
-      seams.say("%d keys stay as they are, because their leases are alive", leased.size());
+      seams.say(
+          "%s alive",
+          Plural.of(
+              leased.size(),
+              "key stays as it is, because its lease is",
+              "keys stay as they are, because their leases are"));
     }
     if (bytes > LastChanges.BYTES_MAX) {
       seams.warn(

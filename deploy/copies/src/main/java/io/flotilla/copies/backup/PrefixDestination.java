@@ -2,6 +2,7 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
@@ -68,7 +69,7 @@ final class PrefixDestination implements Destination {
       // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
       Destination.scanKeys(client, seams, prefix, this::deleteOld);
     } while (hasMissed);
-    seams.say("deleted %d keys that the backup does not have", deleted);
+    seams.say("deleted %s that the backup does not have", Plural.of(deleted, "key"));
   }
 
   @Override

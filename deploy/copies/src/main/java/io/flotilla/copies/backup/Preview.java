@@ -5,6 +5,7 @@ import com.google.common.hash.Funnels;
 import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
@@ -82,8 +83,10 @@ public final class Preview implements Destination {
       Destination.scanKeys(client, seams, options.into(), this::reportUnshared);
     }
     seams.say(
-        "the restore would add %d keys, change %d and delete %d; nothing was changed",
-        counts.get(Effect.ADD), counts.get(Effect.CHANGE), counts.get(Effect.DELETE));
+        "the restore would add %s, change %d and delete %d; nothing was changed",
+        Plural.of(counts.get(Effect.ADD), "key"),
+        counts.get(Effect.CHANGE),
+        counts.get(Effect.DELETE));
   }
 
   @Override

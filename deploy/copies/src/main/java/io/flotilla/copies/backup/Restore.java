@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -238,7 +239,8 @@ public final class Restore {
     Optional<StoredParts> stored = destination.parts();
     long earlier = stored.map(StoredParts::records).orElse(0L);
     if (earlier > 0) {
-      seams.say("continuing after the %d records that an earlier run has restored", earlier);
+      seams.say(
+          "continuing after the %s that an earlier run has restored", Plural.of(earlier, "record"));
     }
     List<List<BackupIndex.Run>> parts = backup.parts();
     List<Integer> missing =

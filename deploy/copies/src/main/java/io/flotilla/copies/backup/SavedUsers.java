@@ -1,6 +1,7 @@
 package io.flotilla.copies.backup;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.CopySeams;
@@ -41,7 +42,7 @@ final class SavedUsers {
             .filter(user -> own.stream().anyMatch(other -> isAnotherOfThatName(user, other)))
             .map(UserRecord::getName)
             .toList();
-    seams.say("restored %d users", saved.getUsersCount() - kept.size());
+    seams.say("restored %s", Plural.of(saved.getUsersCount() - kept.size(), "user"));
     if (!kept.isEmpty()) {
       seams.warn("the cluster keeps its own grants, passwords and tokens for the users " + kept);
     }

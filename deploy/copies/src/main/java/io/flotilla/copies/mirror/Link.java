@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -94,13 +95,13 @@ record Link(FlotillaClient client, CopySeams seams, String side) {
                         token, batch -> writes[0] += batch.stream().filter(Link::isWrite).count()))
             .isEmpty();
     if (isKnown) {
-      return writes[0] + (writes[0] == 1 ? " write" : " writes");
+      return Plural.of(writes[0], "write");
     }
     // Without a history only the counters are left, which count expiries too.
     Cut now = await(client.cut());
     long before =
         Arrays.stream(WatchToken.parse(token).positions(now.cluster(), 0, now.shardCount())).sum();
-    return "at most " + (Arrays.stream(now.positions()).sum() - before) + " writes";
+    return "at most " + Plural.of(Arrays.stream(now.positions()).sum() - before, "write");
   }
 
   /** Whether an application has asked for the change, and it is no housekeeping. */

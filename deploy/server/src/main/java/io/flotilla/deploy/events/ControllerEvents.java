@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Plural;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
@@ -143,7 +144,7 @@ public final class ControllerEvents {
             .filter(shard -> before.map().shard(shard).owner() == gid && !moved.contains(shard))
             .count();
     if (lost > 0) {
-      log.warn(Kind.GROUP, "group %d was given up with %d shards", gid, lost);
+      log.warn(Kind.GROUP, "group %d was given up with %s", gid, Plural.of(lost, "shard"));
     } else {
       log.info(Kind.GROUP, "group %d has left", gid);
     }

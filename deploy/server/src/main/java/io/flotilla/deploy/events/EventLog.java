@@ -1,6 +1,7 @@
 package io.flotilla.deploy.events;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.Plural;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.Event.Level;
 import java.time.Duration;
@@ -90,7 +91,12 @@ public final class EventLog {
           if (dropped > 0) {
             write(
                 new Event(
-                    now, Level.INFO, kind, dropped + " more events of this kind were not logged"));
+                    now,
+                    Level.INFO,
+                    kind,
+                    Plural.of(
+                            dropped, "more event of this kind was", "more events of this kind were")
+                        + " not logged"));
           }
         });
   }

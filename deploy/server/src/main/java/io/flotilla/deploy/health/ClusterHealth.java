@@ -1,6 +1,7 @@
 package io.flotilla.deploy.health;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.base.text.Plural;
 import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
@@ -313,7 +314,7 @@ public final class ClusterHealth implements JsonText {
     if (shardsWithoutOwner > 0) {
       add(
           Urgency.CRITICAL,
-          shardsWithoutOwner + " shards belong to no group",
+          Plural.of(shardsWithoutOwner, "shard belongs", "shards belong") + " to no group",
           hasLostGroup()
               ? "first recover the groups without a majority: flotilla ctl recover"
               : "flotilla ctl placement enable");

@@ -2,6 +2,7 @@ package io.flotilla.deploy.health;
 
 import com.google.common.math.LongMath;
 import io.flotilla.base.shard.Epochs;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.internal.v1.ReplicaStatus;
@@ -168,7 +169,9 @@ public final class StandbyComparison {
 
   /** A restore or a promotion raises the counters by far more than any number of changes. */
   private static String count(long changes) {
-    return changes >= Epochs.CHANGES / 2 ? "an unknown number of changes" : changes + " changes";
+    return changes >= Epochs.CHANGES / 2
+        ? "an unknown number of changes"
+        : Plural.of(changes, "change");
   }
 
   private static long surplus(long[] of, long[] over) {

@@ -67,7 +67,7 @@ final class ControllerEventsTest {
     apply(new CtrlCommand.Abandon(1, "lost"));
 
     assertThat(sample())
-        .contains("WARN group group 1 was given up with 1 shards")
+        .contains("WARN group group 1 was given up with 1 shard")
         .anyMatch(line -> line.contains("was aborted"));
   }
 
