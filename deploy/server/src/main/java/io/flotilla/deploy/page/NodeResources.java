@@ -3,13 +3,14 @@ package io.flotilla.deploy.page;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicaStatus;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.function.ToLongFunction;
 
 /**
- * The body of {@code /api/resources}: the age of the copies, and each node's release and space. A
- * field that no node has reported is left out. Pure.
+ * The body of {@code /api/resources}: the age of the copies, and each node's release, replicas,
+ * latency and space. A field that no node has reported is left out. Pure.
  */
 record NodeResources(Collection<NodeHealth> nodes, long nowMillis) implements JsonText {
   @Override
@@ -21,6 +22,15 @@ record NodeResources(Collection<NodeHealth> nodes, long nowMillis) implements Js
     for (NodeHealth node : nodes) {
       json.writeStartObject();
       json.writeNumberField("node", node.getNode());
+      json.writeBooleanField("ready", node.getNotReady().isEmpty());
+      json.writeBooleanField("slow", node.getDiskSlow() || node.getLinkSlow());
+      json.writeNumberField("replicas", node.getReplicasCount());
+      json.writeNumberField(
+          "leaders", node.getReplicasList().stream().filter(ReplicaStatus::getLeader).count());
+      if (node.getReadBucketsCount() > 0) {
+        JsonText.array(json, "read_buckets", node.getReadBucketsList());
+        JsonText.array(json, "write_buckets", node.getWriteBucketsList());
+      }
       if (!node.getRelease().isEmpty()) {
         json.writeStringField("release", node.getRelease());
       }

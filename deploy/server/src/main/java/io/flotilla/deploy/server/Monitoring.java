@@ -46,6 +46,7 @@ final class Monitoring implements AutoCloseable {
   private static final long MEASURE_NANOS = 5_000_000_000L;
 
   private final ServerConfig config;
+  private final PrometheusMeter meter;
   private final Path logs;
   private final LineLog eventFile;
   private final LineLog slowFile;
@@ -64,6 +65,7 @@ final class Monitoring implements AutoCloseable {
   /** Reads the earlier events. Nothing is written before the first new one. */
   Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls) {
     this.config = config;
+    this.meter = meter;
     this.logs = config.dir().resolve("logs");
     this.copies = new EventCopies(config.node());
     this.eventFile = new LineLog(logs, "events");
@@ -197,6 +199,8 @@ final class Monitoring implements AutoCloseable {
         .setProcess(first == config.node() ? 0 : first)
         .setNotReady(notReady())
         .setRelease(RELEASE)
+        .addAllReadBuckets(meter.buckets("flotilla_shard_read_seconds"))
+        .addAllWriteBuckets(meter.buckets("flotilla_shard_write_seconds"))
         .build();
   }
 

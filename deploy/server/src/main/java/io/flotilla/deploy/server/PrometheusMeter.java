@@ -6,12 +6,14 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Exports the metrics that {@code metrics.txt} declares, and ignores other names. Any thread.
@@ -33,7 +35,7 @@ final class PrometheusMeter implements Meter {
 
   private final Map<String, Counter> counters = new HashMap<>();
   private final Map<String, Gauge> gauges = new HashMap<>();
-  private final Map<String, DoubleConsumer> histograms = new HashMap<>();
+  private final Map<String, Histogram> histograms = new HashMap<>();
 
   PrometheusMeter(PrometheusRegistry registry) {
     Resources.text("metrics.txt")
@@ -76,18 +78,31 @@ final class PrometheusMeter implements Meter {
 
   @Override
   public void observe(String name, double value) {
-    histogram(name).accept(value);
+    Histogram histogram = histograms.get(name);
+    if (histogram != null) {
+      histogram.observe(value);
+    }
   }
 
   @Override
   public DoubleConsumer histogram(String name) {
-    return histograms.getOrDefault(name, value -> {});
+    Histogram histogram = histograms.get(name);
+    return histogram == null ? value -> {} : histogram::observe;
   }
 
   /** The value of a counter without labels. */
   long total(String name) {
     Counter counter = counters.get(name);
     return counter == null ? 0 : counter.getLongValue();
+  }
+
+  /** How many values a histogram has in each of its buckets. */
+  List<Long> buckets(String name) {
+    return Stream.ofNullable(histograms.get(name))
+        .flatMap(histogram -> histogram.collect().getDataPoints().stream())
+        .flatMap(point -> point.getClassicBuckets().stream())
+        .map(ClassicHistogramBucket::getCount)
+        .toList();
   }
 
   private void declare(String line, PrometheusRegistry registry) {
@@ -118,7 +133,7 @@ final class PrometheusMeter implements Meter {
                 .classicOnly()
                 .classicExponentialUpperBounds(FIRST_BUCKET_SECONDS, 2, BUCKETS)
                 .register(registry);
-        histograms.put(name, histogram::observe);
+        histograms.put(name, histogram);
       }
     }
   }

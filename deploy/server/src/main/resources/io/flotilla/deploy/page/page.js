@@ -84,6 +84,7 @@ async function ask(what) {
 let nodesDown = [];
 let isServing = false;
 let lastSeen;
+let lastResources;
 
 function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
   at('health').textContent = status === 'ok' ? 'serving' : status;
@@ -92,6 +93,7 @@ function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
       ...warnings.map(line => element('li', line, 'notice')));
   nodesDown = nodes_down;
   isServing = status === 'ok' || status === 'degraded';
+  showNodes();
   if (lastSeen) {
     showRole(lastSeen);
     showSites(lastSeen);
@@ -151,9 +153,8 @@ function showEvents(all) {
   events.forEach((event, i) => body.rows[i].classList.toggle('warn', event.level === 'WARN'));
 }
 
-function showTiles({status, nodes, map}) {
+function showTiles({status, map}) {
   tiles('tiles', Object.entries({
-    'nodes': `${nodes.filter(node => node.reachable).length} of ${nodes.length}`,
     'groups': count.format(status.groups.length),
     'shards': count.format(map.shards.length),
     'moves under way': count.format(status.live_moves),
@@ -162,22 +163,98 @@ function showTiles({status, nodes, map}) {
   }));
 }
 
-function showResources({backup_age_seconds: backup, archive_age_seconds: archive, nodes}) {
-  const releaseOf = node => node.release ?? '0.4.0 or older';
-  const room = n => n === undefined ? 'unknown' : n < 0 ? `${bytes(-n)} too full` : bytes(n);
+/** The limit of a histogram's first bucket. Each further one doubles it, and the last has none. */
+const FIRST_BUCKET_MS = 0.016;
+const LATENCY_WINDOW_MS = 60_000;
+
+/** The alerts FlotillaSlowReads, FlotillaSlowWrites and FlotillaBackupOld have the same limits. */
+const SLOW_MS = 250;
+const BACKUP_SECONDS_MAX = 13 * 3600;
+
+/** The recent reports of each node, oldest first. */
+const reports = new Map();
+
+function remember(nodes, ms) {
+  for (const node of nodes) {
+    const earlier = (reports.get(node.node) ?? []).filter(old => ms - old.ms <= LATENCY_WINDOW_MS);
+    reports.set(node.node, [...earlier, {ms, ...node}]);
+  }
+}
+
+/** The calls in each bucket between a node's reports. Counts fall only when it has restarted. */
+function recentCalls(node, kind) {
+  const all = reports.get(node).map(report => report[kind]).filter(Boolean);
+  return all.slice(1).map((now, i) => now.some((n, b) => n < all[i][b]) ? now : now.map((n, b) => n - all[i][b]));
+}
+
+/** A text and whether it is slow: the limit of the bucket that holds this share of the calls. */
+function latency(nodes, kind, share) {
+  const spans = nodes.flatMap(({node}) => recentCalls(node, kind));
+  const buckets = spans[0]?.map((_, b) => sum(spans, span => span[b])) ?? [];
+  let left = share * sum(buckets, n => n);
+  if (left === 0) {
+    return [spans.length ? 'no calls' : 'unknown', false];
+  }
+  const bucket = buckets.findIndex(n => (left -= n) <= 0);
+  const ms = FIRST_BUCKET_MS * 2 ** bucket;
+  const text = n => n < 1000 ? `${Number(n.toPrecision(2))} ms` : `${n.toPrecision(2) / 1000} s`;
+  return [bucket === buckets.length - 1 ? `> ${text(ms / 2)}` : `≤ ${text(ms)}`, ms / 2 > SLOW_MS];
+}
+
+const releaseOf = node => node.release ?? '0.4.0 or older';
+const room = n => n === undefined ? 'unknown' : n < 0 ? `${bytes(-n)} too full` : bytes(n);
+const verdict = (text, isBad) => element('td', text, isBad ? 'warn' : '');
+
+function nodeCells(node, isDrained) {
+  const state = node.ready === false ? 'not ready' : node.slow ? 'slow' : 'up';
+  return [
+    verdict(isDrained ? `${state}, drained` : state, state !== 'up'),
+    verdict(...latency([node], 'read_buckets', 0.99)), verdict(...latency([node], 'write_buckets', 0.99)),
+    `${node.leaders} of ${node.replicas}`, verdict(room(node.headroom_bytes), node.headroom_bytes < 0),
+    node.size_bytes ? bar(node.size_bytes - node.available_bytes, node.size_bytes) : 'unknown', releaseOf(node),
+  ];
+}
+
+/** The nodes' own reports need no controller. It adds only the zones and the drained nodes. */
+function showNodes() {
+  if (!lastResources) {
+    return;
+  }
+  const answering = lastResources.nodes.filter(({node}) => !nodesDown.includes(node));
+  const known = lastSeen?.nodes ?? [];
+  const ids = [...new Set([...answering, ...known].map(({node}) => node).concat(nodesDown))].sort((a, b) => a - b);
+  const names = ['node', 'state', 'reads', 'writes', 'groups led', 'room for data', 'disk in use', 'release'];
+  table('nodes', names, ids.map(id => {
+    const {zone, drained} = known.find(({node}) => node === id) ?? {};
+    const report = answering.find(({node}) => node === id);
+    const silence = () => [verdict(drained ? 'drained' : 'does not answer', !drained), ...names.slice(2).map(() => '')];
+    return [`node ${id}${zone ? ` in ${zone}` : ''}`, ...report ? nodeCells(report, drained) : silence()];
+  }));
+  tiles('vitals', [
+    ['nodes that answer', `${answering.length} of ${answering.length + nodesDown.length}`, nodesDown.length > 0],
+    ['reads, median', ...latency(answering, 'read_buckets', 0.5)],
+    ['reads, 99 %', ...latency(answering, 'read_buckets', 0.99)],
+    ['writes, median', ...latency(answering, 'write_buckets', 0.5)],
+    ['writes, 99 %', ...latency(answering, 'write_buckets', 0.99)],
+  ]);
+}
+
+function showResources(resources) {
+  const {backup_age_seconds: backup, archive_age_seconds: archive, nodes} = resources;
+  lastResources = resources;
+  document.body.classList.remove('silent');
+  remember(nodes, performance.now());
+  showNodes();
+  const lacksBackup = nodes.length > 0 && (backup === undefined || backup > BACKUP_SECONDS_MAX);
+  at('backup').hidden = !lacksBackup;
+  at('backup-age').textContent = backup === undefined ? 'No backup of this cluster is known.' : `The last backup is ${duration(backup)} old.`;
   const [least] = nodes.map(node => node.headroom_bytes).filter(n => n !== undefined).sort((a, b) => a - b);
   tiles('resources', [
-    ['last backup', backup === undefined ? 'none reported' : `${duration(backup)} ago`],
+    ['last backup', backup === undefined ? 'none reported' : `${duration(backup)} ago`, lacksBackup],
     ['archive', archive === undefined ? 'none reported' : `${duration(archive)} behind`],
-    ['least room below the quota', room(least), least < 0],
+    ['least room for data', room(least), least < 0],
     ['releases', [...new Set(nodes.map(releaseOf))].sort().join(', ') || 'unknown'],
   ]);
-  table('nodes', ['node', 'release', 'room below the quota', 'free space', 'disk in use'], nodes.map(node => [
-    `node ${node.node}`, releaseOf(node), element('td', room(node.headroom_bytes), node.headroom_bytes < 0 ? 'warn' : ''),
-    ...node.size_bytes
-        ? [`${bytes(node.available_bytes)} of ${bytes(node.size_bytes)}`, bar(node.size_bytes - node.available_bytes, node.size_bytes)]
-        : ['unknown', ''],
-  ]));
 }
 
 function showHot({seconds, estimated, keys, tags, problems}) {
@@ -299,6 +376,6 @@ function showFailure(failure) {
 // Health, events and resources do not need the controller, so they do not wait for it.
 repeat(EVERY_MS, () => ask('health').then(showHealth), showFailure);
 repeat(EVENTS_EVERY_MS, () => ask('events').then(showEvents), showFailure);
-repeat(EVERY_MS, () => ask('resources').then(showResources), showFailure);
+repeat(EVERY_MS, () => ask('resources').then(showResources), () => document.body.classList.add('silent'));
 repeat(EVERY_MS, () => ask('top').then(showHot), failure => at('unsampled').textContent = `No new sample: ${failure.message}`);
 repeat(EVERY_MS, look, () => document.body.classList.add('stale'));

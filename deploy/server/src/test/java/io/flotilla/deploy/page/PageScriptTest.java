@@ -19,7 +19,7 @@ final class PageScriptTest {
       """
       class Node {
         children = [];
-        classList = {add() {}, toggle() {}};
+        classList = {add() {}, remove() {}, toggle() {}};
         style = {setProperty() {}};
         append(...more) { this.children.push(...more); }
         replaceChildren(...all) { this.children = all; }
@@ -29,6 +29,7 @@ final class PageScriptTest {
       const byId = {};
       const document = {
         hidden: true,
+        body: new Node(),
         createElement: () => new Node(),
         getElementById: id => byId[id] ??= new Node(),
       };
@@ -79,6 +80,40 @@ final class PageScriptTest {
     assertThat(new String(node.getInputStream().readAllBytes(), UTF_8))
         .startsWith("pill bad standby west is in a full copy; former primary north is not fenced")
         .contains("south has been promoted", "old is demoted", "far has reported no progress");
+  }
+
+  @Test
+  void thePageOpensWithRecentLatencyAllNodesAndAMissingBackup(@TempDir Path dir) throws Exception {
+    String page = Resources.toString(Resources.getResource(ClusterPage.class, "page.js"), UTF_8);
+    String looks =
+        """
+      const buckets = counts => Array.from({length: 21}, (_, i) => counts[i] ?? 0);
+      const poll = (reads, writes, more) => showResources({...more, nodes: [{
+        node: 1, ready: true, leaders: 1, replicas: 2, release: '1', headroom_bytes: 1,
+        read_buckets: buckets(reads), write_buckets: buckets(writes)}]});
+      const print = row => console.log(row.children.map(cell => cell.textContent).join('|').replace('\\u2264', '<='));
+      showHealth({status: 'degraded', problems: [], nodes_down: [2]});
+      poll({19: 1000}, {7: 5});
+      poll({19: 1000, 6: 98, 9: 2}, {7: 5});
+      byId.nodes.children[1].rows.forEach(print);
+      byId.vitals.children.slice(0, 2).forEach(print);
+      console.log(byId.backup.hidden, byId['backup-age'].textContent);
+      poll({}, {20: 1}, {backup_age_seconds: 60}); // The node has restarted.
+      print(byId.vitals.children[4]);
+      console.log(byId.backup.hidden);
+      """;
+
+    Process node = start(Files.writeString(dir.resolve("page.js"), DOCUMENT + page + looks));
+
+    assertThat(new String(node.getInputStream().readAllBytes(), UTF_8).lines())
+        .containsExactly(
+            "node 1|up|<= 8.2 ms|no calls|1 of 2|1 B|unknown|1",
+            "node 2|does not answer||||||",
+            "nodes that answer|1 of 2",
+            "reads, median|<= 1 ms",
+            "false No backup of this cluster is known.",
+            "writes, 99 %|> 8.4 s",
+            "true");
   }
 
   private static Process start(Path script) {
