@@ -302,6 +302,11 @@ public final class AdminClient {
         users -> users.getUsersList().stream().findFirst());
   }
 
+  /** The same in the form of {@link #users}, which also says how much of its quota it uses. */
+  public CompletableFuture<UserList> selfWithUse() {
+    return call(Users.SELF, ListUsersRequest.getDefaultInstance(), users -> users);
+  }
+
   /**
    * Adds, changes or removes a user. {@link Secrets} makes the hashes. A repeated addition or
    * removal is refused.

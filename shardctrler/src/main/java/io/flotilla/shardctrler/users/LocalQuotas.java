@@ -47,7 +47,7 @@ public final class LocalQuotas {
   private static final class Account {
     final TokenBucket bucket = new TokenBucket();
     UserRecord user = UserRecord.getDefaultInstance();
-    QuotaUse use = QuotaUse.getDefaultInstance();
+    QuotaUse use = QuotaUse.newBuilder().setCounting(true).build();
 
     /** This node's part of the user's requests a second; 0 until the controller has named one. */
     double rate;
@@ -76,6 +76,16 @@ public final class LocalQuotas {
         .filter(Account::isAbove)
         .map(account -> account.user.getName())
         .toList();
+  }
+
+  /** Adds the use of its users, as the controller has last reported it. */
+  UserList withUses(UserList users) {
+    UserList.Builder list = users.toBuilder();
+    for (UserRecord user : users.getUsersList()) {
+      Optional.ofNullable(accounts.get(user.getNumber()))
+          .ifPresent(account -> list.putUses(user.getNumber(), account.use));
+    }
+    return list.build();
   }
 
   void follow(UserTable table) {

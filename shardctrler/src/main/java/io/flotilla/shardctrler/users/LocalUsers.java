@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.users;
 
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.v1.UserList;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -34,6 +35,11 @@ public final class LocalUsers {
   /** The newest table that this node knows. It may be stale. */
   public UserTable table() {
     return table;
+  }
+
+  /** The answer to a caller who asks for its own user. */
+  public UserList self(String commonName) {
+    return quotas.withUses(table.listing(commonName));
   }
 
   public LocalQuotas quotas() {

@@ -12,6 +12,7 @@ import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -99,16 +100,20 @@ final class QuotaCommand extends UserCommand.Change {
     @Override
     protected int run(FlotillaClient client) throws IOException {
       UserList list = await(client.admin().users());
-      print(
-          Table.of(list.getUsersList().stream().filter(UserRecord::hasQuota).toList())
-              .column("name", UserRecord::getName)
-              .column("bytes", user -> useOf(user, list).getBytes())
-              .column("bytes_max", user -> user.getQuota().getBytes())
-              .column("requests", user -> useOf(user, list).getRequestsPerSecond())
-              .column("requests_max", user -> user.getQuota().getRequestsPerSecond())
-              .column("state", user -> stateOf(user, list).name().toLowerCase(Locale.ROOT)));
+      List<UserRecord> users = list.getUsersList().stream().filter(UserRecord::hasQuota).toList();
+      print(addColumns(Table.of(users).column("name", UserRecord::getName), list));
       return Exit.DONE;
     }
+  }
+
+  /** Adds each user's limits, and what it uses of them. */
+  static Table addColumns(Table.ByColumn<UserRecord> table, UserList list) {
+    return table
+        .column("bytes", user -> useOf(user, list).getBytes())
+        .column("bytes_max", user -> user.getQuota().getBytes())
+        .column("requests", user -> useOf(user, list).getRequestsPerSecond())
+        .column("requests_max", user -> user.getQuota().getRequestsPerSecond())
+        .column("state", user -> stateOf(user, list).name().toLowerCase(Locale.ROOT));
   }
 
   private static State stateOf(UserRecord user, UserList list) {

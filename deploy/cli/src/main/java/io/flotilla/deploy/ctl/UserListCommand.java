@@ -7,6 +7,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.Grant;
+import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
 import io.flotilla.v1.UserToken;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class UserListCommand extends ListingCommand {
     return Exit.DONE;
   }
 
-  @Command(name = "whoami", description = "Your own user, with its grants and tokens.")
+  @Command(name = "whoami", description = "Your own user, with its grants, tokens and quota.")
   static final class WhoAmI extends ListingCommand {
     WhoAmI(Shell shell) {
       super(shell);
@@ -49,8 +50,10 @@ final class UserListCommand extends ListingCommand {
 
     @Override
     protected int run(FlotillaClient client) throws IOException {
-      List<UserRecord> own = await(client.admin().self()).stream().toList();
-      print(table(own));
+      UserList list = await(client.admin().selfWithUse());
+      List<UserRecord> own = list.getUsersList();
+      boolean hasQuota = own.stream().anyMatch(UserRecord::hasQuota);
+      print(hasQuota ? QuotaCommand.addColumns(table(own), list) : table(own));
       if (own.isEmpty()) {
         shell().say("you have full access without a user");
       }
@@ -58,17 +61,18 @@ final class UserListCommand extends ListingCommand {
     }
   }
 
-  private static Table table(List<UserRecord> users) {
-    Table table = new Table("name", "grants", "password", "tokens");
-    for (UserRecord user : users) {
-      Stream<String> backup = user.getMayBackUp() ? Stream.of("backup") : Stream.empty();
-      table.row(
-          user.getName(),
-          Stream.concat(user.getGrantsList().stream().map(UserListCommand::text), backup).toList(),
-          user.hasPassword(),
-          user.getTokensList().stream().map(UserListCommand::text).toList());
-    }
-    return table;
+  private static Table.ByColumn<UserRecord> table(List<UserRecord> users) {
+    return Table.of(users)
+        .column("name", UserRecord::getName)
+        .column("grants", UserListCommand::grants)
+        .column("password", UserRecord::hasPassword)
+        .column(
+            "tokens", user -> user.getTokensList().stream().map(UserListCommand::text).toList());
+  }
+
+  private static List<String> grants(UserRecord user) {
+    Stream<String> backup = user.getMayBackUp() ? Stream.of("backup") : Stream.empty();
+    return Stream.concat(user.getGrantsList().stream().map(UserListCommand::text), backup).toList();
   }
 
   static String text(UserToken token) {

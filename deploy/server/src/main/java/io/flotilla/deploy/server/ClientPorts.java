@@ -78,7 +78,7 @@ final class ClientPorts {
     this.router = new MethodRouter(guard);
     router.bind(
         PublicApi.Users.SELF.name(),
-        (call, reply) -> reply.answer(users.table().listing(call.access().name()).toByteString()));
+        (call, reply) -> reply.answer(users.self(call.access().name()).toByteString()));
     this.grpc =
         new GrpcServerHost(
             config.listen().client().host(),

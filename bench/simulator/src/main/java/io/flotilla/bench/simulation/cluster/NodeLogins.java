@@ -38,8 +38,7 @@ record NodeLogins(LocalUsers users, Logins logins, AccessGuard guard) {
         .server()
         .bind(
             PublicApi.Users.SELF.name(),
-            (call, reply) ->
-                reply.answer(users.table().listing(call.access().name()).toByteString()));
+            (call, reply) -> reply.answer(users.self(call.access().name()).toByteString()));
     return new NodeLogins(users, logins, guard);
   }
 }
