@@ -61,8 +61,8 @@ final class Bundle {
     if (reports.byAddress().isEmpty()) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE,
-          "no node answers at %s; name another with --endpoints",
-          String.join(", ", endpoints));
+          "%s; name another with --endpoints",
+          Silence.explain(endpoints, client));
     }
     add("health.json", JsonText.bytes(new ClusterHealth(reports)));
     for (Map.Entry<Integer, String> node : reports.addresses().entrySet()) {

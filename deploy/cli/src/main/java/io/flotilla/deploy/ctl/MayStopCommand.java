@@ -87,10 +87,11 @@ final class MayStopCommand extends ClientCommand {
     Await.pause(PAUSE_MILLIS);
     NodeReports now = earlier.byAddress().isEmpty() ? earlier : reports(monitor);
     if (now.byAddress().isEmpty()) {
+      String silence = Silence.explain(endpoints(), client);
       if (!wait) {
-        throw CommandFailure.of(Exit.UNAVAILABLE, "%s", silence());
+        throw CommandFailure.of(Exit.UNAVAILABLE, "%s", silence);
       }
-      return silence();
+      return silence;
     }
     String obstacle = StopCheck.obstacle(node, earlier, now);
     if (!obstacle.isEmpty()) {
@@ -125,7 +126,7 @@ final class MayStopCommand extends ClientCommand {
 
   private int cancel(NodeReports reports, StopCalls stops, FlotillaClient client) {
     if (reports.byAddress().isEmpty()) {
-      throw CommandFailure.of(Exit.UNAVAILABLE, "%s", silence());
+      throw CommandFailure.of(Exit.UNAVAILABLE, "%s", Silence.explain(endpoints(), client));
     }
     requireKnown(reports, client);
     Optional<RpcFailure> failure =
@@ -156,10 +157,6 @@ final class MayStopCommand extends ClientCommand {
             .noneMatch(each -> each.getNode().getNode() == node)) {
       throw CommandFailure.usage("there is no node %d; see 'ctl nodes'", node);
     }
-  }
-
-  private String silence() {
-    return "no node answers at " + String.join(",", endpoints());
   }
 
   private NodeReports reports(MonitorClient monitor) {

@@ -15,6 +15,7 @@
  * ├ BundleCommand, Bundle                     collect diagnostics
  * └ RecoverCommand, RecoverControllerCommand  after a lost majority
  *   └ StandbyAdvice                           what a standby has that they would lose
+ * Silence                                     why no node has reported
  * ShardNumber                                 a shard as an argument
  * </pre>
  */

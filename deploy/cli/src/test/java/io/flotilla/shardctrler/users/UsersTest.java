@@ -143,6 +143,11 @@ final class UsersTest {
       put = run(quin, "put quin/k 1234");
     } while (put.exit() == 0);
     assertThat(put.err()).contains("user quin is above its quota").doesNotContain("disk");
+    String own;
+    do {
+      own = run(quin, "ctl user whoami").succeeded().out();
+    } while (!own.contains("above"));
+    assertThat(own).containsPattern("quin .* 10 +9 +\\d+ +1000 +above");
     user("quota quin --bytes 0 --requests 0").succeeded();
     run(quin, "put quin/k 1234").succeeded();
   }
@@ -446,6 +451,18 @@ final class UsersTest {
     run(first, "ctl user password hal" + newPassword).succeeded();
     run(first, "ctl user whoami").refused("password is wrong");
     run(second, "ctl user whoami").succeeded();
+  }
+
+  @Test
+  void mayStopSaysThatItsCallerLacksTls() {
+    CommandResult plain =
+        CommandResult.run(
+            Map.of("FLOTILLA_ENDPOINTS", endpoint()),
+            new byte[0],
+            "ctl may-stop 1 --timeout 1s".split(" "));
+
+    assertThat(plain.exit()).isEqualTo(3);
+    assertThat(plain.err()).contains("no node answers", "TLS");
   }
 
   @Test
