@@ -13,6 +13,7 @@ import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,7 +68,9 @@ public final class BackupCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     checkOptions();
-    SavedBackup saved = save(new BackupJob(client, new ShellSeams(shell()), timeout()));
+    // The wait for the cluster and the look at earlier backups are part of the duration.
+    ShellSeams seams = new ShellSeams(shell(), OptionalLong.of(System.nanoTime()));
+    SavedBackup saved = save(new BackupJob(client, seams, timeout()));
     if (saved.flaw().isPresent()) {
       throw CommandFailure.of(
           Exit.NO, "%s: %s; it is marked, so repeat the backup", saved, saved.flaw().get());

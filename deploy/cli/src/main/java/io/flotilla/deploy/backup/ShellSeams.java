@@ -11,12 +11,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Gives backups and restores the threads and clocks of this process, and the user's terminal. */
-public record ShellSeams(Shell shell) implements CopySeams {
+/**
+ * Gives backups and restores the threads and clocks of this process, and the user's terminal.
+ *
+ * @param startNanos from when a task's duration counts; by default, from when it shows progress
+ */
+public record ShellSeams(Shell shell, OptionalLong startNanos) implements CopySeams {
+  public ShellSeams(Shell shell) {
+    this(shell, OptionalLong.empty());
+  }
+
   @Override
   public <T> T await(CompletableFuture<T> call) {
     return Await.end(call);
@@ -73,6 +82,6 @@ public record ShellSeams(Shell shell) implements CopySeams {
 
   @Override
   public Display progress(String what) {
-    return new Progress(shell, what);
+    return new Progress(shell, what, startNanos.orElseGet(System::nanoTime));
   }
 }

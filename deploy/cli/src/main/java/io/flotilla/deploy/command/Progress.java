@@ -12,12 +12,18 @@ public final class Progress implements CopySeams.Display {
 
   private final Shell shell;
   private final String what;
-  private final long startNanos = System.nanoTime();
-  private long drawnNanos = startNanos;
+  private final long startNanos;
+  private long drawnNanos = System.nanoTime();
   private boolean drawn;
 
   /** Progress of {@code what}, which begins with a plural noun in -s. */
   public Progress(Shell shell, String what) {
+    this(shell, what, System.nanoTime());
+  }
+
+  /** The same for work that has begun earlier. */
+  public Progress(Shell shell, String what, long startNanos) {
+    this.startNanos = startNanos;
     this.shell = shell;
     this.what = what;
   }
