@@ -36,6 +36,10 @@ final class NodeObservations {
     final NodeAddress address;
     Health health = Health.STARTING;
     long sinceNanos;
+
+    /** It has responded to every survey of this leader. */
+    boolean isSteady;
+
     boolean isPaused;
     long backoffNanos;
     long retryNanos;
@@ -63,6 +67,7 @@ final class NodeObservations {
     tracks
         .values()
         .removeIf(track -> !track.address.equals(state.nodes().get(track.address.node())));
+    boolean isFirst = tracks.isEmpty();
     long starting = state.placement().groupsMade() == 0 ? FIRST_STARTING_NANOS : STARTING_NANOS;
     for (NodeAddress node : state.nodes().values()) {
       Track track = tracks.computeIfAbsent(node.node(), id -> new Track(node, nanos));
@@ -73,8 +78,10 @@ final class NodeObservations {
       if (reports.responds(node)) {
         track.health =
             track.health == Health.UP || duration >= starting ? Health.UP : Health.STARTING;
+        track.isSteady |= isFirst;
         track.isPaused = reports.profile(node.node()).getPaused();
       } else {
+        track.isSteady = false;
         track.health = duration >= replaceAfterNanos ? Health.LOST : Health.SILENT;
         // A node that stops hands its groups over, which is no fault of its disk or its address.
         track.failure = "was stopped lately, so placement waits before it gives it more";
@@ -92,6 +99,12 @@ final class NodeObservations {
       return track.health;
     }
     return responds ? Health.STARTING : Health.SILENT;
+  }
+
+  /** Whether this leader has seen no sign that the node has started or restarted. */
+  boolean isSteady(int node) {
+    Track track = tracks.get(node);
+    return track == null ? tracks.isEmpty() : track.isSteady;
   }
 
   /** The nodes that had {@code placement.auto: false} when they last responded. */

@@ -115,6 +115,11 @@ public final class PlacementDriver {
     return nodes.pausing();
   }
 
+  /** Whether this leader has seen no sign that the node has started or restarted. */
+  public boolean isSteady(int node) {
+    return nodes.isSteady(node);
+  }
+
   private void round() {
     cluster.survey(this::surveyed);
   }

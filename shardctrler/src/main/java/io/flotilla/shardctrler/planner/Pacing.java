@@ -42,7 +42,7 @@ final class Pacing {
     for (NodeFacts node : facts.nodes().values()) {
       String name = "node " + node.id();
       if (node.health() == Health.STARTING) {
-        lines.add(name + " has only just begun to respond");
+        lines.add(name + " has responded to the controller's leader only for a moment");
       } else if (node.isDrained() && holders.contains(node.id())) {
         lines.add(name + " is being drained");
       } else if (node.responds() && !node.isDrained() && !node.backoff().isEmpty()) {

@@ -85,8 +85,8 @@ public final class Warnings {
       add("node %d is low on disk space; free some or add a node", id);
     } else if (node.isSlow()) {
       add(
-          "%s is slow, so other nodes lead its groups; check it, or run 'ctl drain %d'",
-          node.slowPart(), id);
+          "%s is slow, so other nodes lead its groups; check it, or %s",
+          node.slowPart(), node.isDrained() ? "wait for its drain" : "run 'ctl drain " + id + "'");
     } else if (!node.backoff().isEmpty()) {
       add("node %d %s", id, node.backoff());
     }

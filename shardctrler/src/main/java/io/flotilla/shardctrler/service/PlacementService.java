@@ -150,7 +150,8 @@ final class PlacementService {
     return PlacementView.of(
         facts,
         state.get().placement().isEnabled(),
-        driver.map(PlacementDriver::pausing).orElse(List.of()));
+        driver.map(PlacementDriver::pausing).orElse(List.of()),
+        id -> driver.filter(running -> running.isSteady(id)).isPresent());
   }
 
   /** Creates groups, unless one of their nodes is above its quota. A repeated join creates none. */

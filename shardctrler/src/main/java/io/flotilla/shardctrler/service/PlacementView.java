@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.NodeFacts;
+import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep;
 import io.flotilla.shardctrler.planner.Plan;
 import io.flotilla.shardctrler.planner.Planner;
@@ -14,12 +15,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** The placement and its plan as operators see them. Pure. */
 final class PlacementView {
   private PlacementView() {}
 
-  static PlacementResponse of(ClusterFacts facts, boolean isEnabled, List<Integer> pausing) {
+  /**
+   * A new leader plans as if all nodes were starting, but those that are steady are shown as up.
+   */
+  static PlacementResponse of(
+      ClusterFacts facts, boolean isEnabled, List<Integer> pausing, IntPredicate isSteady) {
     Plan plan = Planner.plan(facts);
     PlacementResponse.Builder response =
         PlacementResponse.newBuilder()
@@ -52,13 +58,15 @@ final class PlacementView {
     }
     for (NodeFacts node : facts.nodes().values()) {
       List<GroupFacts> held = byNode.getOrDefault(node.id(), List.of());
+      Health health =
+          node.health() == Health.STARTING && isSteady.test(node.id()) ? Health.UP : node.health();
       List<GroupFacts> led = held.stream().filter(group -> group.leader() == node.id()).toList();
       response
           .addNodesBuilder()
           .setNode(node.id())
           .setZone(node.domain().zone())
           .setHost(node.domain().host())
-          .setState(node.isDrained() ? "drained" : name(node.health()))
+          .setState(node.isDrained() ? "drained" : name(health))
           .setHoldsData(node.holdsData())
           .setReplicas(held.size())
           .setLeaders(led.size())

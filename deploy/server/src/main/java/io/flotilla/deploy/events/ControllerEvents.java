@@ -1,10 +1,12 @@
 package io.flotilla.deploy.events;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Plural;
+import io.flotilla.base.text.Printable;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
@@ -31,6 +33,7 @@ public final class ControllerEvents {
   private record Sample(
       ShardMap map,
       Map<Integer, NodeAddress> nodes,
+      Map<Integer, String> zones,
       Set<Integer> drained,
       Set<Integer> leaving,
       Map<Long, Move> moves,
@@ -45,6 +48,7 @@ public final class ControllerEvents {
       return new Sample(
           state.map(),
           new TreeMap<>(state.nodes()),
+          Maps.toMap(state.nodes().keySet(), state::zoneOf),
           new TreeSet<>(state.replacements().drained()),
           new TreeSet<>(state.leaving()),
           moves,
@@ -103,6 +107,7 @@ public final class ControllerEvents {
                     node.peer());
               }
             });
+    now.zones().forEach((id, zone) -> zone(id, before.zones().getOrDefault(id, ""), zone));
     for (int node : Sets.difference(before.nodes().keySet(), now.nodes().keySet())) {
       log.info(Kind.NODE, "node %d was removed from the cluster", node);
     }
@@ -113,6 +118,17 @@ public final class ControllerEvents {
       if (now.nodes().containsKey(node)) {
         log.info(Kind.DRAIN, "node %d takes replicas again", node);
       }
+    }
+  }
+
+  private void zone(int node, String before, String now) {
+    if (!now.equals(before)) {
+      log.info(
+          Kind.NODE,
+          "node %d %s%s",
+          node,
+          now.isEmpty() ? "has no zone" : "is in zone " + Printable.of(now),
+          before.isEmpty() ? "" : ", and was in " + Printable.of(before));
     }
   }
 

@@ -236,7 +236,10 @@ public final class Checkup implements JsonText {
     }
     checkUpgrade(controller);
     for (String warning : controller.status().getWarningsList()) {
-      add(Urgency.NOTE, warning, "flotilla ctl placement");
+      // The controller repeats what a slow node has reported itself.
+      if (health.problems().stream().noneMatch(warning::startsWith)) {
+        add(Urgency.NOTE, warning, "flotilla ctl placement");
+      }
     }
   }
 

@@ -50,6 +50,7 @@ public final class ClusterHealth implements JsonText {
   private final List<String> problems = new ArrayList<>();
   private final List<Problem> remedies = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final List<Integer> drained;
   private final int shardsWithoutOwner;
 
   /** The verdict. */
@@ -77,6 +78,7 @@ public final class ClusterHealth implements JsonText {
   public ClusterHealth(NodeReports reports, String notReady) {
     Topology topology = reports.topology();
     nodes = reports.byNode();
+    drained = topology.getDrainedList();
     shardsWithoutOwner = topology.getShardsWithoutOwner();
     down.putAll(reports.addresses());
     down.keySet().removeAll(nodes.keySet());
@@ -91,9 +93,7 @@ public final class ClusterHealth implements JsonText {
             add(
                 Urgency.WARNING,
                 "node " + node + " (" + address + ") does not answer",
-                canDrain
-                    ? "start it; if it is lost for good: flotilla ctl drain " + node
-                    : "start it"));
+                "start it" + (canDrain ? adviseDrain("; if it is lost for good", node) : "")));
     addStoreProblems();
     nodes.values().forEach(this::addProblems);
     addGroupProblems();
@@ -275,7 +275,7 @@ public final class ClusterHealth implements JsonText {
 
   private void addSlowness(NodeHealth report) {
     int node = report.getNode();
-    String drain = ", or: flotilla ctl drain " + node;
+    String drain = adviseDrain(", or", node);
     if (report.getDiskSlow()) {
       add(Urgency.WARNING, Part.DISK.of(node) + " is slow", "check the disk" + drain);
     }
@@ -285,6 +285,12 @@ public final class ClusterHealth implements JsonText {
           Part.LINK.of(node) + " is slow",
           "check its network and its processor, give a distant node its own node.zone" + drain);
     }
+  }
+
+  private String adviseDrain(String when, int node) {
+    return drained.contains(node)
+        ? ", or follow its drain with: flotilla ctl placement"
+        : when + ": flotilla ctl drain " + node;
   }
 
   private void addGroupProblems() {

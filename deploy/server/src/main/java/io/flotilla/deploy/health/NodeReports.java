@@ -32,6 +32,8 @@ public record NodeReports(Map<String, NodeHealth> byAddress) {
     return newest.toBuilder()
         .putAllNodes(ofController.getNodesMap())
         .putAllNodes(newest.getNodesMap())
+        .clearDrained()
+        .addAllDrained(ofController.getDrainedList())
         .build();
   }
 

@@ -103,6 +103,7 @@ record HealthReporter(
                 // A drained node without replicas may be switched off.
                 .filter(each -> !known.replacements().drained().contains(each.node()))
                 .forEach(each -> add(topology, each)));
+    state.ifPresent(known -> topology.addAllDrained(known.replacements().drained()));
     state
         .filter(known -> known.featureLevel() >= FeatureLevel.SIXTH)
         .ifPresent(known -> topology.setSites(known.sites().encode()));

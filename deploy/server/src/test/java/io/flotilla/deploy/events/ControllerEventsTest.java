@@ -86,6 +86,16 @@ final class ControllerEventsTest {
         .containsExactly("INFO members replacing node 1 by node 3 in group 1 is done");
   }
 
+  @Test
+  void aChangedZoneIsLogged() {
+    apply(register(1, "east"));
+    assertThat(sample()).containsExactly("INFO node node 1 is in zone east");
+    apply(register(1, "west"));
+    assertThat(sample()).containsExactly("INFO node node 1 is in zone west, and was in east");
+    apply(register(1));
+    assertThat(sample()).containsExactly("INFO node node 1 has no zone, and was in west");
+  }
+
   private void moveTheShard() {
     apply(new CtrlCommand.StartMoves(List.of(0)));
     Move move = machine.state().moveOf(0).orElseThrow();
@@ -99,9 +109,13 @@ final class ControllerEventsTest {
   }
 
   private static CtrlCommand register(int node) {
+    return register(node, "");
+  }
+
+  private static CtrlCommand register(int node, String zone) {
     return new CtrlCommand.Register(
         new NodeAddress(node, node, "n" + node + ":1", "n" + node + ":2"),
-        "",
+        zone,
         true,
         FeatureLevel.LATEST,
         "",

@@ -58,6 +58,16 @@ final class CheckupTest {
   }
 
   @Test
+  void aSlowLinkIsNamedOnceAndNoSecondDrainIsAdvised() {
+    node.setLinkSlow(true);
+    status.addWarnings("the link of node 1 is slow, so other nodes lead its groups; check it");
+    assertThat(checkup().problems()).singleElement().asString().contains("ctl drain 1");
+
+    node.getTopologyBuilder().addDrained(1);
+    assertThat(checkup().problems()).singleElement().asString().contains("follow its drain");
+  }
+
+  @Test
   void damageBecomesANoteAfterAnHour() {
     node.setDamages(1).setDamagedRecently(true);
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);

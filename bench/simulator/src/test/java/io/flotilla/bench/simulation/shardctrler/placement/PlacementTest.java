@@ -142,6 +142,24 @@ final class PlacementTest {
   }
 
   @Test
+  void onlyANodeThatHasJustComeIsShownAsStarting() {
+    PlacedCluster cluster = new PlacedCluster(1, true);
+    cluster.enable(3);
+    cluster.awaitBalance();
+    Scene scene = cluster.scene;
+    int next = scene.leader(0).orElseThrow() % 3 + 1;
+
+    scene.await(scene.operator().admin().transferLeader(0, next));
+    scene.pass(SECOND);
+    cluster.start(4);
+    scene.pass(2 * SECOND);
+
+    assertThat(cluster.placement().getNodesList())
+        .extracting(PlacedNode::getState)
+        .containsExactly("up", "up", "up", "starting");
+  }
+
+  @Test
   void replicaStaysWhileItsGroupReachesIt() {
     PlacedCluster cluster = new PlacedCluster(1, true);
     List.of(4, 5, 6).forEach(cluster::start);
