@@ -1,12 +1,12 @@
 package io.flotilla.lua.library;
 
 import static io.flotilla.lua.runtime.Nil.NIL;
-import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.flotilla.lua.runtime.Arguments;
 import io.flotilla.lua.runtime.LuaTable;
 import io.flotilla.lua.runtime.Meter;
 import io.flotilla.lua.runtime.Numbers;
+import java.nio.ByteOrder;
 
 /** One call of {@code cmsgpack.pack}, which gives each value its shortest form. */
 final class MessagePackWriter {
@@ -62,9 +62,9 @@ final class MessagePackWriter {
     if ((double) whole != number) {
       int size = (float) number == number ? Float.BYTES : Double.BYTES;
       tag(size == Float.BYTES ? MessagePackTags.FLOAT : MessagePackTags.DOUBLE);
-      Binary.write(out, Binary.ofReal(number, size), size, BIG_ENDIAN);
+      Binary.write(out, Binary.ofReal(number, size), size, ByteOrder.BIG_ENDIAN);
     } else if (whole >= MessagePackTags.SHORT_INTEGER_MIN && whole <= Byte.MAX_VALUE) {
-      Binary.write(out, whole, 1, BIG_ENDIAN);
+      Binary.write(out, whole, 1, ByteOrder.BIG_ENDIAN);
     } else if (whole > 0) {
       unsigned(MessagePackTags.UNSIGNED, 1, whole);
     } else {
@@ -117,7 +117,7 @@ final class MessagePackWriter {
       doublings++;
     }
     tag(firstTag + doublings);
-    Binary.write(out, number, firstSize << doublings, BIG_ENDIAN);
+    Binary.write(out, number, firstSize << doublings, ByteOrder.BIG_ENDIAN);
   }
 
   private static int bitLength(long number) {
