@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.bench.simulation.workload.RedisLink;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,7 +46,7 @@ public final class RedisScene {
   public static final int UNORDERED = 3;
 
   public final Simulation simulation = new Simulation(11);
-  public final Scene scene = new Scene(simulation, 4);
+  public final Scene scene;
   public final FlotillaClient library;
   private int links;
 
@@ -57,6 +59,12 @@ public final class RedisScene {
   }
 
   public RedisScene(BiConsumer<Simulation, ClusterNode> install) {
+    this(UnaryOperator.identity(), install);
+  }
+
+  public RedisScene(
+      UnaryOperator<ClusterConfig> change, BiConsumer<Simulation, ClusterNode> install) {
+    scene = new Scene(simulation, change.apply(ClusterConfig.smallest().with(4, 2)));
     for (ClusterNode node : scene.cluster().nodes()) {
       node.serveRedis(node.id() != UNORDERED);
       install.accept(simulation, node);

@@ -8,12 +8,14 @@ import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.HostMishaps;
 import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
+import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.sweep.Sweeper;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -86,17 +89,26 @@ class RedisForwardingTest {
   }
 
   private RedisScene open(Consumer<ClusterNode> install) {
+    return open(UnaryOperator.identity(), install);
+  }
+
+  private RedisScene open(UnaryOperator<ClusterConfig> change, Consumer<ClusterNode> install) {
     RedisScene opened =
         new RedisScene(
+            change,
             (simulation, node) -> {
               install.accept(node);
               new HostMishaps(simulation, step -> fates.apply(step)).install(node);
             });
-    for (int gid = 1; gid <= 2; gid++) {
-      opened.scene.await(opened.scene.operator().admin().transferLeader(gid, HOST));
-    }
-    opened.scene.pass(1_000 * RedisScene.MILLI);
+    leadAtHost(opened);
     return opened;
+  }
+
+  private static void leadAtHost(RedisScene redis) {
+    for (int gid = 1; gid <= 2; gid++) {
+      redis.scene.await(redis.scene.operator().admin().transferLeader(gid, HOST));
+    }
+    redis.scene.pass(1_000 * RedisScene.MILLI);
   }
 
   @Test
@@ -350,6 +362,35 @@ class RedisForwardingTest {
 
     requireCountedOnce(new Load(OTHERS, COUNT + "; " + COUNT).await(100).stop());
     assertThat(counted(FORWARDED)).isZero();
+  }
+
+  /** The host's clock has stood still, so it offers ids of a session that has expired. */
+  @Test
+  void expiredSessionOfTheHostRepeatsNoCommand() {
+    redis = open(RedisForwardingTest::withShortSessions, node -> {});
+    int before = new Load(ALL, COUNT).await(100).stop().size();
+    redis.scene.node(HOST).clockRate(-990_000);
+    redis.scene.pass(30_000 * RedisScene.MILLI);
+    redis.scene.node(HOST).clockRate(0);
+    leadAtHost(redis);
+    long doubts = counted(IN_DOUBT);
+
+    List<String> replies =
+        new Load(ALL, COUNT).await(300).stop().stream().flatMap(List::stream).toList();
+
+    assertThat(counted(IN_DOUBT)).isGreaterThan(doubts);
+    List<String> counts = replies.stream().filter(reply -> reply.matches("\\d+")).toList();
+    assertThat(counts)
+        .doesNotHaveDuplicates()
+        .hasSizeGreaterThanOrEqualTo(replies.size() - CONNECTIONS);
+    assertThat(redis.ask(redis.connect(1), "GET {hot}n"))
+        .isEqualTo(Integer.toString(before + counts.size()));
+  }
+
+  private static ClusterConfig withShortSessions(ClusterConfig config) {
+    ControllerConfig old = config.controller();
+    return config.with(
+        new ControllerConfig(old.limits(), 8_000 * RedisScene.MILLI, old.placement()));
   }
 
   private void strikeOnce(KindCase chosen, Fate fate) {

@@ -54,7 +54,7 @@ class RedisLargeCommandsTest {
 
   @Test
   void cachedPagesAndHeldRepliesCountAgainstTheBudget() {
-    paged.ask(1, "SADD {t}a" + words(300, JOB) + "; SADD {t}b x");
+    paged.ask(1, "SADD {t}a" + words(300, JOB) + "; SADD {t}b" + words(5_000, ""));
     SimCallerMemory memory = scene.node(1).callerMemory();
     assertThat(paged.ask(1, "SINTERCARD 1 {t}a")).isEqualTo("300");
 
@@ -62,16 +62,14 @@ class RedisLargeCommandsTest {
     assertThat(paged.ask(1, "SINTERCARD 1 {t}a")).startsWith("TRYAGAIN");
     assertThat(paged.ask(1, "SISMEMBER {t}a x")).isEqualTo("0");
 
-    // Each of these replies has room alone, and waits for the confirmation of its two keys.
+    // The pages of all these have room, but not the replies, which wait for a confirmation.
+    memory.limit(600_000);
     List<CompletableFuture<List<String>>> reads =
-        Stream.generate(
-                () ->
-                    redis.send(redis.connect(1), "MULTI; SCARD {t}a; SRANDMEMBER {t}b -5000; EXEC"))
+        Stream.generate(() -> redis.send(redis.connect(1), "SUNION {t}b {t}none"))
             .limit(8)
             .toList();
-    assertThat(reads.stream().map(read -> scene.await(read).get(3).substring(0, 2)))
-        .contains("[3")
-        .isSubsetOf("[3", "TR");
+    assertThat(reads.stream().map(read -> scene.await(read).get(0).replaceAll("\\[.*| .*", "")))
+        .containsOnly("", "TRYAGAIN");
     scene.pass(SECOND);
     assertThat(memory.heldBytes()).isZero();
   }
