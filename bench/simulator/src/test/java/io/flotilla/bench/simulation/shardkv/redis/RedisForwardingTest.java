@@ -330,23 +330,26 @@ class RedisForwardingTest {
   void largeWriteOfAGuestCountsOnceAndLeavesNoPage(KindCase step, Fate fate) {
     redis = open(node -> node.useRedisPages(PagedMap.PAGE_BYTES, 1_000 * RedisScene.MILLI));
     PagedScene paged = new PagedScene(redis);
-    String job = "j".repeat(60_000);
-    paged.ask(1, "RPUSH {hot}list" + (" " + job).repeat(20));
+    String fill = "for i = 0, 19 do redis.call('RPUSH', KEYS[1], string.rep('j', 60000)) end";
+    paged.ask(1, "EVAL `" + fill + "` 1 {hot}list");
     int pages = paged.rowsOf("{hot}list").size();
     int before = new Load(List.of(1, 4), COUNT).await(100).stop().size();
     String script =
         "local n = redis.call('INCR', KEYS[1]) for i = 0, 19 do"
-            + " redis.call('LSET', KEYS[2], i, ARGV[1] .. n) end return n";
+            + " redis.call('LSET', KEYS[2], i, n .. string.rep('j', 60000)) end return n";
 
     strikeOnce(step, fate);
-    String reply = paged.ask(1, "EVAL `" + script + "` 2 {hot}n {hot}list " + job);
+    String reply = paged.ask(1, "EVAL `" + script + "` 2 {hot}n {hot}list");
 
     assertThat(fates.apply(step)).isEqualTo(Fate.PASSES);
     assertThat(reply).isEqualTo(Integer.toString(before + 1));
     redis.scene.node(HOST).crash(false);
     redis.scene.restart(HOST);
     redis.scene.pass(6_000 * RedisScene.MILLI);
-    assertThat(paged.ask(4, "GET {hot}n; LRANGE {hot}list 0 -1").replace("j", ""))
+    String starts =
+        "local all = redis.call('LRANGE', KEYS[1], 0, -1)"
+            + " for i = 1, #all do all[i] = all[i]:match('^%d*') end return all";
+    assertThat(paged.ask(4, "GET {hot}n; EVAL `" + starts + "` 1 {hot}list"))
         .isEqualTo(reply + "; [" + String.join(" ", Collections.nCopies(20, reply)) + "]");
     assertThat(paged.rowsOf("{hot}list")).hasSize(pages);
   }
