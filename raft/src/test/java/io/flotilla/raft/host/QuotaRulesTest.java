@@ -10,7 +10,7 @@ import io.flotilla.raft.host.QuotaRules.Usage;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/run/disks.md, with sizes in MiB. */
+/** The table in docs/formats/space.md, with sizes in MiB. */
 final class QuotaRulesTest {
   private final QuotaRules rules = new QuotaRules(65, 32);
 

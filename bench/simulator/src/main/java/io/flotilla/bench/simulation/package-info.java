@@ -1,6 +1,7 @@
 /**
  * Runs production classes on the simulator in {@link io.flotilla.sim}. All subpackages are
- * deterministic: the same seed gives the same run.
+ * deterministic: the same seed gives the same run. Comments quote the manual, and the file
+ * bench/simulator/allowances.md, for each delay or error that they allow.
  *
  * <pre>
  * seed      runs whole clusters from their seeds

@@ -36,14 +36,14 @@ public final class Liveness {
   /** The same sentence grants it. */
   private static final int LEADER_TIMEOUTS = 5;
 
-  /** docs/run/disks.md: "A node measures its free space at least once a second". */
+  /** allowances.md: "A node measures its free space at least once a second". */
   private static final long MEASURE_NANOS = 1_000_000_000L;
 
-  /** docs/run/disks.md: "its groups act on that within three heartbeats". */
+  /** allowances.md: "its groups act on that within three heartbeats". */
   private static final int REPORT_HEARTBEATS = 3;
 
   /**
-   * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the cluster aborts an undecided
+   * allowances.md: "After 1 s, or up to 8 s in retries, the cluster aborts an undecided
    * transaction." This covers the first case, and the steps of an abort. Only a lock that has asked
    * for more gets more.
    */
@@ -106,7 +106,7 @@ public final class Liveness {
         () -> problem().or(this::openTransactions));
   }
 
-  /** docs/use/transactions.md: "That time starts again after an election or a move." */
+  /** allowances.md: "That time starts again after an election or a move." */
   private long longestHoldNanos() {
     return watch.replicas().stream()
         .flatMap(replica -> ReplicaViews.transactions(replica.view).stream())

@@ -46,12 +46,12 @@ public final class Demands {
   private static final long SECOND = 1_000 * MILLI;
 
   /**
-   * docs/run/monitoring.md: "After 6 unanswered pings, the link counts as down". One more round may
-   * pass before the first of them.
+   * allowances.md: "After 6 unanswered pings, the link counts as down". One more round may pass
+   * before the first of them.
    */
   private static final int LINK_DOWN_TIMEOUTS = 7;
 
-  /** docs/run/monitoring.md: "It finds a detour within two seconds of a call without an answer". */
+  /** allowances.md: "It finds a detour within two seconds of a call without an answer". */
   private static final long DETOUR_NANOS = 2 * SECOND;
 
   /**
@@ -61,15 +61,15 @@ public final class Demands {
   private static final long LOST_POLL_NANOS = 5 * SECOND;
 
   /**
-   * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the cluster aborts an undecided
+   * allowances.md: "After 1 s, or up to 8 s in retries, the cluster aborts an undecided
    * transaction."
    */
   private static final long LOCK_NANOS = 8 * SECOND;
 
-  /** docs/ARCHITECTURE.md: a node that rests after a cut may owe "up to 20 s in all". */
+  /** allowances.md: a node that rests after a cut may owe "up to 20 s in all". */
   private static final long REST_NANOS = 20 * SECOND;
 
-  /** docs/ARCHITECTURE.md: the rests of a copy "always allow one piece in 20 ms". */
+  /** allowances.md: the rests of a copy "always allow one piece in 20 ms". */
   private static final long PIECE_NANOS = 20 * MILLI;
 
   /** docs/guarantees.md: with right clocks, keys end "on time, or when the group has a leader". */

@@ -52,7 +52,7 @@ final class Coordinators implements Activity {
 
   /**
    * Whether a call on a range may have {@code key} or leave it out. Below level 5, "scans, counts,
-   * watches and ranges in transactions see the keys of locks" (docs/run/upgrades.md).
+   * watches and ranges in transactions see the keys of locks" (allowances.md).
    */
   static boolean isOptionalInRanges(ByteString key) {
     return key.toStringUtf8().startsWith(JOB_AT_OLD_LEVEL + "/");

@@ -186,7 +186,7 @@ final class Corrections {
     Check.that(lateKeys() == KEYS, "rewrites: the deadlines are not provisional");
   }
 
-  /** docs/guarantees.md: the TTLs start again "within 3 s". */
+  /** allowances.md: the TTLs start again "within 3 s". */
   private void correct() {
     wrong.skewWallClock(0);
     absent.restart();

@@ -25,7 +25,7 @@ final class CutTakers implements Activity {
   private static final long THINK_NANOS_MAX = 400_000_000L;
   private static final long WARM_UP_NANOS = 50_000_000L;
 
-  /** docs/ARCHITECTURE.md: a resting node may owe "up to 20 s in all". One attempt may fail. */
+  /** allowances.md: a resting node may owe "up to 20 s in all". One attempt may fail. */
   private static final Duration LAST_DEADLINE = Duration.ofSeconds(40);
 
   private final RandomGenerator random;

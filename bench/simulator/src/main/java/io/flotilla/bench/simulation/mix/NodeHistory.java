@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * The causes are those of docs/use/watch.md, "Failures".
  */
 final class NodeHistory {
-  /** docs/use/watch.md: "a node keeps the files that it finds for at least 5 minutes". */
+  /** allowances.md: "a node keeps the files that it finds for at least 5 minutes". */
   private static final long FOUND_NANOS_MIN = Duration.ofMinutes(5).toNanos();
 
   /** The node counts in whole milliseconds. */
@@ -47,8 +47,9 @@ final class NodeHistory {
     private boolean isDropped;
 
     /**
-     * docs/use/watch.md: "A node keeps the changes of all its replicas until one of the two bounds
-     * is reached", and "a change also has to be old by the node's monotonic clock".
+     * docs/use/watch.md and allowances.md: "A node keeps the changes of all its replicas until one
+     * of the two bounds is reached", and "a change also has to be old by the node's monotonic
+     * clock".
      */
     boolean isKept() {
       long elapsed = uptimeNanos() - appliedNanos + ROUNDING_NANOS;

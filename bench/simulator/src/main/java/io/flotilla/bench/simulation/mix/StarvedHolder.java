@@ -20,7 +20,7 @@ final class StarvedHolder implements Activity {
   private static final long MILLI = 1_000_000;
   private static final String NAME = "starved holder";
 
-  /** docs/guarantees.md: "Rounding and the rates of the clocks add a few milliseconds". */
+  /** allowances.md: "Rounding and the rates of the clocks add a few milliseconds". */
   private static final long EARLY_NANOS = 15 * MILLI;
 
   private static final String DOUBTED = "lock doubted before its lease could end";

@@ -33,8 +33,7 @@ import java.util.stream.IntStream;
 
 /**
  * Shows the {@link Allowances} what makes a leader unsure of the time, and what an outage is. An
- * outage counts for one group. The quoted sentences are from docs/use/expiry.md and
- * docs/guarantees.md.
+ * outage counts for one group. The quoted sentences are from allowances.md.
  */
 public final class TimeDoubts implements Judge {
   private static final String CLOCK_READ = InternalApi.Clock.READ.name();

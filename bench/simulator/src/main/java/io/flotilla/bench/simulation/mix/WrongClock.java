@@ -66,7 +66,7 @@ final class WrongClock implements Activity {
     long now = run.cluster.trueMillis();
     ClockDoubts doubts = run.applied.allowances().clocks();
     // A node that has started with its clock behind takes the correction for a step.
-    // docs/guarantees.md: "A node ignores a step ahead of more than a minute for 5 minutes."
+    // allowances.md: "A node ignores a step ahead of more than a minute for 5 minutes."
     if (node.process().lives() != lives && errorMillis < -IGNORED_STEP_MILLIS_MIN) {
       doubts.wrong(now, now + leftNanos / 1_000_000 + SteadyClock.DOUBT_MILLIS, errorMillis);
     }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * What happened in a run that allows a key or lease to outlive its deadline, or requires it. The
- * quoted sentences are from docs/use/expiry.md and docs/guarantees.md.
+ * quoted sentences are from docs/use/expiry.md and allowances.md.
  */
 public final class Allowances {
   /** The leases of these shards may get time to be renewed from {@code millis} on. */

@@ -7,7 +7,8 @@ import java.util.stream.LongStream;
 
 /**
  * How far the time of a group may be from the true time, given what happened to the clocks in a
- * run. At most one wall clock is wrong. The quoted sentences are from docs/guarantees.md.
+ * run. At most one wall clock is wrong. The quoted sentences are from docs/guarantees.md and
+ * allowances.md.
  */
 public final class ClockDoubts {
   /** "Rounding and the rates of the clocks add a few milliseconds in either direction." */
@@ -151,7 +152,7 @@ public final class ClockDoubts {
     return within(jumps, fromMillis, toMillis).sum();
   }
 
-  /** Below level 5, they "stay late by the error of the clock" (docs/run/upgrades.md). */
+  /** Below level 5, they "stay late by the error of the clock" (allowances.md). */
   private long uncorrected(long fromMillis, long toMillis) {
     return disputed(fromMillis, toMillis, absence -> !absence.isProvisional);
   }

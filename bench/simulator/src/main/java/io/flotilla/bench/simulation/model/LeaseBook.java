@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * through outages, not much longer, and once it has ended for one caller it has ended for all.
  */
 final class LeaseBook {
-  /** docs/guarantees.md: "The leader notices the end of an outage within 50 ms." */
+  /** allowances.md: "The leader notices the end of an outage within 50 ms." */
   private static final long NOTICED_MILLIS = 50;
 
   private record Id(int slot, long lease) {

@@ -50,7 +50,7 @@ final class Lifetimes {
 
   /**
    * Whether a change only moves the provisional deadline of {@code row} up, and not too far.
-   * docs/guarantees.md: "That is a rewrite."
+   * allowances.md: "That is a rewrite."
    */
   boolean isRestart(Row row, Change change) {
     Lifetime before = row.lifetime();

@@ -10,7 +10,7 @@ import java.util.List;
  * nodes that share no group dies, and everything must go on.
  */
 final class DeadLink implements Scenario {
-  /** docs/run/monitoring.md: "After 6 unanswered pings, the link counts as down". */
+  /** allowances.md: "After 6 unanswered pings, the link counts as down". */
   private static final long NOTICED_NANOS = 7_000_000_000L;
 
   @Override

@@ -91,8 +91,8 @@ public final class SeedRun {
   private static final long LOAD_NANOS_MAX = 60 * SECOND;
 
   /**
-   * docs/ARCHITECTURE.md: the rests of a copy "always allow one piece in 20 ms". This is the time
-   * of 1,500 pieces. The manual promises no time for a move as a whole.
+   * allowances.md: the rests of a copy "always allow one piece in 20 ms". This is the time of 1,500
+   * pieces. The manual promises no time for a move as a whole.
    */
   private static final long HEAL_NANOS_MAX = 30 * SECOND;
 
