@@ -72,7 +72,7 @@ public final class Demands {
   /** allowances.md: the rests of a copy "always allow one piece in 20 ms". */
   private static final long PIECE_NANOS = 20 * MILLI;
 
-  /** docs/guarantees.md: with right clocks, keys end "on time, or when the group has a leader". */
+  /** allowances.md: with right clocks, keys end "on time, or when the group has a leader". */
   private static final Duration TTL = Duration.ofMillis(500);
 
   /**
@@ -104,8 +104,8 @@ public final class Demands {
    * Prepares a cluster that has no fault yet.
    *
    * @param situation begins the message of a violation
-   * @param areClocksRight false waives expiry, as docs/guarantees.md does: if one clock "is wrong,
-   *     and another replica is unreachable", keys end late
+   * @param areClocksRight false waives expiry, as allowances.md does: if one clock "is wrong, and
+   *     another replica is unreachable", keys end late
    */
   public Demands(SimCluster cluster, Truth truth, String situation, boolean areClocksRight) {
     this.cluster = cluster;
