@@ -46,6 +46,7 @@ final class PrefixTally {
     sums.setEstimated(sums.getEstimated() || weight > 1);
     for (int from = 0, to; from < rows.size(); from = to) {
       ByteString prefix = prefixOf(rows.get(from).key());
+      long keys = 0;
       long bytes = 0;
       double squares = 0;
       for (to = from; to < rows.size() && prefixOf(rows.get(to).key()).equals(prefix); to++) {
@@ -54,13 +55,14 @@ final class PrefixTally {
         bytes += size;
         squares += (double) size * size;
         if (!PageKey.is(row.key())) {
+          keys++;
           offer(row.key(), row.head().valueBytes());
         }
       }
       add(
           PrefixUsage.newBuilder()
               .setPrefix(prefix)
-              .setKeys(amount(to - from, to - from, weight))
+              .setKeys(amount(keys, (double) keys, weight))
               .setBytes(amount(bytes, squares, weight))
               // Keys without a separator may come in several runs, which are no new draws.
               .setDraws(weight > 1 && (from == 0 || prefix.size() > prefixBytes) ? 1 : 0)

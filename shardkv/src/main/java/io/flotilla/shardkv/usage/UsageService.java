@@ -196,7 +196,9 @@ public final class UsageService {
         tally.add(
             own.response()
                 .addShards(shard)
-                .setShardKeys(exact.rows())
+
+                // The few keys of locks cannot be told from pages here.
+                .setShardKeys(exact.rows() - Math.max(0, exact.lockKeys()))
                 .setShardBytes(exact.bytes())
                 .build());
         nextShard();

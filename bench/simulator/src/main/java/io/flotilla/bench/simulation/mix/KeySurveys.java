@@ -97,7 +97,8 @@ record KeySurveys(RandomGenerator random) implements Activity {
       ByteString prefix = prefixOf(PageKey.ownerOf(row.getKey()));
       UsageReport.Line old = lines.getOrDefault(prefix, new UsageReport.Line(prefix, 0, 0));
       long bytes = (long) row.getKey().size() + row.getValue().size();
-      lines.put(prefix, new UsageReport.Line(prefix, old.keys() + 1, old.bytes() + bytes));
+      long keys = PageKey.is(row.getKey()) ? 0 : 1;
+      lines.put(prefix, new UsageReport.Line(prefix, old.keys() + keys, old.bytes() + bytes));
     }
     UsageReport report = survey.report();
     Check.that(
