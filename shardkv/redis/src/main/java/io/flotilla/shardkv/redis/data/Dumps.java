@@ -50,7 +50,7 @@ final class Dumps {
     if (time < 0) {
       throw new CommandError("Invalid TTL value, must be >= 0");
     }
-    Dumped value = DumpFormat.decode(request.word(3), bytes -> rows.charge(BYTE_WORK * bytes));
+    Dumped value = DumpFormat.decode(request.word(3), bytes -> charge(rows, BYTE_WORK * bytes));
     Deadline deadline = time == 0 ? Deadline.NEVER : form.read(time, "restore");
     if (value instanceof Dumped.Elements all) {
       Contents.write(
@@ -62,5 +62,14 @@ final class Dumps {
       rows.put(request.word(1), ((Dumped.Text) value).value(), deadline);
     }
     return Reply.OK;
+  }
+
+  /** The usual refusal would speak of a transaction, which the user of MIGRATE has not made. */
+  private static void charge(Rows rows, long units) {
+    if (!rows.allows(rows.work() + units)) {
+      throw CommandError.ofPort(
+          "the value holds too much for one RESTORE; copy it in parts, with its scan or in ranges");
+    }
+    rows.charge(units);
   }
 }

@@ -117,7 +117,7 @@ class DumpFormatTest {
     MemoryPort port = new MemoryPort(PagedMap.PAGE_BYTES);
     byte[] few = sealed(HexFormat.of().parseHex("01" + "02" + element.repeat(2)));
     assertThat(restore(port, few)).isEqualTo(Reply.OK);
-    assertThat(restore(port, payload).toString()).contains("too much");
+    assertThat(restore(port, payload).toString()).contains("too much for one RESTORE");
     assertThat(port.call("LLEN", "k")).isEqualTo(Reply.of(2));
   }
 
