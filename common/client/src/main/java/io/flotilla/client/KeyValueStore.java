@@ -107,7 +107,10 @@ public interface KeyValueStore extends AutoCloseable {
   @Override
   void close();
 
-  /** Reads {@code key} linearizably. The result is empty if the key is absent. */
+  /**
+   * Reads {@code key} linearizably. The result is empty if the key is absent. A collection of the
+   * Redis port fails with INVALID_ARGUMENT.
+   */
   default CompletableFuture<Optional<ByteString>> get(ByteString key) {
     return get(key, ReadLevel.LINEARIZABLE);
   }
@@ -123,10 +126,7 @@ public interface KeyValueStore extends AutoCloseable {
     return call(
         key,
         () -> Requests.get(key, level),
-        outcome ->
-            outcome.getGet().getFound()
-                ? Optional.of(outcome.getGet().getValue())
-                : Optional.empty());
+        outcome -> versioned(outcome.getGet()).map(VersionedValue::value));
   }
 
   /** The value of {@code key} with its version. */

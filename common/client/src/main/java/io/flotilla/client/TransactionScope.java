@@ -86,6 +86,11 @@ public final class TransactionScope {
     return keys.active().read(Utf8.encode(key), ByteString::toStringUtf8);
   }
 
+  /** Whether {@code key} exists. This counts as a read of the key. */
+  public CompletableFuture<Boolean> exists(ByteString key) {
+    return keys.active().exists(key);
+  }
+
   /** Reads like {@link #get}, but the transaction commits even if the key has changed by then. */
   public CompletableFuture<Optional<ByteString>> peek(ByteString key) {
     return keys.active().peek(key, value -> value);

@@ -1,6 +1,8 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
+import io.flotilla.client.request.Requests;
 
 /**
  * A value and when it last changed.
@@ -8,12 +10,30 @@ import com.google.protobuf.ByteString;
  * @param value the bytes
  * @param version the shard's modification counter at the key's last change; it only grows, moves
  *     with the shard, and serves as a fencing token
- * @param isCollection whether the key holds a collection of the Redis port, so that the value is
- *     that port's own encoding
+ * @param isCollection whether the key holds a collection of the Redis port, which has no value
  */
 public record VersionedValue(ByteString value, long version, boolean isCollection) {
   /** A value that is no collection. */
   public VersionedValue(ByteString value, long version) {
     this(value, version, false);
+  }
+
+  /**
+   * The bytes.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a collection, which a put of them would destroy
+   */
+  @Override
+  public ByteString value() {
+    if (isCollection) {
+      throw Requests.invalid(CollectionRows.NO_VALUE);
+    }
+    return value;
+  }
+
+  /** The value, or the internal encoding of a collection. */
+  @Internal
+  public ByteString storedBytes() {
+    return value;
   }
 }

@@ -3,7 +3,6 @@ package io.flotilla.copies;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
@@ -81,6 +80,10 @@ public final class LiveWriter {
     return new LiveWriter(client, salt, seams::nanoTime, isOnlyMissing);
   }
 
+  public long salt() {
+    return salt;
+  }
+
   /** The lifetime that a put gives to the key of {@code record}. */
   public static PutOptions lifetimeOf(JsonLine.Change record) {
     return record.expiresAt() == 0
@@ -109,9 +112,8 @@ public final class LiveWriter {
 
   /** Returns whether a key was written. That is false for a page, and for a head that waits. */
   public CompletableFuture<Boolean> write(JsonLine.Change change) {
-    return claims.isEmpty()
-        ? begin(change)
-        : begin(change).thenCombine(renewIfDue(), (is, any) -> is);
+    CompletableFuture<Boolean> written = begin(change);
+    return renewal().map(renewed -> written.thenCombine(renewed, (is, any) -> is)).orElse(written);
   }
 
   private CompletableFuture<Boolean> begin(JsonLine.Change change) {
@@ -125,7 +127,7 @@ public final class LiveWriter {
     }
     heads.remove(change.key());
     if (change.isCollection()) {
-      return succeeds(Transaction.when(mayWrite(change.key())).then(writeOf(change)));
+      return succeeds(storing(change));
     }
     return writeString(change).thenApply(any -> true);
   }
@@ -141,7 +143,7 @@ public final class LiveWriter {
 
   private CompletableFuture<Boolean> writePage(PageKey saved, JsonLine.Change change) {
     PageKey page = new PageKey(saved.head(), saved.id() ^ salt, saved.number());
-    Transaction write = Transaction.always().then(writeOf(change.at(page.bytes())));
+    Transaction write = Transaction.always().then(writeOf(change.salted(salt)));
     return claims
         .computeIfAbsent(
             page.claim().bytes(),
@@ -160,20 +162,28 @@ public final class LiveWriter {
     return inRounds(claims.keySet(), claim -> succeeds(Transaction.always().then(release(claim))));
   }
 
-  private CompletableFuture<Boolean> publish(JsonLine.Change saved) {
-    ByteString key = saved.key();
-    long id = saved.pagesId() ^ salt;
-    ByteString claim = new PageKey(key, id, 0).bytes();
-    ByteString value = CollectionRows.head(id, CollectionRows.rest(saved.value().orElseThrow()));
+  /** The transaction that makes a change. The pages of a head must have been written. */
+  public Transaction storing(JsonLine.Change saved) {
+    if (saved.pagesId() == 0) {
+      return Transaction.when(mayWrite(saved.key())).then(writeOf(saved));
+    }
+    List<Compare> compares = new ArrayList<>(mayWrite(saved.key()));
+    // Once the claim has expired, the sweeper may have removed pages
+    compares.add(Transaction.present(claimOf(saved)));
+    return Transaction.when(compares).then(writeOf(saved.salted(salt)), release(claimOf(saved)));
+  }
+
+  private ByteString claimOf(JsonLine.Change head) {
+    return new PageKey(head.key(), head.pagesId() ^ salt, 0).bytes();
+  }
+
+  private CompletableFuture<Boolean> publish(JsonLine.Change head) {
+    ByteString claim = claimOf(head);
     if (!claims.getOrDefault(claim, YES).getNow(true)) {
       return NO;
     }
-    JsonLine.Change head = new JsonLine.Change(key, Optional.of(value), saved.expiresAt(), true);
-    List<Compare> compares = new ArrayList<>(mayWrite(key));
-    // Once the claim has expired, the sweeper may have removed pages
-    compares.add(Transaction.present(claim));
-    return succeeds(Transaction.when(compares).then(writeOf(head), release(claim)))
-        .thenCompose(isWritten -> isWritten ? published(claim) : explain(key));
+    return succeeds(storing(head))
+        .thenCompose(isWritten -> isWritten ? published(claim) : explain(head.key()));
   }
 
   private CompletableFuture<Boolean> published(ByteString claim) {
@@ -198,15 +208,18 @@ public final class LiveWriter {
             });
   }
 
-  private CompletableFuture<?> renewIfDue() {
+  /** Renews the claims if that is due. Call it often while there is nothing to write. */
+  public Optional<CompletableFuture<?>> renewal() {
     long last = renewedNanos.get();
-    long now = clock.getAsLong();
-    if (now - last < RENEWAL_NANOS || !renewedNanos.compareAndSet(last, now)) {
-      return NO;
+    if (claims.isEmpty()
+        || clock.getAsLong() - last < RENEWAL_NANOS
+        || !renewedNanos.compareAndSet(last, clock.getAsLong())) {
+      return Optional.empty();
     }
-    return inRounds(
-        claims.keySet(),
-        claim -> succeeds(Transaction.when(Transaction.present(claim)).then(hold(claim))));
+    return Optional.of(
+        inRounds(
+            claims.keySet(),
+            claim -> succeeds(Transaction.when(Transaction.present(claim)).then(hold(claim)))));
   }
 
   private List<Compare> mayWrite(ByteString key) {

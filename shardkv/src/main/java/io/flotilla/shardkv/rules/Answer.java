@@ -61,7 +61,7 @@ public record Answer(Kind kind, long version, List<Report> reports) {
     RANGE_CHANGED(22),
     /** A transaction's compares held, and the answer has reports. */
     REPORTED(23),
-    /** An append or increment found the head of a collection. */
+    /** An append, an increment or a conditional put found the head of a collection. */
     WRONG_TYPE(24),
     /** The shard belongs to a standby. */
     STANDBY(30),

@@ -51,7 +51,7 @@ public sealed interface Change {
   record Append(ByteString value) implements Change {
     @Override
     public Answer apply(Place place) throws StoreDamage {
-      if (Lifetime.of(place.row()).isCollection()) {
+      if (place.isCollection()) {
         return Answer.of(Kind.WRONG_TYPE);
       }
       ByteString old = place.row().map(Row::value).orElse(ByteString.EMPTY);
@@ -113,9 +113,13 @@ public sealed interface Change {
   record Replace(OptionalLong ifVersion, ByteString value) implements Change {
     @Override
     public Answer apply(Place place) throws StoreDamage {
+      Lifetime kept = Lifetime.of(place.row()).ofCollection(false);
+      if (ifVersion.isEmpty()) {
+        return place.write(value, kept, Kind.STORED);
+      }
       long version = place.version();
-      return ifVersion.orElse(version) == version
-          ? place.write(value, Lifetime.of(place.row()).ofCollection(false), Kind.STORED)
+      return ifVersion.getAsLong() == version
+          ? place.update(value, kept, Kind.STORED)
           : new Answer(Kind.NOT_STORED, version);
     }
   }

@@ -108,12 +108,21 @@ final class ChangeRules {
       if (value.size() > KeyLimits.VALUE_BYTES_MAX) {
         return Answer.of(Kind.VALUE_LIMIT);
       }
-      return holds ? write(value, Lifetime.FOREVER, taken) : new Answer(refused, version());
+      return holds ? update(value, Lifetime.FOREVER, taken) : new Answer(refused, version());
+    }
+
+    /** A write whose condition holds. Its caller has taken the row for a string. */
+    Answer update(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
+      return isCollection() ? Answer.of(Kind.WRONG_TYPE) : write(value, lifetime, kind);
+    }
+
+    boolean isCollection() throws StoreDamage {
+      return Lifetime.of(row()).isCollection();
     }
 
     /** Adds to a decimal number. A key that this creates gets {@code ifNew}. */
     Answer add(long delta, Lifetime ifNew) throws StoreDamage {
-      if (Lifetime.of(row()).isCollection()) {
+      if (isCollection()) {
         return Answer.of(Kind.WRONG_TYPE);
       }
       OptionalLong old =
@@ -156,6 +165,9 @@ final class ChangeRules {
       if (ifVersion.orElse(version) != version || (isTouch && row.isEmpty())) {
         return new Answer(Kind.NOT_STORED, version);
       }
+      if (ifVersion.isPresent() && !isTouch && isCollection()) {
+        return Answer.of(Kind.WRONG_TYPE);
+      }
       Lifetime lifetime = lifetime(timed.term(), timed.now());
       long holder = Lifetime.of(row).lease();
       if (lifetime.lease() != 0 && holder != lifetime.lease()) {
@@ -173,9 +185,9 @@ final class ChangeRules {
         }
         return Answer.of(Kind.STORED);
       }
-      boolean isCollection = isTouch && Lifetime.of(row).isCollection();
+
       ByteString kept = isTouch ? row.orElseThrow().value() : value.get();
-      return write(kept, lifetime.ofCollection(isCollection), Kind.STORED);
+      return write(kept, lifetime.ofCollection(isTouch && isCollection()), Kind.STORED);
     }
 
     Answer grant(Change.Grant grant) {

@@ -73,6 +73,23 @@ final class CollectionRulesTest {
   }
 
   @Test
+  void aHeadTakesNoPutWhoseConditionHolds() {
+    decide(typed(HEAD, PUT));
+
+    for (Change change :
+        List.of(
+            new Change.CompareAndSet(Optional.of(bytes("1")), HEAD),
+            new Change.PutIfVersion(1, HEAD),
+            new Change.Replace(OptionalLong.of(1), HEAD),
+            new Change.PutWith(NOW, Term.until(900), OptionalLong.of(1), HEAD))) {
+      assertThat(group.apply(0, 0, 0, "head", change)).isEqualTo(answered(Kind.WRONG_TYPE));
+    }
+    assertThat(group.apply(0, 0, 0, "head", new Change.PutIfVersion(0, HEAD)))
+        .isEqualTo(new KvResult.Answered(new Answer(Kind.NOT_STORED, 1)));
+    assertThat(group.value("head")).contains("1");
+  }
+
+  @Test
   void rowsAndLocksKeepTheirTypeInAMove() throws Exception {
     ByteString page = new PageKey(bytes("k".repeat(KeyLimits.KEY_BYTES_MAX)), 1, 1).bytes();
     decide(typed(HEAD, TIMED));

@@ -9,9 +9,13 @@ import java.nio.ByteBuffer;
  * starts with the id of those pages, or with 0 if it has none. Only the port reads the rest. Pure.
  */
 public final class CollectionRows {
-  /** The refusal of an append or increment. */
+  /** The refusal of an append, an increment or a conditional put. */
   public static final String WRONG_TYPE =
       "the key holds a collection, which only the Redis port can change";
+
+  /** The refusal to give a head as the value of its key. */
+  public static final String NO_VALUE =
+      "the key holds a collection, which only the Redis port can read";
 
   /** The refusal of an ordinary write to a {@link PageKey}. */
   public static final String RESERVED_KEY = "the key is reserved for the pages of collections";

@@ -153,17 +153,24 @@ public final class RunKeys {
 
   /** Reads {@code key} as the earlier writes of this run left it. */
   public <T> CompletableFuture<Optional<T>> read(ByteString key, Function<ByteString, T> convert) {
-    return read(key, this::stored, convert);
+    return read(key, this::stored, VersionedValue::value, convert);
+  }
+
+  /** The same, but only whether it exists, which a collection can answer too. */
+  public CompletableFuture<Boolean> exists(ByteString key) {
+    return read(key, this::stored, VersionedValue::storedBytes, any -> true)
+        .thenApply(Optional::isPresent);
   }
 
   /** The same, but a change of the key causes no conflict. */
   public <T> CompletableFuture<Optional<T>> peek(ByteString key, Function<ByteString, T> convert) {
-    return read(key, any -> deliver(stored.peek(key)).delivered, convert);
+    return read(key, any -> deliver(stored.peek(key)).delivered, VersionedValue::value, convert);
   }
 
   private <T> CompletableFuture<Optional<T>> read(
       ByteString key,
       Function<ByteString, CompletableFuture<Optional<VersionedValue>>> source,
+      Function<VersionedValue, ByteString> bytes,
       Function<ByteString, T> convert) {
     enter();
     try {
@@ -177,7 +184,7 @@ public final class RunKeys {
       }
       // A read that fails has no effect unless a stage depends on it, so it counts as handled.
       return before
-          .thenApply(found -> own.after(found.map(VersionedValue::value)).map(convert))
+          .thenApply(found -> own.after(found.map(bytes)).map(convert))
           .toCompletableFuture();
     } finally {
       leave();

@@ -83,7 +83,8 @@ final class RunScan {
   }
 
   private void apply(ByteString key, KeyWrites writes, Map<ByteString, VersionedValue> rows) {
-    Optional<ByteString> before = Optional.ofNullable(rows.remove(key)).map(VersionedValue::value);
+    Optional<ByteString> before =
+        Optional.ofNullable(rows.remove(key)).map(VersionedValue::storedBytes);
     boolean isForKeys = request.hasValueBytes() && request.getValueBytes() == 0;
     if (!writes.deletes()) {
       rows.put(

@@ -332,7 +332,12 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
         .map(
             each ->
                 new DecodedChange<>(
-                    layout, each.key(), each.value(), each.version(), each.isExpired()))
+                    layout,
+                    each.key(),
+                    each.value(),
+                    each.version(),
+                    each.isExpired(),
+                    each.isCollection()))
         .toList();
   }
 

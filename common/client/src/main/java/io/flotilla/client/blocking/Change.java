@@ -8,7 +8,13 @@ public final class Change<K, V> extends DecodedChange<K, V> {
   private final WatchToken token;
 
   Change(KeyspaceLayout<K, V> layout, KeyChange change) {
-    super(layout, change.key(), change.value(), change.version(), change.isExpired());
+    super(
+        layout,
+        change.key(),
+        change.value(),
+        change.version(),
+        change.isExpired(),
+        change.isCollection());
     this.token = change.token();
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.VersionedValue;
 import java.util.Optional;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Optional;
 public sealed class DecodedChange<K, V> permits Change {
   private final KeyspaceLayout<K, V> layout;
   private final ByteString key;
-  private final Optional<ByteString> value;
+  private final Optional<VersionedValue> value;
   private final long version;
   private final boolean isExpired;
 
@@ -19,10 +20,11 @@ public sealed class DecodedChange<K, V> permits Change {
       ByteString key,
       Optional<ByteString> value,
       long version,
-      boolean isExpired) {
+      boolean isExpired,
+      boolean isCollection) {
     this.layout = layout;
     this.key = key;
-    this.value = value;
+    this.value = value.map(bytes -> new VersionedValue(bytes, version, isCollection));
     this.version = version;
     this.isExpired = isExpired;
   }
@@ -34,7 +36,12 @@ public sealed class DecodedChange<K, V> permits Change {
 
   /** The whole new value; empty if the key was deleted. */
   public Optional<V> value() {
-    return value.map(bytes -> layout.valueOf(key, bytes));
+    return value.map(found -> layout.valueOf(key, found.value()));
+  }
+
+  /** Whether the key now holds a collection of the Redis port, which has no {@link #value}. */
+  public boolean isCollection() {
+    return value.filter(VersionedValue::isCollection).isPresent();
   }
 
   /** The new version. A deletion has one too. */

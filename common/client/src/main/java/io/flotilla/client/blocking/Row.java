@@ -23,6 +23,11 @@ public final class Row<K, V> {
     return layout.keyOf(key);
   }
 
+  /** Whether the key holds a collection of the Redis port, which has no {@link #value}. */
+  public boolean isCollection() {
+    return value.isCollection();
+  }
+
   /** The value. */
   public V value() {
     return layout.valueOf(key, value.value());

@@ -91,7 +91,7 @@ public final class Tx<K, V> implements Keyspace<K, V> {
   @Override
   public boolean exists(K key) {
     ByteString row = layout.key(key);
-    return waits.read(() -> scope.get(row)).isPresent();
+    return waits.read(() -> scope.exists(row));
   }
 
   /** Sets {@code key} without a TTL or lease. See {@link PutOptions#keepLifetime}. */

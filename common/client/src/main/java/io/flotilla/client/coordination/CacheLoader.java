@@ -197,7 +197,7 @@ final class CacheLoader {
   }
 
   private static long sizeOf(ByteString key, Optional<VersionedValue> row) {
-    return row.map(present -> ROW_BYTES + key.size() + present.value().size()).orElse(0);
+    return row.map(present -> ROW_BYTES + key.size() + present.storedBytes().size()).orElse(0);
   }
 
   private <T> void whileOpen(CompletableFuture<T> call, Consumer<T> next) {

@@ -133,7 +133,7 @@ public final class ExportCommand extends DataCommand {
           } else if (isLive) {
             throw CommandFailure.of(
                 Exit.NO,
-                "%s is a large collection, which cannot be exported with --no-consistent",
+                "%s is a large collection, which needs one moment; leave out --no-consistent",
                 KeyText.of(record.key()));
           } else {
             // The copy lets go of the message that holds the other rows.

@@ -1,10 +1,12 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.ByteEscapes;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.Exit;
@@ -61,9 +63,7 @@ public final class GetCommand extends DataCommand {
       return Exit.NO;
     }
     if (row.getCollection() && format != ValueFormat.JSON) {
-      shell()
-          .warn(
-              "the key holds a collection, so its value is an internal encoding; read it through the Redis port");
+      throw CommandFailure.usage("%s", CollectionRows.NO_VALUE);
     }
     ByteString result = format == ValueFormat.JSON ? json(name, row) : row.getValue();
     if (target.isPresent()) {
@@ -87,9 +87,10 @@ public final class GetCommand extends DataCommand {
             json -> {
               json.writeStartObject();
               JsonLine.field(json, "key", key);
-              JsonLine.field(json, "value", row.getValue());
               if (row.getCollection()) {
                 json.writeBooleanField(JsonLine.COLLECTION, true);
+              } else {
+                JsonLine.field(json, "value", row.getValue());
               }
               json.writeNumberField("version", row.getVersion());
               if (row.getTtlMs() > 0) {

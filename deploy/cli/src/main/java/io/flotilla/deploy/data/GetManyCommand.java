@@ -45,7 +45,8 @@ public final class GetManyCommand extends DataCommand {
     for (Map.Entry<ByteString, VersionedValue> row : rows.entrySet()) {
       VersionedValue found = row.getValue();
       printer.row(
-          new JsonLine.Change(row.getKey(), Optional.of(found.value()), 0, found.isCollection()));
+          new JsonLine.Change(
+              row.getKey(), Optional.of(found.storedBytes()), 0, found.isCollection()));
     }
     printer.end();
     return rows.size() == names.size() ? Exit.DONE : Exit.NO;

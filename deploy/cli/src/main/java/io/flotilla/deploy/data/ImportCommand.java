@@ -14,7 +14,6 @@ import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.data.LostReplay.OnConflict;
-import io.flotilla.deploy.view.KeyText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
@@ -76,7 +75,7 @@ public final class ImportCommand extends DataCommand {
     try (RereadableInput input = new RereadableInput(file, shell())) {
       Checked checked = check(file, input);
       if (checked.lost.isPresent()) {
-        return replay(client, file, checked.lost.get());
+        return replay(client, file, input, checked.lost.get());
       }
       checked.collections.requireLevel(client);
       try (InputStream in = input.again()) {
@@ -107,7 +106,7 @@ public final class ImportCommand extends DataCommand {
       }
       TextLines lines = options.lines(in);
       Optional<String> first = lines.nextNonBlank();
-      Optional<LostFile> lost = LostFile.read(first, lines, isLostWrites);
+      Optional<LostFile> lost = LostFile.read(first, lines, isLostWrites, page -> {});
       return lost.isPresent()
           ? new Checked(0, new ImportedCollections(), lost)
           : count(new JsonLinesReader(lines, first));
@@ -132,7 +131,8 @@ public final class ImportCommand extends DataCommand {
     return new Checked(total, collections, Optional.empty());
   }
 
-  private int replay(FlotillaClient client, InputFile file, LostFile lost) {
+  private int replay(FlotillaClient client, InputFile file, RereadableInput input, LostFile lost)
+      throws IOException {
     OnConflict others = overwritesConflicts ? OnConflict.OVERWRITE : OnConflict.REFUSE;
     LostReplay replay = new LostReplay(client, lost, skipsConflicts ? OnConflict.SKIP : others);
     lost.requireLineageOf(client);
@@ -148,15 +148,7 @@ public final class ImportCommand extends DataCommand {
               doubtful.size()
                   + " of its keys may be older states or be made from them, and no option writes these; compare each with its 'expect', and remove 'may_be_older' from the lines that you want");
     }
-    if (!lost.paged().isEmpty()) {
-      shell()
-          .warn(
-              "the writes to "
-                  + lost.paged().size()
-                  + " large collections, such as "
-                  + KeyText.of(lost.paged().get(0))
-                  + ", are left out, because the file has only the pages that changed");
-    }
+
     replay.check();
     if (isDryRun) {
       new ImportPreview(shell()).ofReplay(replay.steps(), doubtful, overwritesConflicts);
@@ -181,6 +173,12 @@ public final class ImportCommand extends DataCommand {
         () -> shell().say("flotilla: %s: interrupted; import it again to complete it", file);
     try (SignalStop stop = new SignalStop(shell(), interrupted, Exit.UNKNOWN)) {
       stop.arm();
+      if (replay.needsPages()) {
+        try (InputStream in = input.again()) {
+          TextLines lines = options.lines(in);
+          LostFile.read(lines.nextNonBlank(), lines, isLostWrites, replay::addPage);
+        }
+      }
       replay.write();
     }
     shell().say("%s", replay.summary());

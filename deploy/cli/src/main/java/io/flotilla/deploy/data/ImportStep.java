@@ -5,12 +5,10 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
-import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
-import io.flotilla.v1.Write;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,8 +62,7 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
     Optional<ByteString> value =
         found.getFound() ? Optional.of(found.getValue()) : Optional.empty();
     Kind kind;
-    if (wanted.equals(
-        new JsonLine.Change(given.key(), value, found.getExpiresAtMs(), found.getCollection()))) {
+    if (wanted.isStateOf(found)) {
       kind = Kind.SAME;
     } else if (!isExpected.test(given.key(), value)) {
       kind = Kind.CONFLICT;
@@ -82,9 +79,5 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
     return version == 0
         ? Transaction.absent(change.key())
         : Transaction.version(change.key(), version);
-  }
-
-  Write write() {
-    return LiveWriter.writeOf(change);
   }
 }

@@ -9,34 +9,48 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import java.util.HashSet;
+import io.flotilla.shardkv.redis.pages.Head;
+import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.shardkv.redis.pages.Page;
+import io.flotilla.shardkv.redis.pages.PageFault;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 
 /** Checks the collections of a file before any record is imported. */
 final class ImportedCollections {
-  /** The line of each head that names pages, by the prefix of those. */
-  private final Map<ByteString, Long> headLines = new LinkedHashMap<>();
+  /** The last line of a key, if that names pages. */
+  private record Named(PageKey claim, long leafBytes, long line) {}
 
-  private final Set<ByteString> withPages = new HashSet<>();
+  private final Map<ByteString, Named> heads = new LinkedHashMap<>();
+  private final Map<PageKey, Long> leafBytes = new HashMap<>();
   private boolean hasAny;
 
-  void add(JsonLine.Change record, long line) {
+  void add(JsonLine.Change record, long line) throws TextException {
     hasAny |= record.isCollection();
-    PageKey.parse(record.key()).ifPresent(page -> withPages.add(page.prefix()));
-    if (record.pagesId() != 0) {
-      headLines.put(new PageKey(record.key(), record.pagesId(), 0).prefix(), line);
+    heads.remove(record.key());
+    ByteString value = record.value().orElse(ByteString.EMPTY);
+    PageKey.parse(record.key())
+        .filter(page -> LooseList.isPage(page.number()))
+        .ifPresent(page -> leafBytes.merge(page.claim(), Page.leafBytesOf(value), Long::sum));
+    if (record.pagesId() != 0 && record.isAlive(Instant.now())) {
+      PageKey claim = new PageKey(record.key(), record.pagesId(), 0);
+      try {
+        heads.put(record.key(), new Named(claim, Head.decode(value).pagedBytes(), line));
+      } catch (PageFault damaged) {
+        throw new TextException(line, "the value is not that of a collection");
+      }
     }
   }
 
-  /** Refuses a head without pages, as a scan prints it. */
+  /** Refuses a head that a scan has printed, or that is in one piece of a split export. */
   void requirePages() throws TextException {
-    for (Map.Entry<ByteString, Long> head : headLines.entrySet()) {
-      if (!withPages.contains(head.getKey())) {
+    for (Named head : heads.values()) {
+      if (leafBytes.getOrDefault(head.claim(), 0L) < head.leafBytes()) {
         throw new TextException(
-            head.getValue(),
-            "the file lacks the pages of this collection, which only 'export' writes");
+            head.line(),
+            "the file lacks pages of this collection; it needs all lines that 'export' or the mirror has written");
       }
     }
   }

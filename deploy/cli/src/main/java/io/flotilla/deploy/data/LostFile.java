@@ -18,20 +18,18 @@ import java.util.Optional;
 
 /**
  * A file of lost writes, with one write for each key: the last state that it has, and the state
- * that it had before the first.
- *
- * @param paged the large collections that it has writes of. It lacks their unchanged pages, so
- *     these are not among the writes
+ * that it had before the first. Pages are only checked, and not kept.
  */
-record LostFile(
-    Optional<LostLine.Header> header, List<LostLine.Write> writes, List<ByteString> paged) {
+record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
   /**
    * Reads the rest of a file; empty if it has other records.
    *
    * @param first its first line, which has been taken from {@code lines}
    * @param isDeclared whether it has lost writes even without a header
+   * @param pages gets the pages of collections
    */
-  static Optional<LostFile> read(Optional<String> first, TextLines lines, boolean isDeclared)
+  static Optional<LostFile> read(
+      Optional<String> first, TextLines lines, boolean isDeclared, JsonLine.Sink pages)
       throws IOException {
     try {
       Optional<LostLine.Header> header = LostLine.readHeader(first.orElse(""));
@@ -39,6 +37,7 @@ record LostFile(
         return Optional.empty();
       }
       Map<ByteString, LostLine.Write> byKey = new LinkedHashMap<>();
+      ImportedCollections collections = new ImportedCollections();
       Optional<String> line = header.isPresent() ? lines.nextNonBlank() : first;
       for (; line.isPresent(); line = lines.nextNonBlank()) {
         LostLine.Write write = LostLine.readWrite(line.get());
@@ -46,17 +45,15 @@ record LostFile(
         ImportRecord record = ImportRecord.of(change);
         record.check();
         record.refuseSeconds(lines.line());
-        byKey.merge(change.key(), write, LostFile::merged);
+        collections.add(change, lines.line());
+        if (PageKey.is(change.key())) {
+          pages.write(change);
+        } else {
+          byKey.merge(change.key(), write, LostFile::merged);
+        }
       }
-      byKey.keySet().removeIf(PageKey::is);
-      List<ByteString> paged =
-          byKey.values().stream()
-              .map(LostLine.Write::change)
-              .filter(change -> change.pagesId() != 0)
-              .map(JsonLine.Change::key)
-              .toList();
-      paged.forEach(byKey::remove);
-      return Optional.of(new LostFile(header, List.copyOf(byKey.values()), paged));
+      collections.requirePages();
+      return Optional.of(new LostFile(header, List.copyOf(byKey.values())));
     } catch (BadRecord bad) {
       throw bad.at(lines.line());
     }

@@ -1,13 +1,16 @@
 package io.flotilla.deploy.data;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
 import io.flotilla.deploy.command.Await;
@@ -15,7 +18,11 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.data.ImportStep.Kind;
 import io.flotilla.deploy.view.KeyText;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
+import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +42,8 @@ final class LostReplay {
   /** A transaction is tried so often while others write its keys. */
   private static final int TRIES_MAX = 10;
 
+  private static final int PAGES_AT_ONCE = 64;
+
   private static final String CHOICES = "give --skip-conflicts or --overwrite-conflicts";
 
   enum OnConflict {
@@ -48,6 +57,12 @@ final class LostReplay {
   private final OnConflict onConflict;
   private final Map<ByteString, LostLine.State> expected = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Set<ByteString> unknownKeys = new TreeSet<>(KeyOrder.UNSIGNED);
+  private final LiveWriter writer;
+
+  /** The claims of the large collections that will be written, with the ids of the file. */
+  private final Set<PageKey> paged = new HashSet<>();
+
+  private final List<JsonLine.Change> pages = new ArrayList<>();
   private List<ImportStep> steps = List.of();
   private List<List<ImportStep>> batches = List.of();
   private long written;
@@ -57,6 +72,7 @@ final class LostReplay {
     this.client = client;
     this.file = file;
     this.onConflict = onConflict;
+    this.writer = new LiveWriter(client, new SecureRandom().nextLong(), System::nanoTime, false);
     for (LostLine.Write write : file.writes()) {
       write
           .expect()
@@ -77,6 +93,30 @@ final class LostReplay {
                 .map(LostLine.Write::change)
                 .toList());
     batches = split(due(steps));
+    for (ImportStep step : Iterables.concat(batches)) {
+      if (step.change().pagesId() != 0) {
+        paged.add(new PageKey(step.change().key(), step.change().pagesId(), 0));
+      }
+    }
+  }
+
+  /** Whether the file's pages must pass {@link #addPage} before {@link #write}. */
+  boolean needsPages() {
+    return !paged.isEmpty();
+  }
+
+  void addPage(JsonLine.Change page) {
+    if (paged.contains(PageKey.parse(page.key()).orElseThrow().claim())) {
+      pages.add(page);
+    }
+    if (pages.size() == PAGES_AT_ONCE) {
+      writePages();
+    }
+  }
+
+  private void writePages() {
+    Await.end(writer.write(pages));
+    pages.clear();
   }
 
   /** How many transactions the writes need. */
@@ -102,23 +142,32 @@ final class LostReplay {
   /** Writes what the check has found. */
   void write() {
     refuseConflicts();
+    writePages();
     batches.forEach(this::commit);
+    Await.end(writer.abandon());
   }
 
-  private static List<List<ImportStep>> split(List<ImportStep> due) {
+  private List<List<ImportStep>> split(List<ImportStep> due) {
     List<List<ImportStep>> all = new ArrayList<>();
     List<ImportStep> batch = new ArrayList<>();
     long bytes = 0;
+    int keys = 0;
     for (ImportStep step : due) {
-      long more = STEP_BYTES + 2L * step.change().key().size() + step.write().getPut().size();
+      List<Write> writes = writer.storing(step.change()).request().getThenList();
+      long more =
+          writes.stream()
+              .mapToLong(write -> STEP_BYTES + 2L * write.getKey().size() + write.getPut().size())
+              .sum();
       if (all.isEmpty()
-          || batch.size() == TransactionLimits.KEYS_MAX
+          || keys + writes.size() > TransactionLimits.KEYS_MAX
           || bytes + more > TransactionLimits.BYTES_MAX) {
         batch = new ArrayList<>();
         all.add(batch);
         bytes = 0;
+        keys = 0;
       }
       batch.add(step);
+      keys += writes.size();
       bytes += more;
     }
     return all;
@@ -180,12 +229,14 @@ final class LostReplay {
   }
 
   private boolean isCommitted(List<ImportStep> batch) {
-    Transaction guarded =
-        onConflict == OnConflict.OVERWRITE
-            ? Transaction.always()
-            : Transaction.when(batch.stream().map(ImportStep::unchanged).toList());
-    return Await.end(client.transact(guarded.then(batch.stream().map(ImportStep::write).toList())))
-        .succeeded();
+    TransactRequest.Builder all = TransactRequest.newBuilder();
+    for (ImportStep step : batch) {
+      all.mergeFrom(writer.storing(step.change()).request());
+      if (onConflict != OnConflict.OVERWRITE) {
+        all.addCompares(step.unchanged());
+      }
+    }
+    return Await.end(client.transact(new Transaction(all.build()))).succeeded();
   }
 
   private void refuseConflictsIn(List<ImportStep> found) {

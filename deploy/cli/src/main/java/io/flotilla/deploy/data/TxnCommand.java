@@ -97,7 +97,11 @@ public final class TxnCommand extends DataCommand {
       json.writeStartObject();
       JsonLine.field(json, "key", key);
       if (found.isPresent()) {
-        JsonLine.field(json, "value", found.get().value());
+        if (found.get().isCollection()) {
+          json.writeBooleanField(JsonLine.COLLECTION, true);
+        } else {
+          JsonLine.field(json, "value", found.get().value());
+        }
         json.writeNumberField("version", found.get().version());
       } else {
         json.writeBooleanField("absent", true);

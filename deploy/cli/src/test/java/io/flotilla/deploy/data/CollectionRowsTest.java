@@ -6,24 +6,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.CollectionRows;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.bench.simulation.workload.PagedRows;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
-import io.flotilla.client.watch.KeyChange;
-import io.flotilla.client.watch.Watch;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.BlockingWatch;
+import io.flotilla.client.blocking.Change;
+import io.flotilla.client.blocking.Row;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.ScanRequest;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,90 +47,140 @@ import org.junit.jupiter.api.io.TempDir;
 final class CollectionRowsTest {
   private static final ByteString LARGE = copyFromUtf8("c/large");
   private static final ByteString SMALL = copyFromUtf8("c/small");
-  private static final ByteString PAGE = new PageKey(LARGE, 1, 1).bytes();
+
+  /** It makes a list and a sorted set of many pages, and a small hash. */
+  private static final String FILL =
+      "for i = 1, 200 do local job = string.rep(i, 50) redis.call('rpush', 'c/large', job)"
+          + " redis.call('zadd', 'c/ranks', i, job) end redis.call('hset', 'c/small', 'a', 'b')"
+          + " redis.call('pexpireat', 'c/large', 4e12) return redis.call('set', 'c/string', 'text')";
+
+  /** A sum of all elements and of the deadline. Turning the list does not change it. */
+  private static final String DIGEST =
+      "local jobs = redis.call('lrange', 'c/large', 0, -1) table.sort(jobs)"
+          + " return {ok = redis.sha1hex(cjson.encode({jobs, redis.call('pexpiretime', 'c/large'),"
+          + " redis.call('zrange', 'c/ranks', 0, -1), redis.call('hgetall', 'c/small')}))}";
 
   @TempDir static Path temp;
-  private static SingleNode node;
+  private static RealCluster cluster;
   private static FlotillaClient client;
+  private String whole;
 
   @BeforeAll
   static void start() throws IOException {
-    node = new SingleNode(temp.resolve("node"));
-    client = FlotillaClient.connect(node.endpoint());
+    cluster = new RealCluster(1, 1, 1, 4, temp.resolve("node")).withRedis().start();
+    client = FlotillaClient.connect(cluster.endpoints().get(0));
     // An export waits for the feature level of a new cluster.
-    node.run("export").succeeded();
+    run("export").succeeded();
   }
 
   @AfterAll
   static void stop() {
     client.close();
-    node.close();
+    cluster.close();
   }
 
   @BeforeEach
   void fill() {
     client.deleteEverything().join();
-    client.transact(PagedRows.writing(LARGE, 1, "one", "two")).join();
-    client.transact(PagedRows.writing(SMALL, 0)).join();
-    client.put("c/string", "text").join();
+    assertThat(eval(FILL)).isEqualTo("+OK");
+    whole = eval(DIGEST);
+    assertThat(whole).startsWith("+");
   }
 
   @Test
   void scansCountsWatchesAndRangeDeletesHaveHeadsButNoPages() {
-    assertThat(client.scan(Range.all()).join().rows())
-        .extracting(row -> row.value().isCollection())
-        .containsExactly(true, true, false);
-    assertThat(client.count(Range.all()).join()).isEqualTo(3);
-    assertThat(node.run("scan").succeeded().out()).startsWith("c/large\t(collection)\n");
-    assertThat(node.run("get", "c/small").succeeded().err()).contains("holds a collection");
-    assertThat(node.run("get", "c/small", "-o", "json").out()).contains("\"collection\":true");
-
-    try (Watch watch = client.watch(WatchSpec.prefix("")).join()) {
-      client.transact(PagedRows.writing(LARGE, 1, "one", "two")).join();
-      assertThat(watch.next().join()).singleElement().matches(KeyChange::isCollection);
+    assertThat(client.blocking().scan(Range.all()))
+        .extracting(Row::isCollection)
+        .containsExactly(true, true, true, false);
+    assertThat(client.count(Range.all()).join()).isEqualTo(4);
+    assertThat(run("scan").succeeded().out()).startsWith("c/large\t(collection)\n");
+    assertThat(run("ctl", "usage", "-o", "json").succeeded().out())
+        .containsPattern("\"keys\": ?4\\b");
+    try (BlockingWatch<String, String> watch = client.blocking().watch(WatchSpec.prefix(""))) {
+      redis("LMOVE c/large c/large LEFT RIGHT");
+      assertThat(watch.poll(Duration.ofMinutes(1))).singleElement().matches(Change::isCollection);
     }
-    assertThat(client.deleteRange(Range.all().from(SMALL)).join()).isEqualTo(2);
-    assertThat(PagedRows.read(client, LARGE).join()).containsExactly("one", "two");
+
+    assertThat(client.deleteRange(Range.all().from(copyFromUtf8("c/string"))).join()).isEqualTo(1);
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+  }
+
+  @Test
+  void noNativeReadTakesAHeadForAValue() {
+    BlockingStore<String, String> store = client.blocking();
+    for (ThrowingCallable read :
+        List.<ThrowingCallable>of(
+            () -> client.get(SMALL).join(),
+            () ->
+                client
+                    .transact(Transaction.always().read(SMALL))
+                    .join()
+                    .get(SMALL)
+                    .orElseThrow()
+                    .value(),
+            () -> store.getAll(List.of("c/small")),
+            () -> store.getVersioned("c/small").orElseThrow().value(),
+            () ->
+                store.runAtomically(tx -> tx.put("c/small", tx.get("c/small").orElse("") + "x")))) {
+      assertThatThrownBy(read).hasMessageContaining(CollectionRows.NO_VALUE);
+    }
+    assertThat(store.<Boolean>atomically(tx -> tx.exists("c/small"))).isTrue();
+    CommandResult get = run("get", "c/small");
+    assertThat(get.out()).isEmpty();
+    assertThat(get.err()).contains(CollectionRows.NO_VALUE);
+    for (CommandResult json :
+        List.of(
+            run("get", "c/small", "-o", "json"), feed("{\"read\":[\"c/small\"]}", "txn", "-"))) {
+      assertThat(json.succeeded().out()).contains("\"collection\":true").doesNotContain("value");
+    }
+    assertThat(eval(DIGEST)).isEqualTo(whole);
   }
 
   @Test
   void nativeWritesCannotCorruptOrForgeACollection() {
-    assertThat(node.run("append", "c/large", "x").err()).contains(CollectionRows.WRONG_TYPE);
-    assertThat(node.run("incr", "c/large").err()).contains(CollectionRows.WRONG_TYPE);
+    assertThat(run("append", "c/large", "x").err()).contains(CollectionRows.WRONG_TYPE);
+    assertThat(run("incr", "c/large").err()).contains(CollectionRows.WRONG_TYPE);
+    long version = client.getVersioned(LARGE).join().orElseThrow().version();
+    assertThatThrownBy(client.putIfVersion(LARGE, SMALL, version)::join)
+        .hasMessageContaining(CollectionRows.WRONG_TYPE);
+    ByteString page = new PageKey(LARGE, 1, 1).bytes();
     for (CompletableFuture<?> write :
         List.of(
-            client.put(PAGE, SMALL),
-            client.delete(PAGE),
-            client.touch(PAGE, Duration.ofSeconds(1)),
-            client.transact(Transaction.always().then(Transaction.delete(PAGE))))) {
+            client.put(page, SMALL),
+            client.delete(page),
+            client.touch(page, Duration.ofSeconds(1)),
+            client.transact(Transaction.always().then(Transaction.delete(page))))) {
       assertThatThrownBy(write::join).hasMessageContaining(CollectionRows.RESERVED_KEY);
     }
-    client.put(SMALL, client.get(LARGE).join().orElseThrow()).join();
+    assertThat(eval(DIGEST)).isEqualTo(whole);
 
-    assertThat(client.getVersioned(SMALL).join().orElseThrow().isCollection()).isFalse();
-    assertThat(PagedRows.read(client, LARGE).join()).containsExactly("one", "two");
+    client.put(SMALL, LARGE).join();
+    assertThat(redis("TYPE c/small")).isEqualTo("+string");
   }
 
   @Test
-  void anExportIsImportedWholeAndAHeadWithoutItsPagesIsNot() {
-    List<String> lines = node.run("export", "--prefix", "c/").succeeded().out().lines().toList();
-    assertThat(lines).hasSize(5).last().asString().contains("c/large", "\"collection\":true");
-    assertThat(node.run("export", "--no-consistent").err())
-        .contains("c/large is a large collection");
+  void anExportOfChangingCollectionsIsImportedWholeOrNotAtAll() {
+    CompletableFuture<CommandResult> export =
+        CompletableFuture.supplyAsync(() -> run("export", "--prefix", "c/"));
+    while (!export.isDone()) {
+      redis("LMOVE c/large c/large LEFT RIGHT");
+    }
+    List<String> lines = export.join().succeeded().out().lines().toList();
+    assertThat(run("export", "--no-consistent").err()).contains("c/large is a large collection");
     client.deleteEverything().join();
 
-    assertThat(imported(List.of(lines.get(0), lines.get(4))).err())
-        .contains(":2: the file lacks the pages", "nothing was imported");
+    assertThat(imported(lines.subList(lines.size() / 2, lines.size())).err())
+        .contains("the file lacks pages of this collection", "nothing was imported");
     imported(Lists.reverse(lines)).succeeded();
 
-    assertThat(PagedRows.read(client, LARGE).join()).containsExactly("one", "two");
-    assertThat(PagedRows.read(client, SMALL).join()).isEmpty();
-    assertThat(CollectionRows.idOf(client.get(LARGE).join().orElseThrow())).isNotEqualTo(1);
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+    assertThat(imported(lines, "--dry-run").succeeded().out()).isEmpty();
+    assertThat(claims()).isEmpty();
   }
 
   @Test
   void aFileWithACollectionIsRefusedBelowItsLevel(@TempDir Path folder) throws IOException {
-    byte[] export = node.run("export").succeeded().out().getBytes(UTF_8);
+    byte[] export = run("export").succeeded().out().getBytes(UTF_8);
     try (SingleNode old = new SingleNode(folder, false, "upgrade:\n  feature-level: 5\n")) {
       assertThat(old.run(export, "import", "--format", "jsonl", "-").err())
           .hasLineCount(1)
@@ -128,24 +189,18 @@ final class CollectionRowsTest {
   }
 
   @Test
-  void aReplayOfLostWritesLeavesLargeCollectionsOut() {
-    String export = node.run("export").succeeded().out();
-    client.deleteEverything().join();
+  void aReplayOfLostWritesTreatsALargeCollectionAsOneKey() {
+    List<String> lost = run("export").succeeded().out().lines().toList();
+    redis("LPOP c/large");
 
-    CommandResult replay =
-        node.run(
-            export.getBytes(UTF_8),
-            "import",
-            "--format",
-            "jsonl",
-            "--lost-writes",
-            "--overwrite-conflicts",
-            "-");
+    assertThat(imported(lost, "--lost-writes").err())
+        .contains("1 of the keys conflict, such as c/large");
+    assertThat(imported(lost, "--lost-writes", "--overwrite-conflicts").succeeded().err())
+        .contains("replayed 1 key;");
 
-    assertThat(replay.succeeded().err())
-        .contains("large collections, such as c/large, are left out");
-    assertThat(client.get(LARGE).join()).isEmpty();
-    assertThat(PagedRows.read(client, SMALL).join()).isEmpty();
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+    assertThat(imported(lost, "--lost-writes").succeeded().err()).contains("replayed 0 keys");
+    assertThat(claims()).isEmpty();
   }
 
   @Test
@@ -155,7 +210,48 @@ final class CollectionRowsTest {
     assertThatThrownBy(client.scan(old)::join).hasMessageContaining(CollectionRows.OLD_COPIER);
   }
 
-  private static CommandResult imported(List<String> lines) {
-    return node.run(String.join("\n", lines).getBytes(UTF_8), "import", "--format", "jsonl", "-");
+  private static List<PageKey> claims() {
+    ScanRequest pages =
+        ScanRequest.newBuilder()
+            .setPrefix(PageKey.MARK)
+            .setWithPages(true)
+            .setValueBytes(0)
+            .setLimit(KeyLimits.SCAN_ROWS_MAX)
+            .build();
+    return client.scan(pages).join().getRowsList().stream()
+        .flatMap(row -> PageKey.parse(row.getKey()).stream())
+        .filter(PageKey::isClaim)
+        .toList();
+  }
+
+  private static CommandResult imported(List<String> lines, String... options) {
+    return feed(
+        String.join("\n", lines),
+        ObjectArrays.concat(
+            new String[] {"import", "--format", "jsonl", "-"}, options, String.class));
+  }
+
+  private static CommandResult run(String... arguments) {
+    return feed("", arguments);
+  }
+
+  private static CommandResult feed(String in, String... arguments) {
+    return CommandResult.run(
+        Map.of("FLOTILLA_ENDPOINTS", cluster.endpoints().get(0)), in.getBytes(UTF_8), arguments);
+  }
+
+  private static String eval(String script) {
+    return redis("EVAL \"" + script + "\" 4 c/large c/ranks c/small c/string");
+  }
+
+  /** The first line of the reply to an inline command. */
+  private static String redis(String command) {
+    HostPort address = HostPort.parse(cluster.redis().get(0));
+    try (Socket socket = new Socket(address.host(), address.port())) {
+      socket.getOutputStream().write((command + "\r\n").getBytes(UTF_8));
+      return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }

@@ -220,7 +220,7 @@ final class LostReplayTest {
   private static LostReplay checked(String text, OnConflict onConflict) throws IOException {
     byte[] bytes = text.replace('\'', '"').getBytes(UTF_8);
     TextLines lines = TextLines.of(new ByteArrayInputStream(bytes));
-    LostFile file = LostFile.read(lines.nextNonBlank(), lines, false).orElseThrow();
+    LostFile file = LostFile.read(lines.nextNonBlank(), lines, false, page -> {}).orElseThrow();
     LostReplay replay = new LostReplay(client, file, onConflict);
     replay.check();
     return replay;

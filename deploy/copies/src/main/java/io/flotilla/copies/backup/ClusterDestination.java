@@ -99,8 +99,9 @@ final class ClusterDestination implements Destination {
 
   @Override
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
+    long salt = parts.map(StoredParts::salt).orElse(0L);
     return writer.isPresent()
-        ? writer.get().write(changes.stream().map(JsonLine.Change::toRow).toList())
+        ? writer.get().write(changes.stream().map(each -> each.salted(salt).toRow()).toList())
         : unreserved.write(changes);
   }
 
@@ -198,7 +199,9 @@ final class ClusterDestination implements Destination {
     }
     writer = Optional.of(reserved);
     long moment = backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L);
-    StoredParts stored = new StoredParts(seams, reserved, name, moment);
+    // A live collection may have the saved id, and pages that its saved head does not name.
+    long salt = seen.rows() == 0 ? 0 : unreserved.salt();
+    StoredParts stored = new StoredParts(seams, reserved, name, moment, salt);
     // A forced recovery may also have come between the look and the reservation.
     if (seen.isWhole() && !seams.await(client.reservations().look()).isRecovered()) {
       stored.inherit(seen);

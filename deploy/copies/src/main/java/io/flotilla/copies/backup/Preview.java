@@ -116,12 +116,7 @@ public final class Preview implements Destination {
     if (!isAlive) {
       return Effect.DELETE;
     }
-    boolean isSame =
-        change.value().orElseThrow().equals(live.getValue())
-            && change.expiresAt() == live.getExpiresAtMs()
-            && change.isCollection() == live.getCollection()
-            && live.getLease() == 0;
-    return isSame ? Effect.NONE : Effect.CHANGE;
+    return change.isStateOf(live) && live.getLease() == 0 ? Effect.NONE : Effect.CHANGE;
   }
 
   private void reportUnshared(List<KeyValue> rows) {

@@ -289,6 +289,7 @@ public final class Restore {
     Batches batches = new Batches(seams, destination, records);
     source.write(
         saved -> {
+          writer.renewal().ifPresent(seams::await);
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
           if (PageKey.ownerOf(saved.key()).startsWith(options.prefix())
               && (destination.isReserved() || !LockKeys.is(saved.key()))

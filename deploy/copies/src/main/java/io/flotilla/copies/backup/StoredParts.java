@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * The {@link SavedBackup#parts} that a reserved cluster holds whole, so that a repeated restore can
  * leave them out. They are kept in the memo, which a disk at its quota still takes: the name of the
- * restore, a zero byte, the writer's id, the number of records, and a bit for each part. Any
- * thread.
+ * restore, a zero byte, the writer's id, the salt, the number of records, and a bit for each part.
+ * Any thread.
  */
 final class StoredParts {
   private static final byte END_OF_NAME = 0;
-  private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
+  private static final int HEAD_BYTES = 1 + 3 * Long.BYTES;
 
   private final CopySeams seams;
   private final ReservedWriter writer;
@@ -25,14 +25,19 @@ final class StoredParts {
   private final long momentMillis;
   private final AtomicReference<Done> done = new AtomicReference<>(new Done(BigInteger.ZERO, 0));
 
+  /** Changes the ids of collections. It is set before the first part, and is the same for all. */
+  private long salt;
+
   private record Done(BigInteger parts, long records) {}
 
   /** Begins with no parts. {@code name} is text. */
-  StoredParts(CopySeams seams, ReservedWriter writer, ByteString name, long momentMillis) {
+  StoredParts(
+      CopySeams seams, ReservedWriter writer, ByteString name, long momentMillis, long salt) {
     this.seams = seams;
     this.writer = writer;
     this.name = name;
     this.momentMillis = momentMillis;
+    this.salt = salt;
   }
 
   /** Whether the cluster's last restore had this name. Earlier releases store only the name. */
@@ -51,9 +56,14 @@ final class StoredParts {
     long author = in.getLong();
     // SAFETY only-untouched-parts-are-kept: a shard may have been lost, or written by others
     if (seen.shards().stream().allMatch(shard -> shard.getWriter() == author)) {
+      salt = in.getLong();
       long records = in.getLong();
       done.set(new Done(new BigInteger(1, ByteString.copyFrom(in).toByteArray()), records));
     }
+  }
+
+  long salt() {
+    return salt;
   }
 
   boolean has(int part) {
@@ -82,7 +92,7 @@ final class StoredParts {
   private void store(Done now) {
     byte[] bits = now.parts().toByteArray();
     ByteBuffer rest = ByteBuffer.allocate(HEAD_BYTES + bits.length);
-    rest.put(END_OF_NAME).putLong(writer.id()).putLong(now.records()).put(bits);
+    rest.put(END_OF_NAME).putLong(writer.id()).putLong(salt).putLong(now.records()).put(bits);
     ByteString memo = name.concat(ByteString.copyFrom(rest.flip()));
     seams.await(writer.remember(memo, momentMillis, /* isReached= */ false));
   }

@@ -14,6 +14,7 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.base.text.JsonMistake;
 import io.flotilla.client.feed.FeedChange;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ReservedRow;
 import java.io.ByteArrayOutputStream;
@@ -81,6 +82,25 @@ public final class JsonLine {
     /** The id of the pages that it names, if it is a head; otherwise 0. */
     public long pagesId() {
       return isCollection && !PageKey.is(key) ? value.map(CollectionRows::idOf).orElse(0L) : 0;
+    }
+
+    /** The same change under another id, if it is of a large collection. */
+    public Change salted(long salt) {
+      if (pagesId() != 0) {
+        ByteString rest = CollectionRows.rest(value.orElseThrow());
+        return new Change(
+            key, Optional.of(CollectionRows.head(pagesId() ^ salt, rest)), expiresAt, true);
+      }
+      return PageKey.parse(key)
+          .map(page -> at(new PageKey(page.head(), page.id() ^ salt, page.number()).bytes()))
+          .orElse(this);
+    }
+
+    /** Whether a key has this state. A head names its elements exactly, whatever its id. */
+    public boolean isStateOf(GetResponse live) {
+      Optional<ByteString> found = Optional.of(live.getValue()).filter(any -> live.getFound());
+      Change other = new Change(key, found, live.getExpiresAtMs(), live.getCollection());
+      return salted(pagesId() ^ other.pagesId()).equals(other);
     }
 
     /** Whether it is a record whose deadline has not passed. */

@@ -106,14 +106,12 @@ record Link(FlotillaClient client, CopySeams seams, String side) {
 
   /** Whether an application has asked for the change, and it is no housekeeping. */
   static boolean isWrite(FeedChange change) {
-    return !change.isExpired()
-        && !change.isRewrite()
-        && !isHousekeeping(change.key(), change.value());
+    return !change.isExpired() && !change.isRewrite() && !isHousekeeping(change.key());
   }
 
-  /** Whether a change is a step of a lock, the removal of a page, or the claim on some. */
-  static boolean isHousekeeping(ByteString key, Optional<ByteString> value) {
-    return LockKeys.is(key) || (PageKey.is(key) && value.map(ByteString::isEmpty).orElse(true));
+  /** Whether it is the key of a lock or a page. Each write to a collection changes its head too. */
+  static boolean isHousekeeping(ByteString key) {
+    return LockKeys.is(key) || PageKey.is(key);
   }
 
   /** Runs {@code reading}, and returns the gap at which it has ended, if any. */

@@ -1,7 +1,18 @@
 package io.flotilla.copies.mirror;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** One list of lost writes. Without the permission to undo them, it stops the mirror instead. */
@@ -11,6 +22,10 @@ final class LostList {
 
   private final String spent;
   private final String advice;
+
+  /** The last id of each listed collection that has pages. */
+  private final Map<ByteString, Long> ids = new TreeMap<>(KeyOrder.UNSIGNED);
+
   private long writes;
 
   /**
@@ -30,9 +45,7 @@ final class LostList {
 
   void add(Stream<LostLine.Write> lines) {
     List<LostLine.Write> lost =
-        lines
-            .filter(line -> !Link.isHousekeeping(line.change().key(), line.change().value()))
-            .toList();
+        lines.filter(line -> !Link.isHousekeeping(line.change().key())).toList();
     if (lost.isEmpty()) {
       return;
     }
@@ -40,7 +53,14 @@ final class LostList {
     if (writes == 0) {
       place.begin(header);
     }
-    lost.forEach(place::add);
+    for (LostLine.Write line : lost) {
+      place.add(line);
+      ids.remove(line.change().key());
+      if (line.change().pagesId() != 0) {
+        // The copy lets go of the message that holds the values.
+        ids.put(ByteString.copyFrom(line.change().key().toByteArray()), line.change().pagesId());
+      }
+    }
     writes += lost.size();
   }
 
@@ -49,9 +69,30 @@ final class LostList {
    */
   void finish(Standby standby) {
     if (writes > 0) {
+      ids.forEach((key, id) -> addPages(new PageKey(key, id, 0).prefix()));
       permission().finish(writes);
       standby.assume(standby.state().toBuilder().setUndoneWith(permission().name()).build());
     }
+  }
+
+  /** A replay needs all pages. The cluster has them until the writes are undone. */
+  private void addPages(ByteString prefix) {
+    ScanRequest.Builder scan =
+        ScanRequest.newBuilder()
+            .setPrefix(prefix)
+            .setWithPages(true)
+            .setLimit(KeyLimits.SCAN_ROWS_MAX);
+    ScanResponse found;
+    do {
+      found = setting.target().await(setting.standby().scan(scan.build()));
+      for (KeyValue row : found.getRowsList()) {
+        permission()
+            .add(
+                new LostLine.Write(
+                    JsonLine.Change.of(row), Optional.empty(), Optional.empty(), false, false));
+        scan.setAfter(row.getKey());
+      }
+    } while (found.getMore());
   }
 
   private LostWrites permission() {

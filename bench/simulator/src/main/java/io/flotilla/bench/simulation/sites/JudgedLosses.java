@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.sites;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Texts;
 import io.flotilla.bench.simulation.sites.Site.Change;
@@ -51,7 +52,10 @@ final class JudgedLosses {
 
       @Override
       public void add(LostLine.Write write) {
-        open.add(write);
+        // The pages of a listed collection are all there, also those that were not written.
+        if (!PageKey.is(write.change().key())) {
+          open.add(write);
+        }
       }
 
       @Override
@@ -208,9 +212,7 @@ final class JudgedLosses {
 
   private void requireListed(Change write) {
     Check.that(
-        Ledger.isOfLock(write.key())
-            || (Ledger.isHidden(write.key()) && write.value().map(ByteString::isEmpty).orElse(true))
-            || saved.stream().anyMatch(line -> isOf(line, write)),
+        Ledger.isOfLock(write.key()) || saved.stream().anyMatch(line -> isOf(line, write)),
         "lost writes: no list says that %s",
         write);
   }

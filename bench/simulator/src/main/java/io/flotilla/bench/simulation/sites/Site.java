@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.sites;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.OpenedMachines;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -36,9 +37,9 @@ final class Site {
       return row.map(Row::value);
     }
 
-    /** Whether an application has asked for it. */
+    /** Whether an application has asked for it. A write to a collection counts by its head. */
     boolean isWrite() {
-      return isOwn && !isExpired;
+      return isOwn && !isExpired && !PageKey.is(key);
     }
 
     @Override

@@ -5,17 +5,12 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Transaction;
-import io.flotilla.client.VersionedValue;
-import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** Writes and reads collections as rows, without the Redis port. Their pages hold texts. */
 public final class PagedRows {
@@ -38,26 +33,6 @@ public final class PagedRows {
   public static Transaction writing(ByteString key, long id, String... pages) {
     return Transaction.always()
         .then(rows(key, id, List.of(pages)).stream().map(LiveWriter::writeOf).toList());
-  }
-
-  /** The pages of a collection that does not change meanwhile. It fails if one is missing. */
-  public static CompletableFuture<List<String>> read(KeyValueStore store, ByteString key) {
-    return get(store, key)
-        .thenCompose(
-            head ->
-                Futures.all(
-                    IntStream.rangeClosed(
-                            1, Integer.parseInt(CollectionRows.rest(head).toStringUtf8()))
-                        .mapToObj(number -> new PageKey(key, CollectionRows.idOf(head), number))
-                        .map(page -> get(store, page.bytes()).thenApply(ByteString::toStringUtf8))
-                        .toList()));
-  }
-
-  private static CompletableFuture<ByteString> get(KeyValueStore store, ByteString key) {
-    return store
-        .getVersioned(key)
-        .thenApply(found -> found.filter(VersionedValue::isCollection).orElseThrow().value())
-        .thenApply(value -> value.substring(0, value.size() - END.size()));
   }
 
   private static JsonLine.Change row(ByteString key, ByteString value) {

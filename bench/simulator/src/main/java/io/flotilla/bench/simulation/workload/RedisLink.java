@@ -38,12 +38,17 @@ public final class RedisLink {
    * Connects the machine of this name to a node that {@linkplain ClusterNode#serveRedis serves}.
    */
   public RedisLink(Simulation simulation, String machine, int node, boolean isCluster) {
+    this(simulation, machine, ClusterNode.redisAddress(node, isCluster));
+  }
+
+  /** The same for an address, which may be of another site. */
+  public RedisLink(Simulation simulation, String machine, String address) {
     this.simulation = simulation;
     SimNode process = simulation.node(machine);
     this.stream =
         SimByteStream.connect(
             simulation.network().rpc(process),
-            ClusterNode.redisAddress(node, isCluster),
+            address,
             process.loop("redis"),
             process.random("redis"),
             new Receiver());

@@ -52,10 +52,12 @@ public final class Notes {
   /** Only the last item can be a tree that is opened, so a note grows by one page of each level. */
   private static CompletableFuture<Boolean> step(
       FlotillaClient client, PageKey note, VersionedValue row) {
-    List<Loose> rest = new ArrayList<>(LooseList.decode(row.value()).pages());
+    List<Loose> rest = new ArrayList<>(LooseList.decode(row.storedBytes()).pages());
     CompletableFuture<Optional<ByteString>> tree =
         !rest.isEmpty() && rest.get(rest.size() - 1).isTree()
-            ? client.get(keyOf(note, rest.get(rest.size() - 1)).bytes())
+            ? client
+                .getVersioned(keyOf(note, rest.get(rest.size() - 1)).bytes())
+                .thenApply(page -> page.map(VersionedValue::storedBytes))
             : CompletableFuture.completedFuture(Optional.empty());
     return tree.thenCompose(
         top -> {

@@ -6,70 +6,151 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimProcess;
+import io.flotilla.bench.simulation.scene.MovingCollections;
 import io.flotilla.bench.simulation.workload.PagedRows;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
-import io.flotilla.client.Transaction;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.Standing;
 import io.flotilla.copies.LiveWriter;
+import io.flotilla.copies.archive.Moment;
+import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.backup.Restore.Mode;
+import io.flotilla.copies.backup.Risk;
 import io.flotilla.copies.line.JsonLine;
-import io.flotilla.v1.ScanRequest;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Backups and restores of collections, whose keys have all kinds of braces and lengths. */
+/** Backups and restores of collections that a Redis client keeps changing. */
 @Tag("slow")
 final class CollectionCopiesTest {
-  private static final List<String> NAMES =
-      List.of("plain", "{tag}x", "{open", "{}odd}", "k".repeat(KeyLimits.KEY_BYTES_MAX - 2));
-  private static final List<String> SAVED = List.of("one", "x".repeat(5_000));
+  private static final ClusterConfig ONE_NODE = ClusterConfig.smallest().with(1, 2);
+  private static final ByteString PREFIX = copyFromUtf8("p/");
   private static final ByteString SMALL = copyFromUtf8("p/small");
-  private static final ByteString PLAIN = copyFromUtf8("p/plain");
 
-  private final CopyScene scene = new CopyScene();
+  private final CopyScene scene = new CopyScene(ONE_NODE);
+  private final SimCluster live = scene.cluster;
+  private final MovingCollections moving = new MovingCollections(live);
+  private int restores;
 
-  CollectionCopiesTest() {
-    for (String name : NAMES) {
-      write(PagedRows.writing(key("p/", name), 7, SAVED.toArray(String[]::new)));
-    }
-    write(PagedRows.writing(SMALL, 0));
-    write(PagedRows.writing(copyFromUtf8("outside"), 7, "saved"));
+  @Test
+  void aClusterWithAnotherShardCountGetsThemWholeAlsoOverItsLaterState() {
+    moving.start(live);
+    moving.awaitSteps(2);
+    int before = moving.step();
     scene.backUp();
+    List<Instant> cuts = new ArrayList<>();
+    SimProcess archiver = startArchiver(cuts);
+    moving.awaitSteps(2);
+    moving.stop();
+    int archived = moving.step();
+    int seen = cuts.size();
+    scene.until("a later cut", () -> cuts.size() > seen + 1);
+    archiver.kill();
+    SimCluster target = cluster(FeatureLevel.LATEST);
+    moving.serve(target, "restored-");
+
+    restore(target, options(Mode.CLUSTER, "", ""), Optional.empty());
+    assertThat(moving.stepIn(target, "p/")).isBetween(before, archived - 1);
+    assertThat(scene.await(target.operator().count(Range.all())))
+        .isEqualTo(MovingCollections.COUNT);
+
+    // The collections keep their ids, and get pages that the backup and the archive do not know.
+    moving.ask(target, List.of("RPUSH p/list" + " later".repeat(100)));
+    Restore.Options overwrite = options(Mode.CLUSTER, "", "", Risk.OVERWRITE);
+    Optional<Moment> latest = Optional.of(Moment.LATEST);
+    SimProcess killed = start(target, overwrite, latest);
+    while (!hasStoredParts(scene.await(target.operator().reservations().look()))) {
+      assertThat(killed.isRunning()).isTrue();
+    }
+    killed.kill();
+    assertThat(restore(target, overwrite, latest))
+        .anyMatch(line -> line.startsWith("continuing after"));
+
+    assertThat(moving.stepIn(target, "p/")).isEqualTo(archived);
+    moving.assertNoPageIsLeft(target);
+  }
+
+  /** The memo ends with a bit for each part, and has the new name only from this restore on. */
+  private static boolean hasStoredParts(Standing seen) {
+    ByteString memo = seen.memo();
+    return seen.isWhole()
+        && memo.toStringUtf8().contains("Z\0")
+        && memo.byteAt(memo.size() - 1) != 0;
   }
 
   @Test
-  void aClusterWithAnotherShardCountGetsThemWhole() {
-    // Only its type changes, which an incremental backup must notice.
-    ByteString value = scene.await(scene.client.get(SMALL)).orElseThrow();
-    scene.await(scene.client.put(SMALL, value));
+  void eachWayIntoTheLiveClusterRestoresThemToATime() {
     scene.backUp();
-    SimCluster target = cluster(FeatureLevel.LATEST);
+    List<Instant> cuts = new ArrayList<>();
+    SimProcess archiver = startArchiver(cuts);
+    moving.start(live);
+    moving.awaitSteps(3);
+    int before = moving.step();
+    int seen = cuts.size();
+    scene.until("a later cut", () -> cuts.size() > seen + 1);
+    Optional<Moment> moment = Optional.of(new Moment(cuts.get(seen + 1)));
+    int after = moving.step() + 1;
+    scene.until("the last cut", () -> cuts.size() > seen + 3);
+    archiver.kill();
 
-    scene.finish(restoreInto(target));
+    restore(live, options(Mode.BESIDE, "p/", "q/"), moment);
+    int then = moving.stepIn(live, "q/");
+    assertThat(then).isBetween(before, after);
 
-    for (String name : NAMES) {
-      assertThat(scene.await(PagedRows.read(target.operator(), key("p/", name)))).isEqualTo(SAVED);
-    }
-    assertThat(scene.await(target.operator().getVersioned(SMALL)).orElseThrow().isCollection())
-        .isFalse();
-    assertThat(scene.await(target.operator().count(Range.all()))).isEqualTo(NAMES.size() + 2);
+    moving.stop();
+    assertThat(moving.step()).isGreaterThan(then);
+    moving.ask(live, List.of("DEL p/list p/small"));
+    restore(live, options(Mode.ONLY_MISSING, "p/", "p/"), moment);
+    int last = moving.step();
+    assertThat(moving.stepsIn(live, "p/"))
+        .containsExactly(then, last, last, last, last, last, last, then);
+
+    moving.ask(live, List.of("COPY p/list p/later", "DEL q/list"));
+    restore(live, options(Mode.REPLACE, "p/", "p/"), moment);
+    assertThat(moving.stepIn(live, "p/")).isEqualTo(then);
+    assertThat(moving.ask(live, List.of("EXISTS p/later q/list"))).containsExactly("0");
+
+    restore(live, options(Mode.CLUSTER, "", "", Risk.OVERWRITE), Optional.of(Moment.LATEST));
+    assertThat(moving.stepIn(live, "p/")).isGreaterThan(then);
+    moving.assertNoPageIsLeft(live);
+  }
+
+  @Test
+  void anIncrementalBackupNoticesThatOnlyTheTypeHasChanged() {
+    scene.backUp();
+    ByteString bytes = scene.await(scene.client.getVersioned(SMALL)).orElseThrow().storedBytes();
+    Instant deadline =
+        Instant.ofEpochMilli(
+            Long.parseLong(moving.ask(live, List.of("PEXPIRETIME p/small")).get(0)));
+    scene.await(scene.client.put(SMALL, bytes, PutOptions.expiresAt(deadline)));
+    scene.backUp();
+
+    restore(live, options(Mode.BESIDE, "p/small", "q/small"), Optional.empty());
+
+    assertThat(moving.ask(live, List.of("TYPE q/small"))).containsExactly("string");
   }
 
   @Test
   void aClusterBelowTheirLevelIsRefusedBeforeItIsTouched() {
+    scene.backUp();
     SimCluster target = cluster(FeatureLevel.FIFTH);
-    SimProcess restore = restoreInto(target);
+
+    SimProcess restore = start(target, options(Mode.CLUSTER, "", ""), Optional.empty());
     scene.until("the restore ends", () -> !restore.isRunning());
 
     assertThat(restore.failure().orElseThrow())
@@ -80,84 +161,27 @@ final class CollectionCopiesTest {
   }
 
   @Test
-  void aReplacedCollectionSharesNoPageWithTheLiveOne() {
-    write(PagedRows.writing(PLAIN, 7, "later", "later", "later"));
-    write(PagedRows.writing(copyFromUtf8("outside"), 7, "later"));
-
-    restore(Restore.Mode.REPLACE, "p/", Restore.Sequel.NONE);
-
-    assertThat(read(PLAIN)).isEqualTo(SAVED);
-    assertThat(read(SMALL)).isEmpty();
-    assertThat(read(copyFromUtf8("outside"))).containsExactly("later");
-    assertThat(scene.await(scene.client.get(new PageKey(PLAIN, 7, 1).bytes())))
-        .contains(copyFromUtf8("later!"));
-    assertThat(pages("")).noneMatch(PageKey::isClaim);
-  }
-
-  @Test
-  void pagesFollowTheirHeadsIntoAnotherPrefix() {
-    restore(Restore.Mode.BESIDE, "q/", Restore.Sequel.NONE);
-
-    NAMES.forEach(name -> assertThat(read(key("q/", name))).isEqualTo(SAVED));
-    assertThat(pages("q/")).hasSize(NAMES.size() * SAVED.size());
-  }
-
-  @Test
-  void onlyMissingDecidesByHeadsAndTakesTheLastArchivedPages() {
-    ByteString deleted = key("p/", "{open");
-    scene.await(scene.client.delete(deleted));
-    scene.await(scene.client.put(SMALL, PLAIN));
-    write(PagedRows.writing(PLAIN, 8, "later"));
-    List<PageKey> before = pages("p/plain");
-
-    restore(
-        Restore.Mode.ONLY_MISSING,
-        "p/",
-        sink -> sink.write(PagedRows.rows(deleted, 7, List.of("archived")).get(1)));
-
-    assertThat(read(deleted)).containsExactly("archived", SAVED.get(1));
-    assertThat(read(PLAIN)).containsExactly("later");
-    assertThat(pages("p/plain")).isEqualTo(before);
-    assertThat(scene.await(scene.client.get(SMALL))).contains(PLAIN);
-  }
-
-  @Test
-  void anArchivedDeleteOfAHeadLeavesItsPagesUnclaimed() {
-    restore(
-        Restore.Mode.BESIDE,
-        "q/",
-        sink -> sink.write(new JsonLine.Change(PLAIN, Optional.empty())));
-
-    assertThat(scene.await(scene.client.get("q/plain"))).isEmpty();
-    assertThat(pages("q/plain")).isNotEmpty().noneMatch(PageKey::isClaim);
-  }
-
-  @Test
   void aHeadIsPublishedOnlyWhileItsClaimLasts() {
     long[] nanos = {0};
     LiveWriter writer = new LiveWriter(scene.client, 1, () -> nanos[0], false);
-    scene.await(writer.write(PagedRows.rows(PLAIN, 8, List.of("new"))));
-    ByteString claim = new PageKey(PLAIN, 9, 0).bytes();
+    scene.await(writer.write(PagedRows.rows(SMALL, 8, List.of("new"))));
+    ByteString claim = new PageKey(SMALL, 9, 0).bytes();
     long version = scene.await(scene.client.getVersioned(claim)).orElseThrow().version();
-    assertThat(read(PLAIN)).isEqualTo(SAVED);
 
     nanos[0] += Duration.ofMinutes(11).toNanos();
-    scene.await(writer.write(new JsonLine.Change(SMALL, Optional.empty())));
+    scene.await(writer.write(new JsonLine.Change(PREFIX, Optional.empty())));
     assertThat(scene.await(scene.client.getVersioned(claim)).orElseThrow().version())
         .isGreaterThan(version);
-    write(
-        Transaction.always()
-            .then(LiveWriter.writeOf(new JsonLine.Change(claim, Optional.empty()))));
 
+    scene.await(
+        scene.client.transact(writer.storing(new JsonLine.Change(claim, Optional.empty()))));
     assertThatThrownBy(() -> scene.await(writer.finish()))
-        .hasMessageContaining("'p/plain' are missing");
-    assertThat(read(PLAIN)).isEqualTo(SAVED);
+        .hasMessageContaining("'p/small' are missing");
+    assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
   }
 
   private SimCluster cluster(int level) {
-    SimCluster cluster =
-        new SimCluster(
-            scene.simulation, ClusterConfig.smallest().with(1, 2).withShards(32), "restored-");
+    SimCluster cluster = new SimCluster(scene.simulation, ONE_NODE.withShards(32), "restored-");
     ClusterNode node = cluster.nodes().get(0);
     node.configure(config -> config.withFeatureLevel(level));
     node.process().crash(false);
@@ -167,45 +191,44 @@ final class CollectionCopiesTest {
     return cluster;
   }
 
-  private SimProcess restoreInto(SimCluster target) {
-    Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(), false);
-    FlotillaClient client = target.client("restorer", Duration.ofSeconds(10));
+  private SimProcess startArchiver(List<Instant> cuts) {
+    ArchiveJob.Listener listener =
+        new ArchiveJob.Listener() {
+          @Override
+          public void backedUp(Cut cut) {}
+
+          @Override
+          public void archived(Cut cut) {
+            cuts.add(cut.time());
+          }
+        };
     return scene.start(
         (job, series) ->
-            new Restore(client, job.seams(), options)
-                .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+            new ArchiveJob(job, series, live.id(), Duration.ofMillis(200), listener).run());
   }
 
-  private void restore(Restore.Mode mode, String into, Restore.Sequel sequel) {
-    Restore.Options options =
-        new Restore.Options(mode, copyFromUtf8("p/"), copyFromUtf8(into), Set.of(), false);
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options)
-                .run(BackupSeries.choose(series), sequel));
+  private static Restore.Options options(Mode mode, String prefix, String into, Risk... risks) {
+    return new Restore.Options(
+        mode, copyFromUtf8(prefix), copyFromUtf8(into), new LinkedHashSet<>(List.of(risks)), false);
   }
 
-  private List<PageKey> pages(String prefix) {
-    ScanRequest scan =
-        ScanRequest.newBuilder()
-            .setPrefix(PageKey.below(copyFromUtf8(prefix)))
-            .setWithPages(true)
-            .setLimit(100)
-            .build();
-    return scene.await(scene.client.scan(scan)).getRowsList().stream()
-        .map(row -> PageKey.parse(row.getKey()).orElseThrow())
-        .toList();
+  private List<String> restore(
+      SimCluster target, Restore.Options options, Optional<Moment> moment) {
+    SimProcess restore = start(target, options, moment);
+    scene.finish(restore);
+    return restore.printed();
   }
 
-  private void write(Transaction transaction) {
-    scene.await(scene.client.transact(transaction));
-  }
-
-  private List<String> read(ByteString key) {
-    return scene.await(PagedRows.read(scene.client, key));
-  }
-
-  private static ByteString key(String prefix, String name) {
-    return copyFromUtf8(prefix + name);
+  private SimProcess start(SimCluster target, Restore.Options options, Optional<Moment> moment) {
+    FlotillaClient client = target.client("restorer-" + ++restores, Duration.ofSeconds(10));
+    return scene.start(
+        (job, series) -> {
+          Restore restore = new Restore(client, job.seams(), options);
+          if (moment.isPresent()) {
+            restore.to(moment.get(), series);
+          } else {
+            restore.run(BackupSeries.choose(series), Restore.Sequel.NONE);
+          }
+        });
   }
 }

@@ -10,11 +10,11 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.scene.MovingCollections;
 import io.flotilla.bench.simulation.workload.PagedRows;
 import io.flotilla.client.Transaction;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,40 +23,53 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class MirroredCollectionsTest extends TwoSites {
   private static final ByteString COPIED = copyFromUtf8("copied");
-  private static final ByteString FOLLOWED = copyFromUtf8("{followed");
 
   @Test
-  void theFirstCopyAndTheFeedCarryThemAndAStandbyCannotSweep() {
-    write(east, PagedRows.writing(COPIED, 1, "a", "b"));
-    follow();
-    write(east, PagedRows.writing(FOLLOWED, 2, "c"));
-    awaitCuts();
-
-    assertThat(read(west, COPIED)).containsExactly("a", "b");
-    assertThat(read(west, FOLLOWED)).containsExactly("c");
-
-    ByteString page = new PageKey(FOLLOWED, 2, 1).bytes();
+  void aSwitchToAnotherShardCountLosesNoStepAndAStandbyCannotSweep() {
+    MovingCollections moving = mirrored();
+    ByteString page = new PageKey(COPIED, 2, 1).bytes();
     Transaction sweep =
         Transaction.always().then(LiveWriter.writeOf(new JsonLine.Change(page, Optional.empty())));
     assertThatThrownBy(() -> write(west, sweep)).hasMessageContaining("is a standby");
-    write(east, sweep);
-    awaitCuts();
-    assertThat(await(west.operator().get(page))).isEmpty();
+
+    await(commands.switchOver(east, west, this).end());
+    moving.stop();
+    assertThat(moving.stepIn(west, "p/")).isEqualTo(moving.step());
+
+    moving.start(west);
+    moving.awaitSteps(3);
+    moving.stop();
+    moving.assertNoPageIsLeft(west);
+    moving.assertNoPageIsLeft(east);
   }
 
   @Test
-  void theWayBackListsAndUndoesTheLostPages() {
-    write(east, PagedRows.writing(COPIED, 1, "old"));
-    follow().kill();
+  void aPromotionHasThemWholeAndTheListOfLostWritesHasAllTheirPages() {
+    MovingCollections moving = mirrored();
+    commands.killAll();
+    moving.awaitSteps(3);
+    moving.stop();
     promoteWithout(east, west);
-    write(east, PagedRows.writing(COPIED, 1, "lost", "lost"));
+    assertThat(moving.stepIn(west, "p/")).isLessThan(moving.step());
 
     mirrorAndUndo(west, east);
     awaitCuts();
+    moving.assertNoPageIsLeft(east);
 
-    assertThat(read(east, COPIED)).containsExactly("old");
-    assertThat(await(east.operator().get(new PageKey(COPIED, 1, 2).bytes()))).isEmpty();
-    assertThat(lines).hasSize(3).allMatch(line -> line.change().isCollection());
+    LiveWriter replay = new LiveWriter(west.operator(), 1, simulation::now, false);
+    lines.forEach(line -> await(replay.write(line.change())));
+    await(replay.finish());
+    assertThat(moving.stepIn(west, "p/")).isEqualTo(moving.step());
+    moving.assertNoPageIsLeft(west);
+  }
+
+  /** Collections that have changed during the first copy, and go on changing. */
+  private MovingCollections mirrored() {
+    MovingCollections moving = new MovingCollections(east);
+    moving.serve(west, "standby-");
+    moving.start(east);
+    follow();
+    return moving;
   }
 
   @Test
@@ -81,9 +94,5 @@ final class MirroredCollectionsTest extends TwoSites {
 
   private void write(SimCluster cluster, Transaction transaction) {
     await(cluster.operator().transact(transaction));
-  }
-
-  private List<String> read(SimCluster cluster, ByteString key) {
-    return await(PagedRows.read(cluster.operator(), key));
   }
 }
