@@ -272,7 +272,13 @@ public final class FlotillaClient implements KeyValueStore {
    */
   @Internal
   public FlotillaClient overQuota(String reason) {
-    return new FlotillaClient(core, options.within(new CallTrace("", reason)));
+    return new FlotillaClient(core, options.within(new CallTrace("", reason, false)));
+  }
+
+  /** The same for a node whose calls make no key larger, so that a nearly full disk takes them. */
+  @Internal
+  public FlotillaClient addingNothing() {
+    return new FlotillaClient(core, options.within(new CallTrace("", "", true)));
   }
 
   /** The group that owns {@code key} as far as this client knows; 0 if none. */

@@ -37,7 +37,8 @@ record Listeners(List<CallListener> all, AtomicBoolean hasWarned) {
     each(all, listener -> started.add(Objects.requireNonNull(listener.started(name))));
     StringBuilder id = new StringBuilder();
     each(started, listener -> id.append(id.isEmpty() ? listener.traceId().strip() : ""));
-    CallTrace trace = new CallTrace(id.substring(0, Math.min(id.length(), TRACE_ID_CHARS_MAX)), "");
+    CallTrace trace =
+        new CallTrace(id.substring(0, Math.min(id.length(), TRACE_ID_CHARS_MAX)), "", false);
     long startNanos = loop.nanoTime();
     CompletableFuture<T> result = call.apply(trace);
     return Futures.map(

@@ -91,7 +91,9 @@ final class SpaceGate {
         && (addsData(request) ? !isClaim(request.getPutWith()) : keepsClaim(group, request))) {
       return Optional.of(request.getOverQuota());
     }
-    return addsData(request) ? shortages.of(group.raft()) : Optional.empty();
+    return addsData(request) && !request.getAddsNothing()
+        ? shortages.of(group.raft())
+        : Optional.empty();
   }
 
   /** The workers of a queue claim each job before they delete it, and claims soon end. */

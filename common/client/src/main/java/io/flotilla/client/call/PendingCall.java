@@ -106,6 +106,7 @@ public final class PendingCall extends DueHeap.Entry {
     this.trace = completion.trace();
     if (trace.isPresent()) {
       request.setTraceId(trace.get().id).setOverQuota(trace.get().overQuota);
+      request.setAddsNothing(trace.get().addsNothing);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class CallTrace {
   public final String id;
   public final String overQuota;
+  public final boolean addsNothing;
   public final AtomicInteger attempts = new AtomicInteger();
   public final AtomicInteger retries = new AtomicInteger();
   public final AtomicInteger redirects = new AtomicInteger();
@@ -24,10 +25,12 @@ public final class CallTrace {
   /**
    * @param id for the servers' slow logs; empty for none
    * @param overQuota why the leaders must refuse the parts that add data; empty if they need not
+   * @param addsNothing whether the call may pass the quota of a disk
    */
-  public CallTrace(String id, String overQuota) {
+  public CallTrace(String id, String overQuota, boolean addsNothing) {
     this.id = id;
     this.overQuota = overQuota;
+    this.addsNothing = addsNothing;
   }
 
   public void attempted(String address, boolean isRetry) {

@@ -38,9 +38,13 @@ public final class OperationRights {
 
   /**
    * Notes in an operation that its caller is above its quota. Only the leader may refuse it for
-   * that, because it may be the retry of an executed write.
+   * that, because it may be the retry of an executed write. A user cannot vouch for its own call.
    */
-  public static Operation marked(Operation operation, Access access) {
+  public static Operation marked(Operation given, Access access) {
+    Operation operation =
+        given.getAddsNothing() && access.number() != 0
+            ? given.toBuilder().clearAddsNothing().build()
+            : given;
     Optional<String> reason = access.overQuota();
     return reason.isEmpty() ? operation : operation.toBuilder().setOverQuota(reason.get()).build();
   }

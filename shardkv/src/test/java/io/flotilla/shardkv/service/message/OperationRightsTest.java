@@ -135,6 +135,14 @@ final class OperationRightsTest {
   }
 
   @Test
+  void onlyANodeCanSayThatItsCallAddsNothing() {
+    Operation call = Operation.newBuilder().setAddsNothing(true).build();
+
+    assertThat(OperationRights.marked(call, new FirstUser()).getAddsNothing()).isFalse();
+    assertThat(OperationRights.marked(call, Access.FULL).getAddsNothing()).isTrue();
+  }
+
+  @Test
   void everyUserReadsTheRoleButNotTheReservation() {
     assertThat(admits(Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()))).isTrue();
     assertThat(

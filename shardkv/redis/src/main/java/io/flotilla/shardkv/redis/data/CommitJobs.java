@@ -84,10 +84,13 @@ final class CommitJobs {
    */
   Store inTime() {
     Store timed = store.until(first().deadlineNanos());
+    if (addsNothing.getAsBoolean()) {
+      return timed.addingNothing();
+    }
     for (Job job : all) {
       Optional<String> reason = job.isRead() ? Optional.empty() : job.access().overQuota();
       if (reason.isPresent()) {
-        return addsNothing.getAsBoolean() ? timed : timed.overQuota(reason.get());
+        return timed.overQuota(reason.get());
       }
     }
     return timed;

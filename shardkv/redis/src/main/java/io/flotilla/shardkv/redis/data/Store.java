@@ -78,6 +78,11 @@ record Store(
     return with(client.overQuota(reason));
   }
 
+  /** A variant whose calls pass all quotas. */
+  Store addingNothing() {
+    return with(client.addingNothing());
+  }
+
   private Store with(FlotillaClient variant) {
     return new Store(
         loop,

@@ -66,6 +66,7 @@ public final class Notes {
           // SAFETY redis-notes-are-compared: their writer may have named the pages meanwhile
           proof.add(Transaction.version(note.bytes(), row.version()));
           return client
+              .addingNothing()
               .transact(Transaction.when(proof).then(writes))
               .thenApply(result -> result.succeeded() && !rest.isEmpty());
         });

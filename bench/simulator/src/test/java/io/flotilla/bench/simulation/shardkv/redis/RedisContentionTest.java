@@ -3,9 +3,12 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.raft.host.DiskQuota;
+import io.flotilla.shardkv.redis.sweep.Sweeper;
+import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -109,17 +112,28 @@ class RedisContentionTest {
   }
 
   @Test
-  void fullDiskRefusesOnlyTheWritesAmongTheCommandsOfAKey() {
+  void fullDiskRefusesOnlyTheCommandsThatAddData() {
     DiskQuota quota = new DiskQuota("/data", MARGIN_BYTES);
     RedisScene full = new RedisScene(node -> node.configureMore(config -> config.withQuota(quota)));
     RedisLink link = full.connect(1);
-    full.ask(link, "SET k v");
+    String job = "j".repeat(3_000);
+    full.ask(link, "SET k v; SADD small only; RPUSH list" + (" " + job).repeat(200));
+    full.ask(link, "HSET hash a " + job + " b " + job + " c " + job);
     full.scene.nodes(1, 4).forEach(node -> node.disk().capacity(node.disk().used() + MARGIN_BYTES));
     full.scene.pass(3_000 * RedisScene.MILLI);
 
     assertThat(full.ask(link, "GET k; APPEND k x; GET k")).matches("v; OOM [^\\n]*; v");
     assertThat(full.ask(link, "GET k; SET l x; GET l; DEL m")).matches("v; OOM [^\\n]*; nil; 0");
     assertThat(full.ask(link, "GETDEL k; EXISTS k")).isEqualTo("v; 0");
+
+    assertThat(full.ask(link, "RPUSH list x; HSET hash x y")).matches("OOM [^;]*;.*OOM .*");
+    assertThat(full.ask(link, "LPOP list; SPOP small")).isEqualTo(job + "; only");
+    assertThat(full.ask(link, "HDEL hash a; LTRIM list -2 -1; LLEN list")).isEqualTo("1; OK; 2");
+    assertThat(full.ask(link, "DEL hash")).isEqualTo("1");
+    full.scene.pass(Sweeper.PAUSE_NANOS);
+    ScanRequest pages =
+        ScanRequest.newBuilder().setPrefix(PageKey.MARK).setWithPages(true).setLimit(9).build();
+    assertThat(full.scene.await(full.library.scan(pages)).getRowsCount()).isEqualTo(2);
   }
 
   @Test
