@@ -133,7 +133,7 @@ final class RedisSocketsTest {
       }
       closing.socket.shutdownOutput();
 
-      assertThat(closing.line()).startsWith("-ERR the client has closed its side");
+      assertThatThrownBy(closing::line).hasMessage("the node has closed the connection");
       await(() -> blockedClients(producer) == 0);
       assertThat(producer.call("LPUSH jobs a")).isEqualTo(":1");
       assertThat(producer.call("LLEN jobs")).isEqualTo(":1");

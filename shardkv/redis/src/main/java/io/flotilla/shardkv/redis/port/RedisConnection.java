@@ -30,8 +30,6 @@ final class RedisConnection implements ByteStream.Listener {
   private static final int PIECE_BYTES = 80;
 
   private static final Reply STOPPING = new Reply.Failure("LOADING this node is stopping");
-  private static final Reply LEFT =
-      Reply.error("the client has closed its side of the connection, so the command has ended");
   private static final Reply CROWDED =
       new Reply.Failure("TRYAGAIN too many commands wait behind this blocking command");
 
@@ -102,7 +100,7 @@ final class RedisConnection implements ByteStream.Listener {
     backlog.clear();
     replies.discard();
     dispatcher.close();
-    dispatcher.blocked().ifPresent(blocked -> blocked.release(LEFT));
+    dispatcher.blocked().ifPresent(blocked -> blocked.release(ReplyQueue.LEFT));
     onClosed.accept(this);
   }
 
@@ -201,7 +199,7 @@ final class RedisConnection implements ByteStream.Listener {
   private void limit(BlockedCommand blocked) {
     if (hasClientEnded || isEnding) {
       isEnding = true;
-      blocked.release(hasClientEnded ? LEFT : STOPPING);
+      blocked.release(hasClientEnded ? ReplyQueue.LEFT : STOPPING);
     } else if (blocked.isWaiting() && !mayRead()) {
       blocked.release(CROWDED);
     }

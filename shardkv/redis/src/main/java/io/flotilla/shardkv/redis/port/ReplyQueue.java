@@ -18,6 +18,9 @@ import java.util.Optional;
  * memory of the connection, except for what the stream has taken. Owned by the loop.
  */
 final class ReplyQueue {
+  /** Ends the last command without a reply, as in Redis. BullMQ would report one at each close. */
+  static final Reply LEFT = Reply.error("the client has closed its side of the connection");
+
   private static final int COMMANDS_MAX = 1_024;
 
   /** Bounds the requests under way, together with the replies that they are expected to get. */
@@ -144,6 +147,11 @@ final class ReplyQueue {
 
     void answer(Reply result, int protocol) {
       if (isDiscarded) {
+        return;
+      } else if (result.equals(LEFT)) {
+        places.remove(this);
+        set(ByteString.EMPTY);
+        wake();
         return;
       }
       if (result instanceof Reply.Failure failure) {
