@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
@@ -21,6 +22,7 @@ final class Contest {
 
   private static final List<Integer> ADMITTED_BY_VISIT = List.of(2, 1, 0);
   private static final int KEYS = 16;
+  private static final int WAKE_SECONDS_MAX = 30;
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** One client of a library of locks. */
@@ -47,6 +49,15 @@ final class Contest {
     return inRounds(round -> lockAndRelease(sides));
   }
 
+  /** The waiting sides must get each lock long before their patience ends. */
+  Thread forLocks(List<Locks> sides, List<Locks> waitingSides) {
+    return inRounds(
+        round -> {
+          lockAndRelease(sides);
+          handOver(waitingSides);
+        });
+  }
+
   Thread forLimiters(List<Predicate<String>> sides) {
     return inRounds(round -> exhaust(sides, round));
   }
@@ -70,6 +81,24 @@ final class Contest {
     }
   }
 
+  private void handOver(List<Locks> sides) {
+    Runnable release = take(sides, 0).join();
+    for (int turn = 1; turn <= KEYS; turn++) {
+      CompletableFuture<Runnable> waiter = take(sides, turn % 2);
+      LockSupport.parkNanos(2 * PAUSE.toNanos());
+      check(!waiter.isDone(), "a waiter has not waited");
+      CompletableFuture.runAsync(release, threads.get(1 - turn % 2)).join();
+      release = waiter.completeOnTimeout(null, WAKE_SECONDS_MAX, TimeUnit.SECONDS).join();
+      check(release != null, "a waiter was not woken");
+    }
+    CompletableFuture.runAsync(release, threads.get(KEYS % 2)).join();
+  }
+
+  private CompletableFuture<Runnable> take(List<Locks> sides, int side) {
+    return CompletableFuture.supplyAsync(
+        () -> sides.get(side).tryLock("awaited").orElseThrow(), threads.get(side));
+  }
+
   private void exhaust(List<Predicate<String>> sides, int round) {
     for (int wanted : ADMITTED_BY_VISIT) {
       for (int i = 0; i < KEYS; i++) {
@@ -82,7 +111,7 @@ final class Contest {
   }
 
   /** The last round begins after the faults. */
-  private Thread inRounds(IntConsumer play) {
+  Thread inRounds(IntConsumer play) {
     return new Thread(
         () -> {
           boolean isLast = false;

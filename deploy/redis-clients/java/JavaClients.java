@@ -65,6 +65,7 @@ public final class JavaClients {
     System.out.println("works: Spring's cache");
     System.out.println("works: Spring Boot's health check");
     THREADS.addAll(LocksAndLimiters.contests(single, second, signals.resolve("stop")));
+    THREADS.add(Sessions.visits(single, second, signals.resolve("stop")));
     THREADS.forEach(Thread::start);
     Files.createFile(signals.resolve("java.ready"));
     for (Thread thread : THREADS) {

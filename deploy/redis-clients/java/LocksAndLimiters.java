@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
 import org.redisson.Redisson;
 import org.redisson.api.RBucket;
+import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -25,11 +27,15 @@ final class LocksAndLimiters {
 
   private final String url;
   private final LettuceConnectionFactory connections;
+  private final RedissonClient redisson;
 
   private LocksAndLimiters(int port) {
     url = "redis://" + JavaClients.HOST + ":" + port;
     connections = new LettuceConnectionFactory(JavaClients.HOST, port);
     connections.start();
+    Config config = new Config();
+    config.useSingleServer().setAddress(url).setTimeout(JavaClients.TIMEOUT_MILLIS);
+    redisson = Redisson.create(config);
   }
 
   /** One thread for each library, which the caller starts. */
@@ -39,7 +45,9 @@ final class LocksAndLimiters {
     return List.of(
         new Contest("RedisLockRegistry", stop).forLocks(List.of(one.registry(), two.registry())),
         new Contest("ShedLock", stop).forLocks(List.of(one.shedLock(), two.shedLock())),
-        new Contest("Redisson's bucket", stop).forLocks(List.of(one.redisson(), two.redisson())),
+        new Contest("Redisson's bucket", stop).forLocks(List.of(one.bucket(), two.bucket())),
+        new Contest("Redisson's lock", stop)
+            .forLocks(List.of(one.lock(), two.lock()), List.of(one.awaited(), two.awaited())),
         new Contest("Bucket4j", stop).forLimiters(List.of(one.bucket4j(), two.bucket4j())));
   }
 
@@ -60,18 +68,31 @@ final class LocksAndLimiters {
   }
 
   /** A bucket is one value. Using it as a lock tests its conditional writes. */
-  private Contest.Locks redisson() {
-    Config config = new Config();
-    config.useSingleServer().setAddress(url).setTimeout(JavaClients.TIMEOUT_MILLIS);
-    RedissonClient client = Redisson.create(config);
-    RBucket<String> value = client.getBucket("redisson/value");
+  private Contest.Locks bucket() {
+    RBucket<String> value = redisson.getBucket("redisson/value");
     value.set("old");
     JavaClients.expect(true, value.compareAndSet("old", "new"));
     JavaClients.expect("new", value.get());
     return key -> {
-      RBucket<String> bucket = client.getBucket("redisson/" + key);
+      RBucket<String> bucket = redisson.getBucket("redisson/" + key);
       Runnable release = () -> JavaClients.expect(true, bucket.compareAndSet(url, null));
       return bucket.setIfAbsent(url) ? Optional.of(release) : Optional.empty();
+    };
+  }
+
+  private Contest.Locks lock() {
+    return key -> {
+      Lock lock = redisson.getLock("redisson-lock/" + key);
+      return lock.tryLock() ? Optional.of(lock::unlock) : Optional.empty();
+    };
+  }
+
+  /** Without a message, a waiter would look again only when the holder's lease ends. */
+  private Contest.Locks awaited() {
+    return key -> {
+      RLock lock = redisson.getLock("redisson-lock/" + key);
+      lock.lock(LIFETIME.toSeconds(), TimeUnit.SECONDS);
+      return Optional.of(lock::unlock);
     };
   }
 

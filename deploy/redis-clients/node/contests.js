@@ -61,4 +61,4 @@ async function forLimiters(name, sides, stop) {
   console.log(`works: ${name}`);
 }
 
-module.exports = { LIMIT, forLocks, forLimiters };
+module.exports = { LIMIT, rounds, forLocks, forLimiters };

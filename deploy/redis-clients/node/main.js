@@ -5,6 +5,7 @@ const Redis = require("ioredis");
 const { forLocks, forLimiters } = require("./contests");
 const { count } = require("./count");
 const libraries = require("./libraries");
+const sockets = require("./sockets");
 
 const [single, second, cluster, signals] = process.argv.slice(2);
 const stop = `${signals}/stop`;
@@ -22,6 +23,7 @@ async function main() {
   await libraries.useRedlock(one, ["redlock/sender", "redlock/recipient"]);
   await libraries.useRedlock(many, ["{redlock}/sender", "{redlock}/recipient"]);
   const sites = await Promise.all(urls.map(libraries.expressLimiter));
+  const chats = await Promise.all(urls.map(sockets.site));
   fs.writeFileSync(`${signals}/node.ready`, "");
   await Promise.all([
     count("node", one, stop),
@@ -29,6 +31,7 @@ async function main() {
     forLocks("redlock", urls.map(libraries.redlocks), stop),
     forLimiters("rate-limiter-flexible", urls.map(libraries.flexibleLimiter), stop),
     forLimiters("express-rate-limit", sites, stop),
+    sockets.broadcast(chats, stop),
   ]);
   process.exit(0);
 }

@@ -69,7 +69,7 @@ def flask_sessions(url: str) -> None:
 
 def use_lock(client: redis.Redis | redis.RedisCluster) -> None:
     with client.lock("invoice/7", timeout=60) as lock:
-        lock.extend(30)  # The work takes longer than planned.
+        lock.extend(30)
     assert not lock.locked()
 
 

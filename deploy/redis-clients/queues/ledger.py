@@ -1,0 +1,48 @@
+"""The ledger and the producers of the Python queues. `queues.sh` has the rules."""
+import contextlib
+import itertools
+import os
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+URL = os.environ["REDIS_URL"]
+LEDGER = Path(os.environ["LEDGER"])
+STOP = LEDGER.with_name("stop")
+
+
+def note(kind: str, line: object) -> None:
+    with LEDGER.with_suffix(f".{kind}").open("a") as file:
+        file.write(f"{line}\n")
+
+
+def perform(number: int) -> int:
+    if number == 1 and not LEDGER.with_suffix(".failed").exists():
+        note("failed", number)
+        raise RuntimeError("the first attempt fails")
+    if not STOP.exists():
+        time.sleep(float(os.environ.get("JOB_SECONDS", "0")))
+    note("ran", f"{number} {URL}")
+    return -number
+
+
+def produce(add: Callable[[int, int], Callable[[], object]]) -> None:
+    """`add` takes a number and a delay in seconds, and returns what waits for the job's result."""
+    for number in itertools.count(1):
+        is_last = STOP.exists()
+        result = add(number, 1 if number % 10 == 5 else 0)
+        note("acknowledged", number)
+        if number % 10 == 0:
+            assert result() == -number, f"job {number} has a wrong result"
+            note("ready", number)
+            if is_last:
+                return
+        time.sleep(0.25)
+
+
+def flood(add: Callable[[int, int], object]) -> None:
+    for number in itertools.takewhile(lambda _: not STOP.exists(), itertools.count(2)):
+        with contextlib.suppress(Exception):
+            add(number, 0)
+            note("acknowledged", number)
+        time.sleep(0.05)
