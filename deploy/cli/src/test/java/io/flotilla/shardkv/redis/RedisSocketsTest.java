@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import javax.net.SocketFactory;
@@ -155,6 +156,52 @@ final class RedisSocketsTest {
   void certificateNeedsNoAuth() throws IOException {
     try (Client client = new Client(secure, Tls.forClient(admin))) {
       assertThat(client.call("INCR certified")).isEqualTo(":1");
+    }
+  }
+
+  @Test
+  void channelsHaveTheRightsOfKeysInTheirDatabase() throws Exception {
+    user("add tenant");
+    user("grant tenant write redis-db1/");
+    user("grant tenant read news/");
+    String login = "AUTH " + user("token tenant").strip();
+    try (Client subscriber = new Client(secure, Tls.forClient(admin.ca()));
+        Client publisher = new Client(secure, Tls.forClient(admin.ca()));
+        Client root = new Client(secure, Tls.forClient(admin));
+        Client rootSubscriber = new Client(secure, Tls.forClient(admin))) {
+      assertThat(subscriber.call("SUBSCRIBE news/a")).startsWith("-NOAUTH");
+      subscriber.call(login);
+      publisher.call(login);
+      for (String refused :
+          List.of(
+              "SUBSCRIBE news/a c",
+              "PSUBSCRIBE news*",
+              "PUBLISH news/a m",
+              "PUBSUB CHANNELS",
+              "PUBSUB NUMSUB c",
+              "PUBSUB NUMPAT",
+              "EVAL \"redis.pcall('PUBLISH', 'news/a', 'm')\" 0")) {
+        assertThat(publisher.call(refused)).as(refused).startsWith("-NOPERM");
+      }
+      subscriber.call("SELECT 1");
+      publisher.call("SELECT 1");
+      subscriber.send("PSUBSCRIBE *\r\n");
+      rootSubscriber.send("SUBSCRIBE c\r\n");
+      assertThat(subscriber.lines.lines().limit(6)).endsWith(":1");
+      assertThat(rootSubscriber.lines.lines().limit(6)).endsWith(":1");
+
+      assertThat(root.call("PUBLISH c of-database-0")).isEqualTo(":1");
+      assertThat(publisher.call("PUBSUB CHANNELS")).isEqualTo("*0");
+      assertThat(publisher.call("PUBLISH c own")).isEqualTo(":1");
+      assertThat(subscriber.lines.lines().limit(9)).endsWith("own");
+      root.call("SELECT 1");
+      assertThat(root.call("PUBLISH c for-both")).isEqualTo(":2");
+      assertThat(subscriber.lines.lines().limit(9)).endsWith("for-both");
+
+      user("remove tenant");
+      await(() -> publisher.call("PUBLISH other m").startsWith("-NOAUTH"));
+      assertThat(root.call("PUBLISH c secret")).isEqualTo(":1");
+      assertThat(subscriber.lines.lines()).doesNotContain("secret");
     }
   }
 

@@ -5,6 +5,7 @@ import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.fault.HostMishaps;
 import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
 import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.bench.simulation.workload.RedisMessages;
 import io.flotilla.bench.simulation.workload.RedisWorkload;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
 import io.flotilla.sim.SimMeter;
@@ -12,8 +13,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Every node has a Redis port, on which the {@link RedisWorkload} runs. The nodes that commit for
- * others meet {@link HostMishaps}.
+ * Every node has a Redis port, on which the {@link RedisWorkload} and the {@link RedisMessages}
+ * run. The nodes that commit for others meet {@link HostMishaps}.
  */
 final class RedisClients implements Activity {
   private static final int UNORDERED_OF = 4;
@@ -23,6 +24,7 @@ final class RedisClients implements Activity {
 
   private final RandomGenerator random;
   private Optional<RedisWorkload> load = Optional.empty();
+  private Optional<RedisMessages> messages = Optional.empty();
   private long killsEndNanos;
   private int kills;
 
@@ -69,12 +71,15 @@ final class RedisClients implements Activity {
   public void start(Run run, long nanos) {
     killsEndNanos = run.simulation.now() + nanos;
     load.orElseThrow().start(nanos, run.exclusions.clients());
+    messages = Optional.of(new RedisMessages(run.cluster, random));
+    messages.get().start(nanos, run.exclusions.clients());
   }
 
   @Override
   public void finish(Run run) {
     run.cluster.awaitLatestLevel();
     load.orElseThrow().finish(run.exclusions.clients());
+    messages.orElseThrow().finish();
   }
 
   @Override
@@ -84,6 +89,10 @@ final class RedisClients implements Activity {
     run.reached(
         "redis command runs at its leader", meter.counted("flotilla_redis_forwarded_total"));
     run.reached("redis commit in doubt", meter.counted("flotilla_redis_forwards_in_doubt_total"));
+    run.reached("redis message crosses nodes", messages.orElseThrow().crossings());
+    run.reached("redis message of a commit", messages.orElseThrow().receivedOfCommits());
+    run.reached(
+        "redis gap closes a subscriber", meter.counted("flotilla_redis_subscribers_closed_total"));
     run.reached("redis host dies with an answer", kills);
   }
 }

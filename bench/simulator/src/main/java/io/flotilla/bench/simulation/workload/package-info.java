@@ -14,6 +14,7 @@
  * ├ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
  * └ LateSteps                                    their delayed and repeated steps
  * FollowingLoad                                  the same calls, by clients that follow a successor
+ * RedisMessages, RedisInbox                      pub/sub on the Redis port, and its judge
  * RedisWorkload                                  clients of the Redis port
  * ├ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
  * ├ RedisEvents                                  commands on a stream, and their judge
