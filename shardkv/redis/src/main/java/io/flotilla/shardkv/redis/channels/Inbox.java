@@ -41,9 +41,13 @@ final class Inbox {
   /** Gives {@code done} the receivers of each message, or no counts if it drops the batch. */
   void take(ChannelBatch batch, Consumer<ChannelCounts> done) {
     skipTo(batch.getLife(), batch.getFirst());
-    // A sender that has given up on a call goes on, so that call may arrive after later ones.
-    if (batch.getFirst() < expected.getOrDefault(batch.getLife(), 0L)
-        || deliveries.stream().anyMatch(other -> other.batch().getLife() == batch.getLife())) {
+    // SAFETY redis-late-messages-are-dropped: a call that its sender gave up may follow later ones
+    if (batch.getFirst() < expected.getOrDefault(batch.getLife(), 0L)) {
+      done.accept(ChannelCounts.getDefaultInstance());
+      return;
+    }
+    // This node is so far behind that the sender has given up on its last batch.
+    if (deliveries.stream().anyMatch(other -> other.batch().getLife() == batch.getLife())) {
       done.accept(ChannelCounts.getDefaultInstance());
       return;
     }

@@ -174,7 +174,6 @@ public final class Subscriber {
 
   /** Returns whether the message with these encoded items is on its way to the client. */
   boolean receive(ChannelMessage message, List<ByteString> items) {
-    // SAFETY redis-channels-keep-to-their-database: a user would hear those of another database
     if (!isSubscribed() || !meets(message.getDatabase(), message.getSpansDatabases())) {
       return false;
     }

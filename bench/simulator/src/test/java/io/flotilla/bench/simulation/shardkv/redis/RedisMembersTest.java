@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.shardkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.rpc.InternalApi.RedisChannels;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,13 +31,7 @@ class RedisMembersTest {
 
   @Test
   void nodesWithoutReplicasFindEachOtherBesideANodeOfAnOlderRelease() {
-    scene.cluster().nodes().forEach(node -> node.serveRedis(true));
-    scene.cluster().nodes().get(0).wrapServerMore(WithoutChannels::new);
-    for (ClusterNode node : scene.cluster().nodes()) {
-      node.process().crash(false);
-      node.restart();
-    }
-    scene.begin();
+    begin(1, WithoutChannels::new);
     Set<Integer> inMap =
         NodeAddress.clients(scene.cluster().knownMap().orElseThrow().replicaNodes()).keySet();
     List<Integer> spares = Stream.of(2, 3, 4, 5).filter(node -> !inMap.contains(node)).toList();
@@ -55,10 +51,61 @@ class RedisMembersTest {
     assertThat(messages).hasSize(2);
   }
 
+  @Test
+  void callThatArrivesAfterItsSenderHasGivenUpIsDropped() {
+    List<Runnable> held = new ArrayList<>();
+    begin(2, server -> new HoldingFirstDelivery(server, held));
+    RedisLink first = new RedisLink(simulation, "first", 2, false);
+    RedisLink publisher = new RedisLink(simulation, "publisher", 1, false);
+    ask(first, "SUBSCRIBE c");
+    assertThat(ask(publisher, "PUBLISH c early")).isEqualTo(Reply.of(0));
+    scene.until("the gap is found", first::isClosed);
+
+    List<String> messages = new ArrayList<>();
+    RedisLink second = new RedisLink(simulation, "second", 2, false);
+    second.listen(message -> messages.add(RedisScene.text(message)));
+    ask(second, "SUBSCRIBE c");
+    scene.pass(2_000 * RedisScene.MILLI);
+    assertThat(ask(publisher, "PUBLISH c late")).isEqualTo(Reply.of(1));
+    held.get(0).run();
+    ask(second, "PING");
+    assertThat(messages).containsExactly("[message c late]");
+  }
+
+  private void begin(int odd, UnaryOperator<RpcServer> wrapper) {
+    scene.cluster().nodes().get(odd - 1).wrapServerMore(wrapper);
+    for (ClusterNode node : scene.cluster().nodes()) {
+      node.serveRedis(true);
+      node.process().crash(false);
+      node.restart();
+    }
+    scene.begin();
+  }
+
   private Reply ask(RedisLink link, String command) {
     CompletableFuture<List<Reply>> replies = new CompletableFuture<>();
     link.send(List.of(RedisScene.request(command)), replies::complete);
     return scene.await(replies).get(0);
+  }
+
+  private record HoldingFirstDelivery(RpcServer server, List<Runnable> held) implements RpcServer {
+    @Override
+    public void bind(String method, RpcHandler handler) {
+      server.bind(
+          method,
+          (call, reply) -> {
+            if (held.isEmpty() && method.equals(RedisChannels.DELIVER.name())) {
+              held.add(() -> handler.handle(call, reply));
+            } else {
+              handler.handle(call, reply);
+            }
+          });
+    }
+
+    @Override
+    public void bindStream(String method, StreamHandler handler) {
+      server.bindStream(method, handler);
+    }
   }
 
   private record WithoutChannels(RpcServer server) implements RpcServer {
