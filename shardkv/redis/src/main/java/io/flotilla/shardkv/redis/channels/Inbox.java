@@ -1,21 +1,64 @@
 package io.flotilla.shardkv.redis.channels;
 
+import com.google.common.base.Suppliers;
 import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ChannelBatch;
 import io.flotilla.internal.v1.ChannelCounts;
+import io.flotilla.internal.v1.ChannelMessage;
+import io.flotilla.shardkv.redis.resp.Reply;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Passes the messages of all nodes to this node's subscribers. Owned by the loop. */
 final class Inbox {
   /** The least recently heard sender is forgotten first. */
   private static final int SENDERS_MAX = 4_096;
 
-  private record Delivery(
-      ChannelBatch batch, ChannelCounts.Builder counts, Consumer<ChannelCounts> done) {}
+  /** The {@link Topics#work} of one task, after which the loop gets time for its sockets. */
+  private static final long TASK_WORK = 512 << 10;
+
+  private static final long PAUSE_NANOS = 1_000_000;
+
+  /** A batch on its way through the topics. */
+  private final class Delivery {
+    final ChannelBatch batch;
+    final Consumer<ChannelCounts> done;
+
+    /** Of the messages that it has begun. */
+    final ChannelCounts.Builder counts = ChannelCounts.newBuilder();
+
+    private Iterator<Topics.Topic> candidates = Collections.emptyIterator();
+    private Supplier<ByteString> payload = () -> ByteString.EMPTY;
+
+    Delivery(ChannelBatch batch, Consumer<ChannelCounts> done) {
+      this.batch = batch;
+      this.done = done;
+    }
+
+    /** Serves one topic, or begins a message. Returns false if nothing was left. */
+    boolean advance() {
+      int last = counts.getCountsCount() - 1;
+      if (candidates.hasNext()) {
+        long receivers = topics.deliver(candidates.next(), batch.getMessages(last), payload);
+        counts.setCounts(last, counts.getCounts(last) + receivers);
+      } else if (last + 1 < batch.getMessagesCount()) {
+        ChannelMessage next = batch.getMessages(last + 1);
+        candidates = topics.candidates(next).iterator();
+        payload = Suppliers.memoize(() -> Topics.encode(Reply.of(next.getPayload())));
+        counts.addCounts(0);
+      } else {
+        return false;
+      }
+      return true;
+    }
+  }
 
   private final EventLoop loop;
   private final Topics topics;
@@ -47,12 +90,12 @@ final class Inbox {
       return;
     }
     // This node is so far behind that the sender has given up on its last batch.
-    if (deliveries.stream().anyMatch(other -> other.batch().getLife() == batch.getLife())) {
+    if (deliveries.stream().anyMatch(other -> other.batch.getLife() == batch.getLife())) {
       done.accept(ChannelCounts.getDefaultInstance());
       return;
     }
     expected.put(batch.getLife(), batch.getFirst() + batch.getMessagesCount());
-    deliveries.add(new Delivery(batch, ChannelCounts.newBuilder(), done));
+    deliveries.add(new Delivery(batch, done));
     if (deliveries.size() == 1) {
       deliver();
     }
@@ -78,20 +121,16 @@ final class Inbox {
     }
   }
 
-  /** Leaves the loop to other tasks after each share of work. */
   private void deliver() {
-    long until = topics.work() + Topics.TASK_WORK;
+    long until = topics.work() + TASK_WORK;
     while (!deliveries.isEmpty() && topics.work() < until) {
-      Delivery first = deliveries.element();
-      int next = first.counts().getCountsCount();
-      if (next < first.batch().getMessagesCount()) {
-        first.counts().addCounts(topics.deliver(first.batch().getMessages(next)));
-      } else {
-        deliveries.remove().done().accept(first.counts().build());
+      if (!deliveries.element().advance()) {
+        Delivery over = deliveries.remove();
+        over.done.accept(over.counts.build());
       }
     }
     if (!deliveries.isEmpty()) {
-      loop.execute(this::deliver);
+      loop.schedule(PAUSE_NANOS, this::deliver);
     }
   }
 }

@@ -30,7 +30,7 @@ final class Surveys {
   private static final int BYTES_MAX = 1 << 20;
 
   private static final int NAME_BYTES = 16;
-  private static final long WORK_MAX = 16 * Topics.TASK_WORK;
+  private static final long WORK_MAX = 4 << 20;
   private static final Reply TOO_MANY =
       Reply.error("PUBSUB takes and finds at most " + BYTES_MAX + " bytes of names at a node");
 

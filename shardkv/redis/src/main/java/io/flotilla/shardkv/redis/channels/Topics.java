@@ -17,11 +17,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The channels and patterns that have subscribers at this node. Owned by the loop. */
 final class Topics {
-  /** The {@link #work} for one task of the loop. A unit is one step of a pattern. */
-  static final long TASK_WORK = 1 << 20;
 
   /** Times the length of a channel's name, this bounds the steps for matching one message. */
   static final int WILDCARDS_MAX = 16 << 10;
@@ -30,11 +29,13 @@ final class Topics {
 
   /** A channel, or a pattern with its {@code glob}. */
   static final class Topic {
+    final Kind kind;
     final ByteString name;
     final Optional<Glob> glob;
     final Set<Subscriber> subscribers = new LinkedHashSet<>();
 
-    private Topic(ByteString name, Optional<Glob> glob) {
+    private Topic(Kind kind, ByteString name, Optional<Glob> glob) {
+      this.kind = kind;
       this.name = name;
       this.glob = glob;
     }
@@ -58,7 +59,7 @@ final class Topics {
     return wildcards;
   }
 
-  /** The work of all deliveries so far. */
+  /** The work of all deliveries so far. A unit is one step of a pattern. */
   long work() {
     return work;
   }
@@ -77,10 +78,10 @@ final class Topics {
 
   private Topic open(Kind kind, ByteString name) {
     if (kind != Kind.PATTERN) {
-      return new Topic(name, Optional.empty());
+      return new Topic(kind, name, Optional.empty());
     }
     Glob glob = new Glob(name);
-    Topic topic = new Topic(name, Optional.of(glob));
+    Topic topic = new Topic(kind, name, Optional.of(glob));
     byPrefix.computeIfAbsent(glob.prefix(), any -> new LinkedHashSet<>()).add(topic);
     wildcards += wildcardsOf(glob);
     return topic;
@@ -104,59 +105,59 @@ final class Topics {
     }
   }
 
-  /** Returns how many subscriptions have got the message. */
-  long deliver(ChannelMessage message) {
+  /** The topics that may get a message, at this moment. */
+  List<Topic> candidates(ChannelMessage message) {
     work += VISIT_WORK;
     Kind kind = message.getIsSharded() ? Kind.SHARD_CHANNEL : Kind.CHANNEL;
-    List<Topic> matching = new ArrayList<>();
-    Optional.ofNullable(of(kind).get(message.getChannel())).ifPresent(matching::add);
+    List<Topic> candidates = new ArrayList<>();
+    Optional.ofNullable(of(kind).get(message.getChannel())).ifPresent(candidates::add);
     if (kind == Kind.CHANNEL) {
-      addPatterns(message.getChannel(), matching);
+      addPatterns(message.getChannel(), candidates);
     }
-    if (matching.isEmpty()) {
+    return candidates;
+  }
+
+  /**
+   * Returns how many subscribers of a candidate have got the message.
+   *
+   * @param payload encodes it once, so that all receivers share its bytes
+   */
+  long deliver(Topic topic, ChannelMessage message, Supplier<ByteString> payload) {
+    work += VISIT_WORK + topic.glob.map(glob -> glob.workFor(message.getChannel())).orElse(0L);
+    if (topic.glob.filter(glob -> !glob.matches(message.getChannel())).isPresent()) {
       return 0;
     }
-    // All receivers share these bytes.
     ByteString channel = encode(Reply.of(message.getChannel()));
-    ByteString payload = encode(Reply.of(message.getPayload()));
+    List<ByteString> items =
+        topic.glob.isEmpty()
+            ? List.of(encode(topic.kind.heading()), channel, payload.get())
+            : List.of(
+                encode(topic.kind.heading()), encode(Reply.of(topic.name)), channel, payload.get());
     long receivers = 0;
-    for (Topic topic : matching) {
-      List<ByteString> items =
-          topic.glob.isEmpty()
-              ? List.of(encode(kind.heading()), channel, payload)
-              : List.of(
-                  encode(Kind.PATTERN.heading()), encode(Reply.of(topic.name)), channel, payload);
-      for (Subscriber subscriber : List.copyOf(topic.subscribers)) {
-        work += VISIT_WORK;
-        receivers += subscriber.receive(message, items) ? 1 : 0;
-      }
+    for (Subscriber subscriber : List.copyOf(topic.subscribers)) {
+      work += VISIT_WORK;
+      receivers += subscriber.receive(message, items) ? 1 : 0;
     }
     return receivers;
   }
 
-  /** Tries only the patterns whose literal prefix the channel has. */
-  private void addPatterns(ByteString channel, List<Topic> matching) {
+  /** Adds the patterns whose literal prefix the channel has. */
+  private void addPatterns(ByteString channel, List<Topic> candidates) {
     Map.Entry<ByteString, Set<Topic>> below = byPrefix.floorEntry(channel);
     while (below != null) {
       ByteString prefix = below.getKey();
       work += VISIT_WORK + prefix.size();
-      if (!channel.startsWith(prefix)) {
+      if (channel.startsWith(prefix)) {
+        candidates.addAll(below.getValue());
+        below = byPrefix.lowerEntry(prefix);
+      } else {
         int shared = Arrays.mismatch(prefix.toByteArray(), channel.toByteArray());
         below = byPrefix.floorEntry(channel.substring(0, shared));
-        continue;
       }
-      for (Topic pattern : below.getValue()) {
-        Glob glob = pattern.glob.orElseThrow();
-        work += glob.workFor(channel);
-        if (glob.matches(channel)) {
-          matching.add(pattern);
-        }
-      }
-      below = byPrefix.lowerEntry(prefix);
     }
   }
 
-  private static ByteString encode(Reply word) {
+  static ByteString encode(Reply word) {
     return ReplyWriter.encode(word, 2);
   }
 }

@@ -10,6 +10,7 @@ import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -222,6 +223,19 @@ class RedisChannelsTest {
     assertThat(counted("redis warnings")).isEqualTo(1);
     slow.link.pause(false);
     redis.scene.until("it is closed", slow.link::isClosed);
+  }
+
+  @Test
+  void costlyPatternsLetOtherCommandsPass() {
+    RedisLink link = listen(1, "PSUBSCRIBE x").link;
+    IntStream.range(0, 60).forEach(i -> redis.ask(link, "PSUBSCRIBE *" + "a".repeat(240) + i));
+    CompletableFuture<List<String>> published =
+        redis.send(redis.connect(1), "PUBLISH " + "a".repeat(1_024) + " m");
+    for (int i = 0; i < 3; i++) {
+      assertThat(redis.ask(link, "PING")).isEqualTo("[pong ]");
+    }
+    assertThat(published).isNotDone();
+    assertThat(redis.scene.await(published)).containsExactly("0");
   }
 
   @Test
