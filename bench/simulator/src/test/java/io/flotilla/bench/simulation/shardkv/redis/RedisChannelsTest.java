@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.HostMishaps;
 import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
 import io.flotilla.bench.simulation.scene.RedisScene;
@@ -236,6 +237,17 @@ class RedisChannelsTest {
     }
     assertThat(published).isNotDone();
     assertThat(redis.scene.await(published)).containsExactly("0");
+  }
+
+  @Test
+  void idleSubscriberStaysUntilItsNodeStops() {
+    RedisLink link = listen(1, "SUBSCRIBE c").link;
+    redis.scene.pass(40 * SECOND);
+    assertThat(ask(2, "PUBLISH c m")).isEqualTo("1");
+    ClusterNode node = redis.scene.cluster().nodes().get(0);
+    CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    node.execute(() -> node.redis().drain(() -> drained.complete(true)));
+    redis.scene.within(SECOND / 10, "it has stopped", () -> drained.isDone() && link.isClosed());
   }
 
   @Test
