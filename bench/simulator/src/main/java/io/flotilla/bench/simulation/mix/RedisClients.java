@@ -6,6 +6,7 @@ import io.flotilla.bench.simulation.fault.HostMishaps;
 import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.bench.simulation.workload.RedisMessages;
+import io.flotilla.bench.simulation.workload.RedisWorkers;
 import io.flotilla.bench.simulation.workload.RedisWorkload;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
 import io.flotilla.sim.SimMeter;
@@ -25,6 +26,7 @@ final class RedisClients implements Activity {
   private final RandomGenerator random;
   private Optional<RedisWorkload> load = Optional.empty();
   private Optional<RedisMessages> messages = Optional.empty();
+  private Optional<RedisWorkers> workers = Optional.empty();
   private long killsEndNanos;
   private int kills;
 
@@ -64,6 +66,7 @@ final class RedisClients implements Activity {
         Optional.of(
             new RedisWorkload(
                 run.cluster, key -> run.changesOf(ByteString.copyFromUtf8(key)), random));
+    workers = Optional.of(new RedisWorkers(run.cluster, random));
     run.await(load.get().prepare());
   }
 
@@ -73,11 +76,13 @@ final class RedisClients implements Activity {
     load.orElseThrow().start(nanos, run.exclusions.clients());
     messages = Optional.of(new RedisMessages(run.cluster, random));
     messages.get().start(nanos, run.exclusions.clients());
+    workers.orElseThrow().start(nanos);
   }
 
   @Override
   public void finish(Run run) {
     run.cluster.awaitLatestLevel();
+    workers.orElseThrow().finish();
     load.orElseThrow().finish(run.exclusions.clients());
     messages.orElseThrow().finish();
   }
@@ -88,6 +93,7 @@ final class RedisClients implements Activity {
     SimMeter meter = run.simulation.meter();
     run.reached(
         "redis command runs at its leader", meter.counted("flotilla_redis_forwarded_total"));
+    run.reached("redis push wakes a blocked client", workers.orElseThrow().woken());
     run.reached("redis commit in doubt", meter.counted("flotilla_redis_forwards_in_doubt_total"));
     run.reached("redis message crosses nodes", messages.orElseThrow().crossings());
     run.reached("redis message of a commit", messages.orElseThrow().receivedOfCommits());

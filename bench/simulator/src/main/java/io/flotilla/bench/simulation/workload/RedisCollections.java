@@ -194,7 +194,7 @@ final class RedisCollections {
     return new Call(begin, simulation.now());
   }
 
-  private static List<String> tokensIn(Reply reply) {
+  static List<String> tokensIn(Reply reply) {
     if (reply instanceof Reply.Aggregate aggregate) {
       return aggregate.items().stream().flatMap(item -> tokensIn(item).stream()).toList();
     }

@@ -21,6 +21,7 @@
  * └ RedisCollections, RedisTokens, RedisPages    commands on collections, and their judges
  * PlainStore                                     all unary calls, behind the library's interface
  * PlainChanges, PlainResponses                   watches and feeds without the library
+ * RedisWorkers                                   clients that wait for jobs with blocking pops
  * PagedRows                                      the rows of collections, without the Redis port
  * Mover                                          moves shards and replicas all the time
  * ReadsAtFreeze                                  a frozen shard answers no read
