@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Every node has a Redis port, on which the {@link RedisWorkload} and the {@link RedisMessages}
- * run. The nodes that commit for others meet {@link HostMishaps}.
+ * Every node has a Redis port, on which the {@link RedisWorkload}, the {@link RedisWorkers} and the
+ * {@link RedisMessages} run. The nodes that commit for others meet {@link HostMishaps}.
  */
 final class RedisClients implements Activity {
   private static final int UNORDERED_OF = 4;

@@ -107,10 +107,17 @@ final class Waiter implements BlockedCommand {
   /** Has the last word before a write that gives the attempt this reply. */
   boolean mayCommit(Reply reply) {
     boolean takes = isWrite() && next(reply).isEmpty();
-    boolean isWanted = !isOver && released.isEmpty() && !job.memory().isClosed();
+    mayHaveTaken = false;
     // SAFETY redis-pops-need-their-client: the element would go to nobody
-    mayHaveTaken = takes && isWanted && checkRights().isEmpty();
-    return mayHaveTaken || !takes;
+    if (takes && !isWanted()) {
+      return false;
+    }
+    mayHaveTaken = takes;
+    return true;
+  }
+
+  private boolean isWanted() {
+    return !isOver && released.isEmpty() && !job.memory().isClosed() && checkRights().isEmpty();
   }
 
   void answered(Reply reply) {

@@ -8,6 +8,7 @@ import io.flotilla.bench.simulation.workload.RedisLink;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,8 @@ class RedisJobQueueTest {
   private final RedisScene redis = new RedisScene();
   private final List<String> taken = new ArrayList<>();
   private int pushed;
+  private int stopped;
+  private boolean isStopping;
 
   /**
    * A round is a list of commands, in which # is a new job and @ the number of the connection. In
@@ -55,11 +58,30 @@ class RedisJobQueueTest {
     assertThat(redis.entries() - entries).isLessThan(JOBS / 2);
   }
 
+  @Test
+  void timeoutsOfForwardedPopsLoseNothing() {
+    for (int number = 0; number < CONNECTIONS; number++) {
+      String command = number < 3 ? "LPUSH jobs #" : "BRPOP jobs 0.004";
+      work(redis.connect(1 + number % 3), List.of(command), 0);
+    }
+    redis.scene.until("the jobs are done", () -> taken.size() >= FIRST_JOBS);
+    isStopping = true;
+    redis.scene.until("all have stopped", () -> stopped == CONNECTIONS);
+
+    assertThat(redis.simulation.meter().counted("flotilla_redis_forwarded_total")).isPositive();
+    assertThat(redis.ask(redis.connect(1), "LLEN jobs")).isEqualTo("" + (pushed - taken.size()));
+  }
+
   private void work(RedisLink link, List<String> round, int step) {
+    if (isStopping) {
+      stopped++;
+      return;
+    }
     String command = round.get(step % round.size());
+    pushed += command.contains("#") ? 1 : 0;
     var unused =
         redis
-            .send(link, command.replace("#", "job" + ++pushed))
+            .send(link, command.replace("#", "job" + pushed))
             .thenAccept(
                 replies -> {
                   if (command.startsWith("B") && !replies.get(0).equals("nil")) {
