@@ -177,21 +177,24 @@ class RedisBlockingTest {
     assertThat(outcomes).containsOnly("[k a] nil", "nil a");
   }
 
-  /** The jitter lets the report of a push overtake the reply of an attempt before it. */
+  /**
+   * An attempt also reads a key of a slow group, so the report of a push can overtake its reply.
+   */
   @Test
   void pushDuringAnAttemptIsNotMissed() {
-    RedisLink worker = redis.connect(1);
-    redis.simulation.network().jitterCalls(20 * MILLI);
-    for (int round = 0; round < 60; round++) {
-      CompletableFuture<List<String>> pop = redis.send(worker, "BLPOP k x y z 0");
-      redis.scene.pass(150 * MILLI);
-      var unused = redis.send(producer, "RPUSH k a; LPOP k");
-      redis.scene.pass(round * MILLI);
-      redis.ask(redis.connect(4), "RPUSH k b c");
-      assertThat(redis.scene.await(SECOND, pop).get(0)).startsWith("[k ");
-      ask("DEL k");
+    for (int gid = 1; gid <= 2; gid++) {
+      redis.scene.moveTo(KeySlot.shard(RedisScene.bytes("k" + gid), redis.scene.shards()), gid);
+      redis.scene.await(redis.scene.operator().admin().transferLeader(gid, gid + 1));
     }
-    redis.simulation.network().jitterCalls(0);
+    redis.scene.node(3).lag(20 * MILLI);
+    for (int round = 0; round < 20; round++) {
+      String near = "{k1}" + round;
+      var pop = redis.send(redis.connect(1), "BLPOP " + near + " k2 0");
+      redis.scene.pass(round * 20 * MILLI);
+      ask("RPUSH " + near + " a");
+      assertThat(redis.scene.await(SECOND, pop)).containsExactly("[" + near + " a]");
+    }
+    redis.scene.node(3).lag(0);
   }
 
   /** In Dragonfly (8273), a waiter has outlived its node's leadership, and taken an element. */
