@@ -46,7 +46,7 @@ final class Repairs {
           KeyValue live = before.get(key);
           if (live == null) {
             effects.put(key, Effect.ADD);
-          } else if (!live.getValue().equals(row.value())
+          } else if (!contentsOf(live).equals(contentsOf(row))
               && options.mode() != Restore.Mode.ONLY_MISSING) {
             effects.put(key, Effect.CHANGE);
           }
@@ -83,13 +83,9 @@ final class Repairs {
   private void require(Collection<ByteString> added, CopiedRows rows) {
     SortedMap<ByteString, KeyValue> after = byKey(rows);
     for (ByteString key : added) {
-      Optional<ByteString> value =
-          Optional.ofNullable(after.remove(key))
-              .map(row -> CopiedRows.withoutId(row.getValue(), row.getCollection()));
+      Optional<ByteString> value = Optional.ofNullable(after.remove(key)).map(Repairs::contentsOf);
       Check.that(
-          value.equals(
-              Optional.ofNullable(wanted.get(key))
-                  .map(row -> CopiedRows.withoutId(row.value(), row.lifetime().isCollection()))),
+          value.equals(Optional.ofNullable(wanted.get(key)).map(Repairs::contentsOf)),
           "repair: %s is %s, and not as at the cut",
           key.toStringUtf8(),
           value);
@@ -98,6 +94,15 @@ final class Repairs {
     others.keySet().removeAll(leftOut);
     after.keySet().removeAll(leftOut);
     Check.that(after.equals(others), "repair: other keys are %s, and were %s", after, others);
+  }
+
+  /** Each restore into a cluster with keys gives the collections new ids. */
+  private static ByteString contentsOf(KeyValue row) {
+    return CopiedRows.withoutId(row.getValue(), row.getCollection());
+  }
+
+  private static ByteString contentsOf(Row row) {
+    return CopiedRows.withoutId(row.value(), row.lifetime().isCollection());
   }
 
   private static SortedMap<ByteString, KeyValue> byKey(CopiedRows rows) {
