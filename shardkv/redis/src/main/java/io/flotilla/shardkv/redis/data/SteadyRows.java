@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.redis.data;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.handoff.Futures;
@@ -23,17 +22,6 @@ final class SteadyRows {
   /** The keys whose rows were not current at that moment, or for which that is not known. */
   static CompletableFuture<Set<ByteString>> changed(
       Store store, List<ByteString> keys, Map<ByteString, GetResponse> stored) {
-    if (keys.size() == 1) {
-      // One row is current at the moment of its look, even if it is absent.
-      long version = rowOf(keys.get(0), stored).getVersion();
-      return store
-          .call(keys.get(0), Requests.exists(keys.get(0)))
-          .thenApply(
-              got ->
-                  got.getGet().getVersion() == version
-                      ? ImmutableSet.of()
-                      : ImmutableSet.copyOf(keys));
-    }
     List<CompletableFuture<Long>> before =
         keys.stream().map(key -> firstMark(store, key, stored)).toList();
     return Futures.all(before)
