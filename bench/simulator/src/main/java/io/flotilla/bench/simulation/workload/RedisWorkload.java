@@ -1,5 +1,7 @@
 package io.flotilla.bench.simulation.workload;
 
+import static io.flotilla.bench.simulation.workload.RedisClient.areAnswers;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -161,6 +163,7 @@ public final class RedisWorkload {
     reached.put("redis command on lists", history.count(OpStatus.OK));
     reached.put("redis outcome unknown", history.count(OpStatus.UNKNOWN));
     finishCollections();
+    new Caller("redis-scanner", CALM_NANOS_MAX).scanAllMasters();
   }
 
   /** Reads all collections and judges them. Their pages must go when they are deleted. */
@@ -192,34 +195,20 @@ public final class RedisWorkload {
     Check.that(simulation.runUntil(condition, CALM_NANOS_MAX), "liveness: a Redis client hangs");
   }
 
-  private static boolean areAnswers(List<Reply> replies) {
-    return replies.stream().noneMatch(Reply.Failure.class::isInstance);
-  }
-
-  private final class Caller {
-    private final String name;
-    private final long timeoutNanos;
+  private final class Caller extends RedisClient {
     private Optional<RedisScan> scan = Optional.empty();
     private int livesAtScan;
     private Optional<RedisDeadline> expiring = Optional.empty();
-    private Optional<Integer> redirection = Optional.empty();
-    private int node = 1 + random.nextInt(cluster.nodes().size());
-    private boolean isCluster;
+
     private boolean isInCrowd;
-    private RedisLink link;
 
-    /** It begins on the single face. */
     Caller(String name, long timeoutNanos) {
-      this.timeoutNanos = timeoutNanos;
-      this.name = name;
-      this.link = new RedisLink(simulation, name, node, false);
-    }
-
-    private void connect(int other, boolean isClusterFace) {
-      link.close();
-      node = other;
-      isCluster = isClusterFace;
-      link = new RedisLink(simulation, name, node, isCluster);
+      super(
+          simulation,
+          name,
+          1 + random.nextInt(cluster.nodes().size()),
+          timeoutNanos,
+          situation -> reach(situation, true));
     }
 
     void rest() {
@@ -332,53 +321,11 @@ public final class RedisWorkload {
           });
     }
 
-    /** Passes on the reply to the last request of each exchange. */
-    private void exchange(List<Exchange> exchanges, Consumer<List<Reply>> then) {
-      ask(
-          exchanges.stream().flatMap(each -> each.requests().stream()).toList(),
-          replies -> {
-            int end = 0;
-            for (Exchange each : exchanges) {
-              end += each.requests().size();
-              each.take().accept(replies.get(end - 1));
-            }
-            then.accept(replies);
-          });
-    }
-
     void awaitAnswers(List<Exchange> exchanges) {
       List<Reply> replies = new ArrayList<>();
       exchange(exchanges, replies::addAll);
       await(() -> !replies.isEmpty());
       Check.that(areAnswers(replies), "liveness: the Redis port answers %s", replies);
-    }
-
-    private void ask(List<Request> requests, Consumer<List<Reply>> then) {
-      RedisLink used = link;
-      List<Reply> answered = new ArrayList<>();
-      used.send(
-          requests,
-          replies -> {
-            answered.addAll(replies);
-            replies.forEach(this::noteRedirection);
-            reach("redis cluster mode answers", isCluster && areAnswers(replies));
-            then.accept(replies);
-          });
-      simulation.at(
-          timeoutNanos,
-          "redis timeout",
-          () -> {
-            if (answered.isEmpty()) {
-              used.close();
-            }
-          });
-    }
-
-    private void noteRedirection(Reply reply) {
-      if (reply instanceof Reply.Failure failure && failure.line().startsWith("MOVED ")) {
-        redirection = Optional.of(RedisLink.nodeIn(failure.line()));
-        reach("redis redirection", true);
-      }
     }
 
     /** With WATCH, it reads two lists and extends one, which invites write skew. */
@@ -420,6 +367,16 @@ public final class RedisWorkload {
             }
             done();
           });
+    }
+
+    /** Few such scans end between two deaths of nodes, so one runs after the repair. */
+    void scanAllMasters() {
+      connect(node, true);
+      do {
+        busy++;
+        scan(Integer.MAX_VALUE);
+        await(() -> busy == 0);
+      } while (scan.isPresent());
     }
 
     /** A scan goes on at any later beat. */

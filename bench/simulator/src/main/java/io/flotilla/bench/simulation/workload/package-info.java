@@ -16,6 +16,7 @@
  * FollowingLoad                                  the same calls, by clients that follow a successor
  * RedisMessages, RedisInbox                      pub/sub on the Redis port, and its judge
  * RedisWorkload                                  clients of the Redis port
+ * ├ RedisClient                                  one of them, at any node and face
  * ├ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
  * ├ RedisEvents                                  commands on a stream, and their judge
  * └ RedisCollections, RedisTokens, RedisPages    commands on collections, and their judges
