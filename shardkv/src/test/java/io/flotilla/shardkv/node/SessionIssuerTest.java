@@ -183,6 +183,11 @@ class SessionIssuerTest {
     }
 
     @Override
+    public List<ByteString> writablePrefixes() {
+      return List.of();
+    }
+
+    @Override
     public Optional<String> overQuota() {
       return Optional.empty();
     }

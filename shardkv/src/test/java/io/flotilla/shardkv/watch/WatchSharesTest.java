@@ -149,6 +149,11 @@ final class WatchSharesTest {
     }
 
     @Override
+    public List<ByteString> writablePrefixes() {
+      return List.of();
+    }
+
+    @Override
     public Optional<String> overQuota() {
       return Optional.empty();
     }

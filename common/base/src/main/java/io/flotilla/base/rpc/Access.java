@@ -31,9 +31,7 @@ public interface Access {
   Optional<RpcFailure> check(Role role, ByteString prefix);
 
   /** The prefixes on which the caller may write, as far as another node may rely on them. */
-  default List<ByteString> writablePrefixes() {
-    return List.of();
-  }
+  List<ByteString> writablePrefixes();
 
   /** Counts requests for keys against the user's rate limit. */
   Optional<RpcFailure> charge(int requests);

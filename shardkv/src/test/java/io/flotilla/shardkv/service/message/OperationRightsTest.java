@@ -177,6 +177,11 @@ final class OperationRightsTest {
     }
 
     @Override
+    public List<ByteString> writablePrefixes() {
+      return List.of();
+    }
+
+    @Override
     public Optional<String> overQuota() {
       return Optional.empty();
     }

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.internal.v1.ForwardedRun;
 import io.flotilla.shardkv.redis.ReplyRoom;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -60,6 +61,11 @@ final class GuestCaller implements Access, ReplyRoom {
   public Optional<RpcFailure> charge(int requests) {
     charged += requests;
     return Optional.empty();
+  }
+
+  @Override
+  public List<ByteString> writablePrefixes() {
+    return List.of();
   }
 
   @Override

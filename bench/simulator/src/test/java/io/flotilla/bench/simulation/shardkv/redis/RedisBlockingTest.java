@@ -334,6 +334,11 @@ class RedisBlockingTest {
     }
 
     @Override
+    public List<ByteString> writablePrefixes() {
+      return List.of();
+    }
+
+    @Override
     public Optional<String> overQuota() {
       return Optional.empty();
     }

@@ -357,6 +357,11 @@ class RedisCommandsTest {
           }
 
           @Override
+          public List<ByteString> writablePrefixes() {
+            return List.of();
+          }
+
+          @Override
           public Optional<String> overQuota() {
             return Optional.empty();
           }
