@@ -7,7 +7,7 @@ const { FlowProducer, Queue, QueueEvents, Worker } = require("bullmq");
 
 const { REDIS_URL: url, LEDGER: ledger } = process.env;
 const stop = path.join(path.dirname(ledger), "stop");
-const options = { connection: { url }, prefix: "{bull}" };
+const options = { connection: { url } };
 
 /** @type {(kind: string, line: unknown) => void} */
 function note(kind, line) {

@@ -48,6 +48,10 @@ final class RedisScripts {
           "returns", "returns", "is slow", "asks the time", "raises", "exceeds", "lacks a command");
   private static final List<String> WITHOUT_EFFECT = List.of("exceeds", "lacks a command");
 
+  /** The scripts that declare these keys meet at one node, and share their commits there. */
+  private static final List<String> STRUCTURE =
+      Stream.of("a", "b", "c", "d", "e", "f").map(name -> "redis-structure-" + name).toList();
+
   private final RandomGenerator random;
   private final RedisSteps steps;
   private final Consumer<String> reach;
@@ -82,7 +86,9 @@ final class RedisScripts {
     Effect effect = steps.appends(written);
     String element = written.isEmpty() ? "" : effect.appends().get(0).element();
     List<String> used = Stream.concat(Stream.of(read), written.stream()).toList();
-    List<String> keys = hidesKeys ? used.subList(0, random.nextInt(used.size())) : used;
+    List<String> some =
+        random.nextBoolean() ? STRUCTURE : used.subList(0, random.nextInt(used.size()));
+    List<String> keys = hidesKeys ? some : used;
     return new Step(
         send(keys, Stream.concat(Stream.of(ending, element), used.stream()).toList()),
         WITHOUT_EFFECT.contains(ending) ? RedisSteps.NOTHING : effect,
@@ -94,6 +100,9 @@ final class RedisScripts {
           }
           Check.that(RedisHistory.statusOf(own) == OpStatus.OK, "redis: a script got %s", own);
           reach.accept(hidesKeys ? "redis script with undeclared keys" : "redis script");
+          if (keys.equals(STRUCTURE)) {
+            reach.accept("redis script of a structure");
+          }
           return Optional.of(
               ending.equals("raises")
                   ? effect

@@ -95,6 +95,7 @@ public final class RedisWorkload {
             "redis watch of a passing key",
             "redis script",
             "redis script with undeclared keys",
+            "redis script of a structure",
             "redis many keys",
             "redis pop",
             "redis move between collections",

@@ -42,11 +42,30 @@ final class CommitJobs {
     if (!trial.uses().isEmpty()) {
       keys =
           Stream.concat(
-                  first().keys().stream(),
+                  Job.keysOf(all).stream(),
                   trial.uses().stream().filter(use -> !use.isChannel()).map(Trial.Use::key))
               .distinct()
               .toList();
     }
+  }
+
+  /**
+   * The prefixes under which its scripts may use undeclared keys side by side. The jobs must be of
+   * one user, whose rate counts those keys, and must stay together after a conflict.
+   */
+  List<ByteString> sharedPrefixes() {
+    if (!isOfSlot || all.size() == 1) {
+      return List.of();
+    }
+    int user = first().access().number();
+    List<ByteString> prefixes = first().access().writablePrefixes();
+    for (Job job : all) {
+      // SAFETY redis-undeclared-keys-are-not-shared: they would be used with another job's rights
+      if (job.access().number() != user || !job.access().writablePrefixes().equals(prefixes)) {
+        return List.of();
+      }
+    }
+    return prefixes;
   }
 
   /** Names the draft that is about to be written. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What the first jobs of a {@link Commit} would write and answer. It covers as many of them as can
@@ -69,7 +70,8 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
       rows.trial().ifPresent(Trial::beginJob);
       Reply reply = job.rule().apply(job.request(), rows);
       replies.add(reply);
-      if (rows.lacksRows() || jobs.size() == 1) {
+      // Scripts go on with stand-ins, so that one round of reads serves them all.
+      if ((rows.lacksRows() && rows.trial().isEmpty()) || jobs.size() == 1) {
         return new Draft(rows, replies, PagePlan.NONE);
       }
       if (rows.trial().filter(trial -> trial.isExceeded() || trial.mustBeAlone()).isPresent()) {
@@ -87,7 +89,7 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
       }
       sharing = replies.size();
     }
-    return sharing < replies.size()
+    return sharing < replies.size() && !rows.lacksRows()
         ? run(jobs.subList(0, sharing), unchanged)
         : new Draft(rows, replies, PagePlan.NONE);
   }
@@ -127,7 +129,12 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
     final Set<ByteString> gone = new TreeSet<>(KeyOrder.UNSIGNED);
 
     void follow(Job job, Rows rows) {
-      for (ByteString key : job.keys()) {
+      Stream<ByteString> undeclared =
+          rows.trial().stream()
+              .flatMap(trial -> trial.uses().stream())
+              .filter(use -> !use.isChannel())
+              .map(Trial.Use::key);
+      for (ByteString key : Stream.concat(job.keys().stream(), undeclared).toList()) {
         if (created.contains(key) && !rows.has(key)) {
           gone.add(key);
         } else if (rows.mayBeCreated(key)) {

@@ -219,7 +219,8 @@ final class Eval {
         trial.guess(new Trial.Use(key, rule.command().role(call, key)), rows.isStored(key));
       } else if (!declared.contains(key)) {
         reach(key, rule.command().role(call, key));
-      } else if (rule.needs() == Rule.Needs.VERSION && rows.isWritten(key)) {
+      }
+      if (rule.needs() == Rule.Needs.VERSION && rows.isWritten(key)) {
         trial.requireAlone();
       }
     }

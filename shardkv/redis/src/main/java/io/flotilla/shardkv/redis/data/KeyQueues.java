@@ -29,7 +29,7 @@ final class KeyQueues {
   private static final int COMMIT_KEYS_MAX = 1_024;
 
   /** A job with more keys in several slots would hold up its queue for too long. */
-  private static final int SPREAD_KEYS_MAX = 32;
+  static final int SPREAD_KEYS_MAX = 32;
 
   private final Store store;
 
@@ -65,10 +65,22 @@ final class KeyQueues {
         contention.join(job);
       }
       queues.computeIfAbsent(keys.get(0), this::newQueue).add(job);
+    } else if (job.absent().isEmpty() && contention.noteStructure(job)) {
+      ByteString anchor = contention.join(job).orElse(keys.get(0));
+      findLeader(anchor);
+      queueOfSlot(anchor).add(job);
     } else if ((job.isAttempt() || contention.covers(keys)) && mayShare(job)) {
       queueOfSlot(contention.join(job).orElse(keys.get(0))).add(job);
     } else {
       new Commit(store, List.of(job), new Unqueued()).start();
+    }
+  }
+
+  /** The prefix of a structure may belong to a group that this node has no other reason to call. */
+  private void findLeader(ByteString anchor) {
+    if (!ofSlots.containsKey(KeySlot.slot(anchor))
+        && store.client().callerIds().leaderOf(anchor).isEmpty()) {
+      var unused = store.client().exists(anchor);
     }
   }
 
@@ -111,7 +123,7 @@ final class KeyQueues {
 
     private final boolean isOfSlot;
 
-    /** A slot's queue ends soon after this time, so that its keys cannot pile up. */
+    /** From then on, a slot's queue ends if a key has become calm, so that none pile up. */
     private final long untilNanos = store.loop().nanoTime() + Contention.NANOS;
 
     /** The keys under which {@link #queues} has it. */
@@ -185,8 +197,12 @@ final class KeyQueues {
 
     private boolean isOutdated() {
       return isOfSlot
-          ? store.loop().nanoTime() - untilNanos >= 0 || hasLostItsKeys()
+          ? (store.loop().nanoTime() - untilNanos >= 0 && hasCalmKey()) || hasLostItsKeys()
           : contention.covers(keys);
+    }
+
+    private boolean hasCalmKey() {
+      return keys.stream().anyMatch(each -> !contention.covers(List.of(each)));
     }
 
     private boolean hasLostItsKeys() {

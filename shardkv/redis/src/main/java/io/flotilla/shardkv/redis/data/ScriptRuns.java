@@ -29,6 +29,7 @@ final class ScriptRuns {
   private final CommitEnd end;
   private final int keysMax;
   private final long seed;
+  private final List<ByteString> sharedPrefixes;
 
   private final Map<Trial.Use, Reply> refusals = new LinkedHashMap<>();
   private int chargedUses;
@@ -46,6 +47,7 @@ final class ScriptRuns {
     this.end = end;
     this.seed = store.random().nextLong();
     this.keysMax = store.scriptKeysMax();
+    this.sharedPrefixes = jobs.sharedPrefixes();
     useFirstLane();
   }
 
@@ -87,9 +89,9 @@ final class ScriptRuns {
   private void follow(Draft draft, Consumer<Draft> then, Runnable onSlow) {
     Trial trial = draft.trial();
     jobs.learnKeys(trial);
-    if (trial.mustBeAlone()) {
+    if (trial.mustBeAlone() || (jobs.all.size() > 1 && jobs.keys().size() > keysMax)) {
       end.handBack();
-    } else if (jobs.all.size() == 1 && jobs.keys().size() > keysMax) {
+    } else if (jobs.keys().size() > keysMax) {
       end.answer(List.of(Multi.tooManyKeys(keysMax)));
     } else if (draft.rows().lacksRows()) {
       reads.addRows(
@@ -114,16 +116,29 @@ final class ScriptRuns {
   }
 
   private Trial newTrial() {
-    int guessesMax = Math.min(FIRST_GUESSES + 2 * chargedUses - guessed, keysMax - chargedUses);
+    int guessesMax =
+        Math.min(
+            FIRST_GUESSES * jobs.all.size() + 2 * chargedUses - guessed, keysMax - chargedUses);
     return new Trial(
-        store.lanes().programs, lane, keysMax, guessesMax, seed, jobs.all.size() > 1, refusals);
+        store.lanes().programs,
+        lane,
+        keysMax,
+        guessesMax,
+        seed,
+        jobs.all.size() > 1,
+        sharedPrefixes,
+        refusals);
   }
 
   /** The keys that the next run will probably use, as far as the caller may use them. */
   private Stream<ByteString> takeGuesses(Trial trial) {
     guessed += trial.guesses().size();
     return trial.guesses().stream()
-        .filter(use -> jobs.first().access().check(use.role(), use.key()).isEmpty())
+        .filter(
+            use ->
+                jobs.all.size() == 1
+                    ? jobs.first().access().check(use.role(), use.key()).isEmpty()
+                    : sharedPrefixes.stream().anyMatch(use.key()::startsWith))
         .map(Trial.Use::key);
   }
 

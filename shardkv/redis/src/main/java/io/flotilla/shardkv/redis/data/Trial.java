@@ -8,6 +8,7 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.script.Program;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,9 @@ import java.util.SplittableRandom;
 final class Trial {
   /** The steps after which no further job joins a commit. */
   private static final long SHARED_STEPS_MAX = 100_000;
+
+  /** The same for undeclared keys. */
+  private static final int SHARED_USES_MAX = 256;
 
   /** A run on stand-ins ends after so many keys that it has or wants already. */
   private static final int REPEATS_MAX = 4_096;
@@ -39,6 +43,7 @@ final class Trial {
   private final int keysMax;
   private final SplittableRandom seeds;
   private final boolean isShared;
+  private final List<ByteString> sharedPrefixes;
   private final Map<Use, Reply> refusals;
   private final Set<Use> uses = new LinkedHashSet<>();
   private final Set<Use> guesses = new LinkedHashSet<>();
@@ -54,6 +59,7 @@ final class Trial {
   /**
    * @param seed the same for each run, or a script that picks a random key would never find it read
    * @param isShared whether the commit has several jobs
+   * @param sharedPrefixes where each of several jobs may use undeclared keys
    * @param refusals the uses of earlier runs that the caller's rights do not allow
    */
   Trial(
@@ -63,6 +69,7 @@ final class Trial {
       int guessesMax,
       long seed,
       boolean isShared,
+      List<ByteString> sharedPrefixes,
       Map<Use, Reply> refusals) {
     this.programs = programs;
     this.lane = lane;
@@ -70,6 +77,7 @@ final class Trial {
     this.keysMax = keysMax;
     this.guessesMax = guessesMax;
     this.isShared = isShared;
+    this.sharedPrefixes = sharedPrefixes;
     this.refusals = refusals;
   }
 
@@ -104,13 +112,14 @@ final class Trial {
   }
 
   boolean hasWorkedEnough() {
-    return steps > SHARED_STEPS_MAX;
+    return steps > SHARED_STEPS_MAX || uses.size() > SHARED_USES_MAX;
   }
 
   /** Notes the use of an undeclared key, or ends the script. */
   void use(Use use) {
-    // SAFETY redis-undeclared-keys-are-not-shared: they would be used with another job's rights
-    requireAlone();
+    if (sharedPrefixes.stream().noneMatch(use.key()::startsWith)) {
+      requireAlone();
+    }
     Reply refusal = refusals.get(use);
     if (refusal != null) {
       throw new CommandError(refusal);

@@ -77,6 +77,7 @@ public final class Errand {
     switch (step.getKindCase()) {
       case OFFER -> consider(step.getOffer(), step.getCharged());
       case ANSWER -> answer(ReplyCodec.decode(step.getAnswer()), step.getCharged());
+      case WAITS -> {}
       default -> end();
     }
   }

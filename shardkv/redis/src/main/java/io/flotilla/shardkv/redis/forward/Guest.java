@@ -17,6 +17,9 @@ public final class Guest {
   /** A run has at most so many bytes of requests, and of replies. A larger one stays at home. */
   public static final int BYTES_MAX = 256 << 10;
 
+  /** After so many signs of life, the origin may do better by itself. */
+  private static final int SIGNS_MAX = 12;
+
   private final Link link;
   private final long id;
   private final int requestBytes;
@@ -26,6 +29,8 @@ public final class Guest {
   /** The offers whose outcome the origin may still ask for. */
   private final ArrayDeque<Offer> offers = new ArrayDeque<>(1);
 
+  private int unanswered;
+  private int signsLeft = SIGNS_MAX;
   private long answeredBytes;
   private boolean isAsked;
   private boolean isOver;
@@ -35,6 +40,7 @@ public final class Guest {
     this.id = id;
     this.anchor = run.getAnchor();
     this.requestBytes = run.getSerializedSize();
+    this.unanswered = run.getJobsCount();
     this.caller = new GuestCaller(run, memory, this::giveBack);
     caller.add(requestBytes);
   }
@@ -60,6 +66,7 @@ public final class Guest {
   /** Sends the reply of the next job. */
   public void answer(Reply reply) {
     if (fits(List.of(reply))) {
+      unanswered--;
       answeredBytes += ReplyWriter.bytesMax(reply);
       send(ForwardStep.newBuilder().setAnswer(ReplyCodec.encode(reply)));
     }
@@ -70,6 +77,13 @@ public final class Guest {
     if (!isOver) {
       send(ForwardStep.newBuilder().setEnd(true));
       withdraw();
+    }
+  }
+
+  /** Keeps the origin from taking a busy host for a dead one. */
+  void showLife() {
+    if (unanswered > 0 && !isOver && signsLeft-- > 0) {
+      link.send(id, ForwardStep.newBuilder().setWaits(true));
     }
   }
 

@@ -65,7 +65,7 @@ final class GuestCaller implements Access, ReplyRoom {
 
   @Override
   public List<ByteString> writablePrefixes() {
-    return List.of();
+    return run.getWritablePrefixesList();
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /** An origin's links to the nodes that lead its keys. Owned by the loop. */
 public final class Hosts {
   /** A host that leaves a run without a step for so long has probably died. */
-  private static final long PATIENCE_NANOS = 1_000_000_000L;
+  static final long PATIENCE_NANOS = 1_000_000_000L;
 
   /** A node whose link has ended gets no run for so long. It may have no Redis port. */
   private static final long REST_NANOS = 1_000_000_000L;

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.forward;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ForwardStep;
 import io.flotilla.internal.v1.ForwardedRun;
@@ -17,7 +18,11 @@ public final class Visit {
     void start(ForwardedRun run, Guest guest);
   }
 
+  /** An origin waits for three times as long. */
+  private static final long SIGN_NANOS = Hosts.PATIENCE_NANOS / 3;
+
   private final EventLoop loop;
+  private final Alarm sign;
   private final long timeoutNanos;
   private final Welcome welcome;
   private final CallerMemory memory;
@@ -28,6 +33,7 @@ public final class Visit {
 
   private Visit(EventLoop loop, RpcStream stream, long timeoutNanos, Welcome welcome) {
     this.loop = loop;
+    this.sign = new Alarm(loop, this::showLife);
     this.timeoutNanos = timeoutNanos;
     this.welcome = welcome;
     this.memory = stream.memory();
@@ -67,7 +73,15 @@ public final class Visit {
     }
     Guest guest = new Guest(link, id, run, memory);
     guests.put(id, guest);
+    sign.ringWithin(SIGN_NANOS);
     welcome.start(run, guest);
+  }
+
+  private void showLife() {
+    guests.values().forEach(Guest::showLife);
+    if (guests.values().stream().anyMatch(guest -> !guest.isOver())) {
+      sign.ringWithin(SIGN_NANOS);
+    }
   }
 
   private void closed() {

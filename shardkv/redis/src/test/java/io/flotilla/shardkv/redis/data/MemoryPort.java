@@ -121,7 +121,8 @@ public final class MemoryPort {
     while (true) {
       assertThat(++runs).as("runs of %s", request.keyword(0)).isLessThan(2_000);
       Trial trial =
-          new Trial(programs, ScriptLanes.Lane.SLOW, 1_024, 8, known.seed, false, Map.of());
+          new Trial(
+              programs, ScriptLanes.Lane.SLOW, 1_024, 8, known.seed, false, List.of(), Map.of());
       Rows rows = new Rows(read, times, NOW, known, trial);
       Reply reply = rule.apply(request, rows);
       if (rows.lacksRows()) {

@@ -304,6 +304,39 @@ class RedisForwardingTest {
     assertThat(redis.ask(redis.connect(1), "MGET {hot}own secret")).isEqualTo("[x nil]");
   }
 
+  /** BullMQ finds the key of a job only while its script runs. */
+  @ParameterizedTest
+  @CsvSource({"{hot}", "job"})
+  void scriptsWithUndeclaredKeysShareCommits(String prefix) {
+    String add =
+        "EVAL `local n = redis.call('INCR', KEYS[1]) redis.call('HINCRBY', ARGV[1] .. n, 'runs', 1) return n` 1 {hot}n ";
+
+    Cost cost = costOf(ALL, add + prefix);
+
+    assertThat(cost.entries()).isLessThan(Cost.COMMANDS);
+    RedisLink link = redis.connect(1);
+    long jobs = Long.parseLong(redis.ask(link, "GET {hot}n"));
+    assertThat(redis.ask(link, "DBSIZE; HGET " + prefix + jobs + " runs"))
+        .isEqualTo((jobs + 1) + "; 1");
+  }
+
+  @Test
+  void scriptGetsNoRightsFromTheOthersOfItsCommit() {
+    Access user = new PrefixUser(Access.Role.WRITE, "{hot}");
+    String count =
+        "EVAL `redis.call('INCR', KEYS[1]) return redis.call('INCR', ARGV[1])` 1 {hot}n ";
+    try (RedisScene.Port port = redis.openForwardingPort()) {
+      Load load = new Load(ALL, count + "open").await(100);
+      for (int i = 0; i < 20; i++) {
+        assertThat(port.execute(count + "{hot}own", user)).isEqualTo("" + (2 * i + 1));
+        assertThat(port.execute(count + "{hot}own", user)).isEqualTo("" + (2 * i + 2));
+        assertThat(port.execute(count + "secret", user)).startsWith("NOPERM denied");
+      }
+      load.stop();
+    }
+    assertThat(redis.ask(redis.connect(1), "GET secret")).isEqualTo("nil");
+  }
+
   @Test
   void randomPopsOfGuestsTakeEachMemberOnce() {
     redis = open(node -> node.useRedisPages(256, Sweeper.PAUSE_NANOS));

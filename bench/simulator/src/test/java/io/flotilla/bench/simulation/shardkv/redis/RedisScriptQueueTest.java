@@ -1,0 +1,88 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A queue of scripts in the manner of BullMQ, in virtual time. Each script declares about ten keys,
+ * and finds those of its job while it runs.
+ */
+@Tag("slow")
+class RedisScriptQueueTest {
+  private static final int CONNECTIONS = 6;
+  private static final int JOBS = 100;
+
+  private static final String ADD =
+      "EVAL `for i = 1, #KEYS do redis.call('exists', KEYS[i]) end"
+          + " local id = redis.call('incr', KEYS[4]) redis.call('hset', ARGV[1] .. id, 'data', id)"
+          + " redis.call('lpush', KEYS[1], id) redis.call('zadd', KEYS[2], 0, 0)"
+          + " redis.call('xadd', KEYS[3], '*', 'added', id) return id`"
+          + " 9 @wait @marker @events @id @paused @meta @completed @delayed @active @";
+
+  private static final String TAKE =
+      "EVAL `for i = 1, #KEYS do redis.call('exists', KEYS[i]) end"
+          + " local id = redis.call('rpoplpush', KEYS[1], KEYS[2]) if not id then return nil end"
+          + " redis.call('set', ARGV[1] .. id .. ':lock', 1)"
+          + " redis.call('xadd', KEYS[3], '*', 'active', id)"
+          + " return redis.call('hget', ARGV[1] .. id, 'data')`"
+          + " 11 @wait @active @events @prioritized @stalled @limiter @delayed @paused @meta @pc"
+          + " @marker @";
+
+  private final RedisScene redis = new RedisScene(config -> config.with(4, 4), (any, node) -> {});
+  private final List<String> taken = new ArrayList<>();
+  private final List<String> errors = new ArrayList<>();
+
+  /** Calls that take up to 60 ms stand for starved or distant nodes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{bull}:jobs:", "bull:jobs:"})
+  void slowNodesKeepWorking(String prefix) {
+    redis.simulation.network().jitterCalls(60 * RedisScene.MILLI);
+    long begin = redis.simulation.now();
+    for (int i = 0; i < CONNECTIONS; i++) {
+      repeat(redis.connect(1 + i % 3), ADD.replace("@", prefix));
+      work(redis.connect(2 + i % 3), prefix);
+    }
+    redis.scene.until("the jobs are done", () -> taken.size() >= JOBS);
+
+    assertThat(errors).isEmpty();
+    assertThat(taken).doesNotHaveDuplicates();
+    assertThat(redis.simulation.now() - begin).isLessThan(JOBS * 100 * RedisScene.MILLI);
+  }
+
+  private void repeat(RedisLink link, String command) {
+    ask(link, command, reply -> repeat(link, command));
+  }
+
+  private void work(RedisLink link, String prefix) {
+    ask(
+        link,
+        TAKE.replace("@", prefix),
+        reply -> {
+          if (reply.equals("nil")) {
+            ask(link, "BZPOPMIN " + prefix + "marker 5", any -> work(link, prefix));
+          } else {
+            taken.add(reply);
+            work(link, prefix);
+          }
+        });
+  }
+
+  private void ask(RedisLink link, String command, Consumer<String> then) {
+    var unused =
+        redis
+            .send(link, command)
+            .thenAccept(
+                replies -> {
+                  replies.stream().filter(reply -> reply.matches("[A-Z]+ .*")).forEach(errors::add);
+                  then.accept(replies.get(0));
+                });
+  }
+}
