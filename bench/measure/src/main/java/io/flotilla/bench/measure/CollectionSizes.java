@@ -32,22 +32,14 @@ final class CollectionSizes {
     int large = isSmoke ? LARGE_IN_SMOKE : LARGE;
     sizes.fill(SMALL);
     sizes.fill(large);
-    Table table =
-        new Table("command", "connections", "server CPU at 100, µs", "at a million, times that");
+    Table table = new Table("command", "server CPU at 100, µs", "at a million, times that");
     for (String command : List.of("HGET", "HSET", "ZADD", "RPOPLPUSH")) {
-      for (int connections : List.of(1, RedisPart.CONNECTIONS)) {
-        List<Turns> both =
-            driver.compare(
-                List.of(
-                    sizes.side(command, SMALL, connections),
-                    sizes.side(command, large, connections)),
-                new Plan(1.5, 0.3, 7, Turn::serverMicros));
-        table.row(
-            command,
-            connections,
-            both.get(0).serverMicros(),
-            both.get(1).over(both.get(0), Turn::serverMicros));
-      }
+      List<Turns> both =
+          driver.compare(
+              List.of(sizes.side(command, SMALL), sizes.side(command, large)),
+              new Plan(3, 0.3, 12, Turn::serverMicros));
+      table.row(
+          command, both.get(0).serverMicros(), both.get(1).over(both.get(0), Turn::serverMicros));
     }
     return table;
   }
@@ -83,7 +75,7 @@ final class CollectionSizes {
     }
   }
 
-  private Side side(String command, int size, int connections) {
+  private Side side(String command, int size) {
     List<Long> pids = cluster.store().pids();
     List<Server> servers =
         cluster.ids().stream()
@@ -95,12 +87,12 @@ final class CollectionSizes {
                         false))
             .toList();
     return new Side(
-        command + " at " + size + ", " + connections + " connections",
+        command + " at " + size,
         pids,
         seconds -> {
           long start = System.nanoTime();
           double before = Linux.MACHINE.cpuSeconds(pids);
-          double rate = RedisLoad.rate(servers, connections, seconds);
+          double rate = RedisLoad.rate(servers, RedisPart.CONNECTIONS, seconds);
           double micros =
               1e6 * (Linux.MACHINE.cpuSeconds(pids) - before) / (rate * Driver.secondsSince(start));
           return new Turn(rate, Double.NaN, Double.NaN, Double.NaN, micros, 0);

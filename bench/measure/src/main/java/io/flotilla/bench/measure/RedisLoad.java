@@ -40,7 +40,9 @@ final class RedisLoad implements AutoCloseable {
   private final Selector selector = Selector.open();
   private final List<Connection> connections = new ArrayList<>();
   private final ByteBuffer input = ByteBuffer.allocateDirect(64 << 10);
-  private final SplittableRandom random = new SplittableRandom(1);
+
+  /** With a fixed seed, each turn would repeat the writes of the last, and so change nothing. */
+  private final SplittableRandom random = new SplittableRandom();
 
   private RedisLoad() throws IOException {}
 
