@@ -89,7 +89,7 @@ final class RedisLoad implements AutoCloseable {
       for (SelectionKey ready : selector.selectedKeys()) {
         Connection connection = (Connection) ready.attachment();
         if (connection.receive()) {
-          calls++;
+          calls += connection.isMoved ? 0 : 1;
 
           if (goesOn) {
             connection.send();
@@ -109,6 +109,9 @@ final class RedisLoad implements AutoCloseable {
     private final ReplyReader reader = new ReplyReader();
     private Iterator<Request> call = Collections.emptyIterator();
     private int awaited;
+
+    /** Placement can move a leader during a turn. Such a call does not count. */
+    boolean isMoved;
 
     Connection(Server server) throws IOException {
       this.server = server;
@@ -137,7 +140,8 @@ final class RedisLoad implements AutoCloseable {
         throw new IOException(server.address + " has closed a connection");
       }
       for (Reply reply : reader.read(input.flip())) {
-        if (reply instanceof Reply.Failure failure) {
+        isMoved = reply instanceof Reply.Failure failure && failure.line().startsWith("MOVED ");
+        if (reply instanceof Reply.Failure failure && !isMoved) {
           throw new IOException(server.address + " answered " + failure.line());
         }
         awaited--;
