@@ -153,7 +153,17 @@ public final class LiveWriter {
 
   /** Writes the heads that wait, once all other writes have ended. Returns how many it wrote. */
   public CompletableFuture<Long> finish() {
-    return inRounds(heads.values(), this::publish)
+    return finish(head -> NO);
+  }
+
+  /** The same, with a call for each head that is left out because its key exists. */
+  public CompletableFuture<Long> finish(Function<JsonLine.Change, CompletableFuture<?>> leftOut) {
+    return inRounds(
+            heads.values(),
+            head ->
+                publish(head)
+                    .thenCompose(
+                        isWritten -> isWritten ? YES : leftOut.apply(head).thenApply(any -> false)))
         .thenCompose(written -> abandon().thenApply(any -> written));
   }
 

@@ -9,7 +9,6 @@ import io.flotilla.deploy.command.Shell;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that say what a restore writes. Each {@link Risk} has a flag of its own. */
@@ -32,7 +31,8 @@ final class RestoreOptions {
       paramLabel = "Q",
       description =
           "Write the records beside the live keys of a running cluster: Q takes the place of"
-              + " --prefix in their keys. No key may start with Q yet.")
+              + " --prefix in their keys. Without --overwrite or --only-missing, no key may start"
+              + " with Q yet.")
   private Optional<String> into = Optional.empty();
 
   @Option(
@@ -74,9 +74,12 @@ final class RestoreOptions {
   Restore.Options checked(Shell shell) {
     if (into.isPresent() || isOnlyMissing) {
       checkAdding();
-    } else if (Stream.of(prefix.isPresent(), replacesAll, overwrites).filter(given -> given).count()
-        > 1) {
-      throw CommandFailure.usage("give only one of --prefix, --replace-all and --overwrite");
+    } else if (replacesAll && (prefix.isPresent() || overwrites)) {
+      throw CommandFailure.usage("--replace-all takes neither --prefix nor --overwrite");
+    } else if (prefix.isPresent() && overwrites) {
+      throw CommandFailure.usage(
+          "--prefix takes --overwrite only with --into-prefix; by itself, it overwrites its keys"
+              + " and deletes those that the backup does not have");
     }
     if (acceptsEmpty && prefix.isEmpty() && !replacesAll) {
       throw CommandFailure.usage("--accept-empty needs --prefix or --replace-all");

@@ -200,7 +200,7 @@ public final class ExportCommand extends DataCommand {
     }
   }
 
-  /** Writes records, and counts them. */
+  /** Writes records, and counts those of keys. */
   private static final class Lines {
     private final OutputStream out;
     private final Progress progress;
@@ -214,7 +214,7 @@ public final class ExportCommand extends DataCommand {
     void write(JsonLine.Change record) throws IOException {
       JsonLine.write(out, record);
       out.write('\n');
-      records++;
+      records += record.keys();
     }
 
     void flush() throws IOException {

@@ -192,7 +192,8 @@ public final class ImportCommand extends DataCommand {
         new SignalStop(shell(), () -> interrupted(file, importer), Exit.UNKNOWN)) {
       stop.arm();
       Progress progress = new Progress(shell(), "records");
-      long imported = importer.run(records, done -> progress.at(done, (double) done / total));
+      long imported =
+          importer.run(records, done -> progress.at(importer.imported(), (double) done / total));
       progress.end("imported", imported);
       Importer.reportExpired(importer.expired(), shell());
     }

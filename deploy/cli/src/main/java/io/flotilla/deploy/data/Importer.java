@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Portion;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
@@ -15,6 +16,7 @@ import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,7 @@ public final class Importer {
   private final Portion portion = Portion.growingTo(IN_FLIGHT_BYTES_MAX);
   private long bytesInFlight;
   private long expired;
+  private long acknowledged;
   private final AtomicLong imported = new AtomicLong();
 
   /** Puts every record, overwriting existing keys. */
@@ -52,7 +55,7 @@ public final class Importer {
   /**
    * Imports all records, or throws where it stopped and how many were imported before.
    *
-   * @param progress receives the number of acknowledged records
+   * @param progress receives the number of acknowledged records, with the pages
    */
   public long run(RecordReader records, LongConsumer progress) throws IOException {
     try {
@@ -82,7 +85,7 @@ public final class Importer {
     try {
       for (var next = records.next(); next.isPresent(); next = records.next()) {
         send(records.line(), next.get());
-        progress.accept(imported.get());
+        progress.accept(acknowledged);
       }
     } catch (TextException bad) {
       drain();
@@ -97,7 +100,7 @@ public final class Importer {
     drain();
   }
 
-  /** How many of the first records have been acknowledged. Any thread. */
+  /** How many of the first records have been acknowledged, without pages. Any thread. */
   long imported() {
     return imported.get();
   }
@@ -116,7 +119,7 @@ public final class Importer {
 
   private void send(long line, ImportRecord found) {
     if (found.expiresAt() != 0 && found.expiresAt() <= System.currentTimeMillis()) {
-      expired++;
+      expired += found.change().keys();
     }
     CompletableFuture<?> before = keys.get(found.key());
     while (before != null && keys.get(found.key()) == before) {
@@ -149,18 +152,20 @@ public final class Importer {
     }
     portion.took(oldest.carried(), System.nanoTime() - oldest.sentNanos());
     keys.remove(oldest.key(), oldest.call());
-    imported.incrementAndGet();
+    acknowledged++;
+    imported.addAndGet(PageKey.is(oldest.key()) ? 0 : 1);
   }
 
   /** Waits for the writes in flight, so that the reported counts are exact. */
   private CommandFailure failed(long line, CompletionException failure) {
     int exit = exitOf(failure);
-    List<Integer> others =
-        inFlight.stream()
-            .map(
-                sent ->
-                    sent.call().handle((done, bad) -> bad == null ? Exit.DONE : exitOf(bad)).join())
-            .toList();
+    List<Integer> others = new ArrayList<>();
+    for (Sent sent : inFlight) {
+      int end = sent.call().handle((done, bad) -> bad == null ? Exit.DONE : exitOf(bad)).join();
+      if (!PageKey.is(sent.key())) {
+        others.add(end);
+      }
+    }
     inFlight.clear();
     int unknown = Collections.frequency(others, Exit.UNKNOWN);
     int later = Collections.frequency(others, Exit.DONE);

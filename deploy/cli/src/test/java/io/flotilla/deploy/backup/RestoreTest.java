@@ -208,13 +208,22 @@ final class RestoreTest {
     assertThat(old.run("ctl", "restore", backup, "--accept-incomplete", "--prefix=c/").err())
         .contains("--accept-empty");
     old.run("ctl", "restore", backup, "--accept-incomplete", "--prefix=").refused("is empty");
-    old.run("ctl", "restore", backup, "--replace-all", "--prefix=a/").refused("only one of");
+    old.run("ctl", "restore", backup, "--replace-all", "--prefix=a/").refused("takes neither");
     old.run("ctl", "restore", backup, "--accept-empty").refused("needs --prefix");
     assertThat(old.run("get", "a/1").out()).isEqualTo("new");
 
     assertThat(old.run("ctl", "restore", backup, "--force").succeeded().err())
         .contains("--force is deprecated");
     assertThat(old.run("get", "a/1").out()).isEqualTo("secret");
+  }
+
+  @Test
+  void refusalsOfOverwriteNameWhatWorks() {
+    old.run("ctl", "restore", backup, "--replace-all", "--overwrite").refused("takes neither");
+
+    old.run("ctl", "restore", backup, "--prefix=a/", "--overwrite")
+        .refused("only with --into-prefix");
+    old.run("ctl", "restore", backup, "--prefix=a/", "--into-prefix=b/", "--overwrite").succeeded();
   }
 
   @Test

@@ -204,6 +204,57 @@ final class CollectionRowsTest {
   }
 
   @Test
+  void exportsImportsBackupsAndRestoresCountKeysAndNoPages(@TempDir Path folder) {
+    CommandResult export = run("export").succeeded();
+    List<String> lines = export.out().lines().toList();
+    assertThat(lines).hasSizeGreaterThan(4);
+    assertThat(export.err()).contains("exported 4 records");
+    String full = folder.resolve("full").toString();
+    assertThat(run("ctl", "backup", full).succeeded().err()).contains("saved 4 records");
+    redis("LPOP c/large");
+    assertThat(run("ctl", "backup", folder.resolve("next").toString(), "--since", full).err())
+        .contains("saved 1 change ");
+    assertThat(run("ctl", "verify-backup", full).succeeded().out()).contains("records  4\n");
+    assertThat(run("ctl", "restore", full, "--prefix=c/").succeeded().err())
+        .contains("restored 4 records");
+    assertThat(imported(lines).succeeded().err()).contains("imported 4 records");
+  }
+
+  @Test
+  void aRestoreOfMissingKeysNamesTheCollectionsThatStayShort(@TempDir Path folder) {
+    String saved = folder.resolve("saved").toString();
+    run("ctl", "backup", saved).succeeded();
+    redis("EXPIRE c/ranks 9999");
+    redis("SET c/string other");
+    assertThat(run("ctl", "restore", saved, "--only-missing").succeeded().err())
+        .doesNotContain("collection");
+    redis("LTRIM c/large 0 9");
+    redis("DEL c/small c/ranks");
+    redis("HSET c/small new field");
+
+    for (CommandResult restore :
+        List.of(
+            run("ctl", "restore", saved, "--only-missing", "--dry-run"),
+            run("ctl", "restore", saved, "--only-missing"))) {
+      assertThat(restore.succeeded().err())
+          .contains(
+              "1 key",
+              "2 existing collections that differ",
+              "'c/large', 'c/small';",
+              "--into-prefix");
+    }
+
+    assertThat(redis("LLEN c/large")).isEqualTo(":10");
+    for (String key : List.of("c/large", "c/small")) {
+      run("ctl", "restore", saved, "--prefix", key, "--into-prefix", "old:" + key).succeeded();
+      assertThat(redis("RENAME old:" + key + " " + key)).isEqualTo("+OK");
+    }
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+    assertThat(run("ctl", "restore", saved, "--only-missing").succeeded().err())
+        .doesNotContain("collection");
+  }
+
+  @Test
   void aCopyThatDoesNotKnowCollectionsIsRefused() {
     ScanRequest old = ScanRequest.newBuilder().setWithLockKeys(true).setLimit(9).build();
 

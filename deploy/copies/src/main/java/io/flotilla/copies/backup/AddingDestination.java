@@ -1,9 +1,11 @@
 package io.flotilla.copies.backup;
 
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
@@ -21,6 +23,7 @@ final class AddingDestination implements Destination {
   private final boolean isOnlyMissing;
   private final boolean overwrites;
   private final AtomicLong added = new AtomicLong();
+  private final KeptCollections kept = new KeptCollections();
 
   AddingDestination(
       FlotillaClient client, CopySeams seams, LiveWriter writer, Restore.Options options) {
@@ -54,9 +57,10 @@ final class AddingDestination implements Destination {
 
   @Override
   public void end() {
-    added.addAndGet(seams.await(writer.finish()));
+    added.addAndGet(seams.await(writer.finish(this::compare)));
     if (isOnlyMissing) {
       seams.say("added %s missing", Plural.of(added.get(), "key that was", "keys that were"));
+      kept.report(seams);
     }
   }
 
@@ -72,9 +76,23 @@ final class AddingDestination implements Destination {
         : "the prefix may be filled in part, so repeat the command with --overwrite";
   }
 
+  private CompletableFuture<?> compare(JsonLine.Change head) {
+    return client
+        .getResponse(head.key(), ReadLevel.LINEARIZABLE)
+        .thenAccept(live -> kept.compare(head, live));
+  }
+
   private CompletableFuture<Long> add(JsonLine.Change record) {
     if (record.isCollection()) {
-      return writer.write(record).thenApply(isWritten -> added.addAndGet(isWritten ? 1 : 0));
+      // Only the end shows whether a large collection is written.
+      boolean isSmall = record.pagesId() == 0 && !PageKey.is(record.key());
+      return writer
+          .write(record)
+          .thenCompose(
+              isWritten ->
+                  isSmall && !isWritten
+                      ? compare(record).thenApply(any -> 0L)
+                      : CompletableFuture.completedFuture(added.addAndGet(isWritten ? 1 : 0)));
     }
     PutOptions options = LiveWriter.lifetimeOf(record);
     // SAFETY missing-keys-only: a key that a client has written since must stay as it is

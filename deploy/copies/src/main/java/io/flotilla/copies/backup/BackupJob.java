@@ -89,7 +89,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       writer.mergeRuns();
       boolean isGood = coverage.cut().isPresent();
       writer.seal(home.of(isGood), cluster, map, coverage, users, pieces);
-      tally.end("saved", writer.lines());
+      tally.end("saved", writer.keys());
       return isGood;
     }
   }

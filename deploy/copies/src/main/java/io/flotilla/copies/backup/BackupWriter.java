@@ -43,7 +43,7 @@ final class BackupWriter implements Closeable {
   private final CopySeams seams;
   private final Checksums written = new Checksums(new ConcurrentSkipListMap<>());
   private final SortedMap<Integer, BackupIndex.Shard> shards = new ConcurrentSkipListMap<>();
-  private final Map<Integer, Long> lines = new ConcurrentSkipListMap<>();
+  private final Map<Integer, Long> keys = new ConcurrentSkipListMap<>();
   private final AtomicInteger files = new AtomicInteger();
 
   /** The shards in which a later run replaces records of an earlier one. */
@@ -96,17 +96,17 @@ final class BackupWriter implements Closeable {
       pass.endFile();
       shards.put(shard, new BackupIndex.Shard(version, pass.runs));
       if (before.runs().isEmpty()) {
-        lines.put(shard, pass.lines);
+        keys.put(shard, pass.keys);
       } else if (pass.lines > 0) {
-        lines.merge(shard, pass.lines, Long::sum);
+        keys.merge(shard, pass.keys, Long::sum);
         layered.add(shard);
       }
     }
   }
 
-  /** The records and deletions that this backup adds to its base. */
-  long lines() {
-    return lines.values().stream().mapToLong(Long::longValue).sum();
+  /** The records and deletions that this backup adds to its base, without pages. */
+  long keys() {
+    return keys.values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Leaves one record for each key in a full backup, so that its files together are an export. */
@@ -231,6 +231,7 @@ final class BackupWriter implements Closeable {
     private final List<BackupIndex.Run> runs;
     private Optional<OpenFile> open = Optional.empty();
     private long lines;
+    private long keys;
 
     private record OpenFile(
         String name, Upload upload, HashingOutputStream hash, CountingOutputStream out) {}
@@ -252,6 +253,7 @@ final class BackupWriter implements Closeable {
       JsonLine.write(open.get().out(), change);
       open.get().out().write('\n');
       lines++;
+      keys += change.keys();
       if (open.get().out().getCount() >= FILE_BYTES) {
         endFile();
       }

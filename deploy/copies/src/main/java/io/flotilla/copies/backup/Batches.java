@@ -28,9 +28,10 @@ final class Batches {
   private long nextBytes;
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
   private int sentRows;
+  private int sentKeys;
   private long sentBytes;
   private long sentNanos;
-  private long storedRows;
+  private long storedKeys;
 
   Batches(CopySeams seams, Destination destination, Tally stored) {
     this.seams = seams;
@@ -48,13 +49,13 @@ final class Batches {
     }
   }
 
-  /** Returns when all changes are stored, and says how many that were. */
+  /** Returns when all changes are stored, and says how many were of keys and not of pages. */
   long finish() {
     if (!next.isEmpty()) {
       send();
     }
     awaitSent();
-    return storedRows;
+    return storedKeys;
   }
 
   private void send() {
@@ -64,6 +65,7 @@ final class Batches {
     sentBytes = nextBytes;
     sent = destination.write(next.values());
     sentRows = next.size();
+    sentKeys = next.values().stream().mapToInt(JsonLine.Change::keys).sum();
     next = new LinkedHashMap<>();
     nextBytes = 0;
   }
@@ -73,8 +75,9 @@ final class Batches {
     if (sentRows > 0) {
       portion.took(sentBytes, seams.nanoTime() - sentNanos);
     }
-    stored.add(sentRows);
-    storedRows += sentRows;
+    stored.add(sentKeys);
+    storedKeys += sentKeys;
+    sentKeys = 0;
     sentRows = 0;
   }
 }

@@ -237,6 +237,6 @@ final class ClusterDestination implements Destination {
 
   private static CopyFailure holdsData() {
     return CopyFailure.refused(
-        "the cluster holds data; name a new one with --endpoints, or see --prefix and --overwrite");
+        "the cluster holds data; name a new one with --endpoints, or see --prefix or --overwrite");
   }
 }

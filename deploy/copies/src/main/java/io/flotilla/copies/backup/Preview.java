@@ -33,6 +33,7 @@ public final class Preview implements Destination {
   private final Restore.Options options;
   private final BiConsumer<Effect, ByteString> listener;
   private final AtomicLongMap<Effect> counts = AtomicLongMap.create();
+  private final KeptCollections kept = new KeptCollections();
 
   /** The cluster's keys that the backup has too. It is present if the others would be deleted. */
   private final Optional<BloomFilter<byte[]>> shared;
@@ -87,6 +88,7 @@ public final class Preview implements Destination {
         Plural.of(counts.get(Effect.ADD), "key"),
         counts.get(Effect.CHANGE),
         counts.get(Effect.DELETE));
+    kept.report(seams);
   }
 
   @Override
@@ -111,6 +113,9 @@ public final class Preview implements Destination {
       return isAlive ? Effect.ADD : Effect.NONE;
     }
     if (options.mode() == Restore.Mode.ONLY_MISSING) {
+      if (isAlive) {
+        kept.compare(change, live);
+      }
       return Effect.NONE;
     }
     if (!isAlive) {

@@ -234,7 +234,7 @@ public final class Restore {
     sequel.write(refusing);
   }
 
-  /** Returns how many records and changes were written. */
+  /** Returns how many records and changes were written, without pages. */
   private long load(SavedBackup backup, Sequel sequel, Destination destination) throws IOException {
     Optional<StoredParts> stored = destination.parts();
     long earlier = stored.map(StoredParts::records).orElse(0L);
@@ -315,7 +315,7 @@ public final class Restore {
     }
     JsonLine.Change change = hasExpired(saved) ? live.renewed(saved) : saved;
     if (hasExpired(change)) {
-      expired.incrementAndGet();
+      expired.addAndGet(change.keys());
     }
     batches.add(change);
   }

@@ -27,11 +27,11 @@ final class Tally {
     display.at(count.addAndGet(more), Math.min(1, (double) done.get() / Math.max(1, jobs)));
   }
 
-  /** A sink that counts what it passes on. */
+  /** A sink that counts the keys that it passes on. */
   JsonLine.Sink counting(JsonLine.Sink sink) {
     return change -> {
       sink.write(change);
-      add(1);
+      add(change.keys());
     };
   }
 

@@ -37,7 +37,7 @@ public record Verification(CopySeams seams) {
               part,
               record -> {
                 bytes.addAndGet(record.key().size() + record.value().orElseThrow().size());
-                records.add(1);
+                records.add(record.keys());
               });
           records.jobDone();
         });

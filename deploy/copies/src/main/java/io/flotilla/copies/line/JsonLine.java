@@ -79,6 +79,11 @@ public final class JsonLine {
       return new Change(other, value, expiresAt, isCollection);
     }
 
+    /** What it adds to a count that users read. A page is only a part of its collection's key. */
+    public int keys() {
+      return PageKey.is(key) ? 0 : 1;
+    }
+
     /** The id of the pages that it names, if it is a head; otherwise 0. */
     public long pagesId() {
       return isCollection && !PageKey.is(key) ? value.map(CollectionRows::idOf).orElse(0L) : 0;

@@ -43,7 +43,7 @@ final class ShardChangesTest {
             ByteString.copyFrom(new byte[] {(byte) (random.nextInt(16) * 16)}),
             ByteString.copyFromUtf8("\r\n".repeat(random.nextInt(2))));
       }
-      long lines = writer.lines();
+      long keys = writer.keys();
       try (SavedRecords base = writer.read(writer.known(0))) {
         ShardChanges.Pages pages = (after, since) -> page(shard, after, since, random);
         writer.extend(
@@ -51,7 +51,7 @@ final class ShardChangesTest {
       }
       assertThat(restore(writer)).as("round " + round).isEqualTo(shard);
       var difference = Maps.difference(before, shard);
-      assertThat(writer.lines() - lines)
+      assertThat(writer.keys() - keys)
           .isEqualTo(
               shard.size()
                   - difference.entriesInCommon().size()
@@ -61,7 +61,7 @@ final class ShardChangesTest {
 
     writer.mergeRuns();
     assertThat(restore(writer)).isEqualTo(before);
-    assertThat(writer.lines()).isEqualTo(before.size());
+    assertThat(writer.keys()).isEqualTo(before.size());
     assertThat(temp.toFile().list()).hasSize(1);
   }
 

@@ -1,0 +1,46 @@
+package io.flotilla.copies.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.Plural;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.GetResponse;
+import java.util.TreeSet;
+
+/**
+ * The saved collections that a restore of missing keys leaves out, although their live keys differ.
+ * One that has lost elements still exists, so its user must learn that it is not back. Any thread.
+ */
+final class KeptCollections {
+  private static final int NAMES_MAX = 3;
+
+  private final TreeSet<ByteString> names = new TreeSet<>(KeyOrder.UNSIGNED);
+  private long count;
+
+  /** Notes a record that is not written. Another deadline alone is no difference. */
+  synchronized void compare(JsonLine.Change saved, GetResponse live) {
+    GetResponse timeless = live.toBuilder().setExpiresAtMs(saved.expiresAt()).build();
+    if (saved.isCollection() && live.getFound() && !saved.isStateOf(timeless)) {
+      count++;
+      names.add(saved.key());
+      if (names.size() > NAMES_MAX) {
+        names.pollLast();
+      }
+    }
+  }
+
+  synchronized void report(CopySeams seams) {
+    if (count > 0) {
+      seams.warn(
+          "--only-missing leaves alone "
+              + Plural.of(
+                  count, "existing collection that differs", "existing collections that differ")
+              + " from the backup, such as '"
+              + String.join("', '", names.stream().map(TextFormat::escapeBytes).toList())
+              + "'; to bring one back, restore with --prefix KEY --into-prefix old:KEY instead,"
+              + " and RENAME or merge the copy");
+    }
+  }
+}
