@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Adds up rows, or the responses of other tallies. It forgets the smallest prefixes. One thread.
@@ -33,6 +35,10 @@ final class PrefixTally {
   private final Map<ByteString, PrefixUsage.Builder> lines = new LinkedHashMap<>();
   private final PrefixUsage.Builder others = PrefixUsage.newBuilder();
   private final List<ValueSize> largest = new ArrayList<>();
+
+  /** The pages of each collection whose head has not come yet. */
+  private final Map<ByteString, PrefixUsage.Builder> pages = new LinkedHashMap<>();
+
   private final UsageResponse.Builder sums = UsageResponse.newBuilder();
   private long heldBytes;
 
@@ -41,9 +47,13 @@ final class PrefixTally {
     request.getSeparators().forEach(each -> separators.set(Byte.toUnsignedInt(each)));
   }
 
-  /** Counts rows, each of which stands for {@code weight} rows. Their keys are not kept. */
+  /**
+   * Counts rows, each of which stands for {@code weight} rows. Their keys are not kept. The pages
+   * of a collection must come before its head.
+   */
   void add(List<KeyHead> rows, double weight) {
     sums.setEstimated(sums.getEstimated() || weight > 1);
+    Set<ByteString> drawn = new LinkedHashSet<>();
     for (int from = 0, to; from < rows.size(); from = to) {
       ByteString prefix = prefixOf(rows.get(from).key());
       long keys = 0;
@@ -54,9 +64,18 @@ final class PrefixTally {
         long size = (long) row.key().size() + row.head().valueBytes();
         bytes += size;
         squares += (double) size * size;
-        if (!PageKey.is(row.key())) {
+        if (PageKey.is(row.key())) {
+          ByteString owner = copy(PageKey.ownerOf(row.key()));
+          boolean isDraw = weight > 1 && drawn.add(owner);
+          addTo(
+              pages.computeIfAbsent(owner, first -> PrefixUsage.newBuilder()),
+              PrefixUsage.newBuilder()
+                  .setBytes(amount(size, 0, weight))
+                  .setDraws(isDraw ? 1 : 0)
+                  .build());
+        } else {
           keys++;
-          offer(row.key(), row.head().valueBytes());
+          offer(row.key(), row.head().valueBytes(), takePageBytes(row.key()));
         }
       }
       add(
@@ -73,7 +92,9 @@ final class PrefixTally {
   void add(UsageResponse response) {
     response.getPrefixesList().forEach(this::add);
     addTo(others, response.getOthers());
-    response.getLargestList().forEach(value -> offer(value.getKey(), value.getBytes()));
+    response
+        .getLargestList()
+        .forEach(value -> offer(value.getKey(), value.getBytes(), value.getPageBytes()));
     sums.addAllShards(response.getShardsList())
         .setEstimated(sums.getEstimated() || response.getEstimated())
         .setShardKeys(sums.getShardKeys() + response.getShardKeys())
@@ -82,6 +103,8 @@ final class PrefixTally {
 
   UsageResponse.Builder response() {
     thinOut();
+    // A sample may miss a head, and a deleted collection takes room until it is swept.
+    List.copyOf(pages.keySet()).forEach(key -> offer(key, 0, takePageBytes(key)));
     UsageResponse.Builder response = sums.clone().setOthers(others).addAllLargest(largest);
     lines.values().forEach(response::addPrefixes);
     return response;
@@ -132,11 +155,26 @@ final class PrefixTally {
     return key.substring(0, prefixBytes);
   }
 
-  private void offer(ByteString key, int valueBytes) {
-    if (largest.size() < LARGEST || valueBytes > largest.get(LARGEST - 1).getBytes()) {
-      largest.add(ValueSize.newBuilder().setKey(copy(key)).setBytes(valueBytes).build());
+  private long takePageBytes(ByteString head) {
+    PrefixUsage.Builder found = pages.remove(head);
+    if (found == null) {
+      return 0;
+    }
+    Amount bytes = found.getBytes();
+    return found.getDraws() < UsageReport.DRAWS_MIN ? bytes.getCounted() : Math.round(whole(bytes));
+  }
+
+  private void offer(ByteString key, int valueBytes, long pageBytes) {
+    if (largest.size() < LARGEST
+        || valueBytes + pageBytes > UsageReport.bytesOf(largest.get(LARGEST - 1))) {
+      largest.add(
+          ValueSize.newBuilder()
+              .setKey(copy(key))
+              .setBytes(valueBytes)
+              .setPageBytes(pageBytes)
+              .build());
       largest.sort(
-          Comparator.comparingInt(ValueSize::getBytes)
+          Comparator.comparingLong(UsageReport::bytesOf)
               .reversed()
               .thenComparing(ValueSize::getKey, KeyOrder.UNSIGNED));
       largest.subList(Math.min(LARGEST, largest.size()), largest.size()).clear();

@@ -22,10 +22,15 @@ import java.util.function.Function;
 public record UsageReport(
     Line total, List<Line> lines, List<ValueSize> largest, boolean isEstimate) {
   /** A prefix that has turned up in fewer blocks may well have no other rows. */
-  private static final int DRAWS_MIN = 3;
+  static final int DRAWS_MIN = 3;
 
   /** The keys that start with a prefix, and the bytes of those keys and their values. */
   public record Line(ByteString prefix, long keys, long bytes) {}
+
+  /** The whole size of a value, which for a collection includes its pages. */
+  public static long bytesOf(ValueSize value) {
+    return value.getBytes() + value.getPageBytes();
+  }
 
   static UsageReport of(ByteString prefix, UsageResponse sum) {
     boolean isKnown = prefix.isEmpty() && sum.getEstimated();

@@ -140,7 +140,7 @@ public final class UsageService {
         nextShard();
         return;
       }
-      new ShardCount(namespace, blocks).read(request.getPrefix());
+      new ShardCount(namespace, blocks).read();
     }
 
     /** Its rows join the others only when the sample is whole. */
@@ -149,16 +149,18 @@ public final class UsageService {
       private final int blocks;
       private final PrefixTally own = new PrefixTally(request);
 
-      /** The pages of collections lie apart from their heads, and are sampled after those. */
+      /** The pages of collections lie apart from their heads, and are sampled before those. */
       private boolean isAtPages;
 
       ShardCount(Namespace namespace, int blocks) {
         this.namespace = namespace;
         this.blocks = blocks;
+        this.isAtPages = machine.shard(namespace.shard()).tally().lockKeys() != 0;
       }
 
-      void read(ByteString prefix) {
-        KeyRange range = KeyRange.ofPrefix(prefix);
+      void read() {
+        ByteString prefix = request.getPrefix();
+        KeyRange range = KeyRange.ofPrefix(isAtPages ? PageKey.below(prefix) : prefix);
         int drawn = Math.max(SHARD_BLOCKS_MIN, blocks);
         machine
             .reads()
@@ -187,12 +189,12 @@ public final class UsageService {
           loop.execute(() -> sample(shard, blocks - blocks / 4));
           return;
         }
-        ShardState.Tally exact = machine.shard(shard).tally();
-        if (!isAtPages && exact.lockKeys() != 0) {
-          isAtPages = true;
-          read(PageKey.below(request.getPrefix()));
+        if (isAtPages) {
+          isAtPages = false;
+          read();
           return;
         }
+        ShardState.Tally exact = machine.shard(shard).tally();
         tally.add(
             own.response()
                 .addShards(shard)

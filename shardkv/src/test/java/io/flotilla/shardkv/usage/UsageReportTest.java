@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.internal.v1.UsageRequest;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -60,6 +61,39 @@ final class UsageReportTest {
     assertThat(report.lines()).hasSizeLessThan(5_000);
     assertThat(report.lines().get(0).keys()).isEqualTo(20_000);
     assertThat(report.lines().get(1).keys()).isOne();
+  }
+
+  @Test
+  void aCollectionRanksOnceWithItsHeadAndAllPages() {
+    tally.add(List.of(page("a:z", 1), page("b:z", 1), page("a:z", 2)), 1);
+    tally.add(List.of(row("a:z", 300), row("small", 3_400)), 1);
+
+    assertThat(largest()).containsExactly("a:z 8300", "b:z 4000", "small 3400");
+  }
+
+  @Test
+  void onlyACollectionInSeveralBlocksOfASampleIsBlownUpByTheirWeight() {
+    for (int block = 1; block <= 3; block++) {
+      tally.add(List.of(page("huge", block)), 1_000_000);
+    }
+    tally.add(List.of(page("lucky", 1), page("lucky", 2), page("lucky", 3)), 1_000_000);
+
+    assertThat(largest()).containsExactly("huge 12000000000", "lucky 12000");
+  }
+
+  /** The largest values, after they have passed through a second tally. */
+  private List<String> largest() {
+    PrefixTally sum = new PrefixTally(UsageRequest.getDefaultInstance());
+    sum.add(tally.response().build());
+    return sum.response().getLargestList().stream()
+        .map(each -> each.getKey().toStringUtf8() + " " + UsageReport.bytesOf(each))
+        .toList();
+  }
+
+  /** A page of 4,000 bytes with its key. */
+  private static KeyHead page(String head, int number) {
+    ByteString key = new PageKey(bytes(head), 7, number).bytes();
+    return new KeyHead(key, new RowHead(1, 4_000 - key.size(), Lifetime.FOREVER));
   }
 
   private UsageReport report(long shardKeys, long shardBytes) {

@@ -35,7 +35,7 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
       Table values = new Table("value", "key");
       report
           .largest()
-          .forEach(each -> values.row(size(each.getBytes()), KeyText.of(each.getKey())));
+          .forEach(each -> values.row(size(UsageReport.bytesOf(each)), KeyText.of(each.getKey())));
       out.println();
       values.print(out, Table.Format.TABLE);
     }
@@ -56,7 +56,9 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
     write(json, "others", others());
     write(json, "total", report.total());
     Table values = new Table("key", "bytes");
-    report.largest().forEach(each -> values.row(KeyText.of(each.getKey()), each.getBytes()));
+    report
+        .largest()
+        .forEach(each -> values.row(KeyText.of(each.getKey()), UsageReport.bytesOf(each)));
     values.writeField(json, "largest");
     JsonText.array(json, "problems", problems);
     json.writeEndObject();
