@@ -42,10 +42,10 @@ final class ChangeLine {
     try (JsonGenerator json = JsonLine.JSON.createGenerator(line)) {
       json.writeStartObject();
       JsonLine.field(json, "key", change.key());
-      if (change.value().isPresent()) {
-        JsonLine.field(json, "value", change.value().get());
-      } else {
+      if (change.value().isEmpty()) {
         json.writeBooleanField("deleted", true);
+      } else if (!change.isCollection()) {
+        JsonLine.field(json, "value", change.value().get());
       }
       if (change.isCollection()) {
         json.writeBooleanField(JsonLine.COLLECTION, true);

@@ -39,7 +39,7 @@ final class RowPrinter {
   void row(JsonLine.Change record) throws IOException {
     if (isJson) {
       separate();
-      JsonLine.write(out, record);
+      JsonLine.writeShown(out, record);
     } else {
       if (record.isCollection()) {
         warn(

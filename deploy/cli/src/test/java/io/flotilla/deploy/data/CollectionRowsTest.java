@@ -106,6 +106,32 @@ final class CollectionRowsTest {
   }
 
   @Test
+  void usageShowsTheWholeSizeOfACollection() {
+    redis("SET d/string " + "x".repeat(10_000));
+    redis("RPUSH d/list" + (" " + "x".repeat(1_024)).repeat(20));
+
+    assertThat(run("ctl", "usage", "--prefix", "d/").succeeded().out())
+        .containsPattern("2[01]\\.\\d KiB +d/list\n9\\.8 KiB +d/string\n");
+  }
+
+  @Test
+  void listsAndChangesMarkACollectionAndHaveNoValue() {
+    String version =
+        Long.toString(client.blocking().getVersioned("c/small").orElseThrow().version());
+    redis("HSET c/small c d");
+
+    for (CommandResult json :
+        List.of(
+            run("scan", "--prefix", "c/large", "-o", "json"),
+            run("get-many", "c/small", "-o", "json"),
+            run("watch", "c/small", "--from-version", version, "--limit", "1"))) {
+      assertThat(json.succeeded().out())
+          .contains("\"collection\":true")
+          .doesNotContain("value", "deleted");
+    }
+  }
+
+  @Test
   void noNativeReadTakesAHeadForAValue() {
     BlockingStore<String, String> store = client.blocking();
     for (ThrowingCallable read :

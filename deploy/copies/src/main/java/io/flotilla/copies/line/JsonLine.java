@@ -130,6 +130,11 @@ public final class JsonLine {
     writeObject(out, json -> fields(json, change));
   }
 
+  /** Writes a record for people, to whom the bytes of a collection's head mean nothing. */
+  public static void writeShown(OutputStream out, Change change) throws IOException {
+    writeObject(out, json -> fields(json, change, !change.isCollection()));
+  }
+
   /** Writes the fields of an object. */
   interface Fields {
     void writeTo(JsonGenerator json) throws IOException;
@@ -146,11 +151,16 @@ public final class JsonLine {
   }
 
   static void fields(JsonGenerator json, Change change) throws IOException {
+    fields(json, change, /* withValue= */ true);
+  }
+
+  private static void fields(JsonGenerator json, Change change, boolean withValue)
+      throws IOException {
     field(json, "key", change.key());
-    if (change.value().isPresent()) {
-      field(json, "value", change.value().get());
-    } else {
+    if (change.value().isEmpty()) {
       json.writeNullField("value");
+    } else if (withValue) {
+      field(json, "value", change.value().get());
     }
     if (change.expiresAt() != 0) {
       json.writeNumberField(EXPIRES_AT, change.expiresAt());
