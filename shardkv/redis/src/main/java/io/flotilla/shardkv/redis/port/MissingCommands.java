@@ -21,6 +21,7 @@ final class MissingCommands {
   private final Meter meter;
   private final Consumer<String> log;
   private final Set<String> seen = new LinkedHashSet<>();
+  private final Set<String> logged = new LinkedHashSet<>();
   private int foreignNames;
 
   MissingCommands(Meter meter, Consumer<String> log) {
@@ -30,16 +31,29 @@ final class MissingCommands {
 
   /** Counts a call of the command with this {@linkplain RedisCommands#nameOf name}. */
   void count(String name) {
+    count(name, "client", "Flotilla lacks");
+  }
+
+  /** Counts a call from a script. The port may well have that command outside of scripts. */
+  void countInScript(String name) {
+    count(name, "script", "Flotilla's scripts lack");
+  }
+
+  private void count(String name, String caller, String lack) {
     String label = seen.contains(name) || mayAdd(name) ? name : OTHER;
     meter.count("flotilla_redis_unknown_commands_total", label, 1);
-    if (seen.add(label)) {
+    seen.add(label);
+    if (logged.add(caller + label)) {
       log.accept(
-          "a Redis client has called "
+          "a Redis "
+              + caller
+              + " has called "
               + (label.equals(OTHER)
                   ? "a command with an unusual name"
                   : "'" + label.replace('|', ' ') + "'")
-              + ", which Flotilla lacks; further calls are only counted, in"
-              + " flotilla_redis_unknown_commands_total");
+              + ", which "
+              + lack
+              + "; further calls are only counted, in flotilla_redis_unknown_commands_total");
     }
   }
 

@@ -174,7 +174,7 @@ public final class RedisRole implements NodeRole {
             clock::millis,
             seams.random(),
             operations.stats().hotKeys(),
-            missing::count,
+            missing::countInScript,
             options),
         new ServerCommands(loop, clock, release, topology.isPresent(), traffic, map),
         role,

@@ -23,6 +23,17 @@ class MissingCommandsTest {
   }
 
   @Test
+  void aCallFromAScriptBlamesScriptsAndHidesNoCallOfAClient() {
+    List.of("scan", "scan", "pfadd").forEach(missing::countInScript);
+    missing.count("pfadd");
+
+    assertThat(counts).isEqualTo(Map.of("scan", 2L, "pfadd", 2L));
+    assertThat(log).hasSize(3);
+    assertThat(log.get(0)).contains("script has called 'scan', which Flotilla's scripts lack;");
+    assertThat(log.get(2)).contains("client has called 'pfadd', which Flotilla lacks;");
+  }
+
+  @Test
   void madeUpNamesAreBoundedAndDisplaceNoneOfRedis() {
     missing.count("two\nlines");
     for (int length = 1; length <= 100; length++) {
