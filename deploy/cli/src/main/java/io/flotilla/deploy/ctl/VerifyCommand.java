@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     description =
         "Have every replica read all it holds, and compare rows, sessions and counters of every"
             + " shard. The cluster serves meanwhile. Exit code 1 if replicas differ, 3 if none do"
-            + " but one could not be compared.")
+            + " but one could not be compared. The column shards includes those that a group has given away.")
 final class VerifyCommand extends ListingCommand {
   @Option(
       names = "--wait",
@@ -38,7 +38,16 @@ final class VerifyCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     Table table =
         new Table(
-            "group", "node", "index", "shards", "rows", "sessions", "digest", "verdict", "what");
+            "group",
+            "node",
+            "index",
+            "shards",
+            "owned",
+            "rows",
+            "sessions",
+            "digest",
+            "verdict",
+            "what");
     ShardMap map = await(client.admin().query(-1));
     Progress progress = new Progress(shell(), "rows");
     long rows = 0;
@@ -56,7 +65,8 @@ final class VerifyCommand extends ListingCommand {
                   progress.at(
                       before + read,
                       share + (double) shard / map.shardCount() / map.groups().size()));
-      found.addTo(table);
+      found.addTo(
+          table, map.shards().stream().filter(shard -> shard.owner() == group.gid()).count());
       isEqual &= found.isEqual();
       isComplete &= found.isComplete();
       rows += found.rows();

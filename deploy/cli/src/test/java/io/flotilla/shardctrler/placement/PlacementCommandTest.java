@@ -79,10 +79,14 @@ final class PlacementCommandTest {
   void scriptThatJoinsItsOwnGroupsGetsOnlyThose() throws Exception {
     start(1);
     String cluster = init().out();
-    for (String command :
-        List.of("ctl join 1 1", "put k v", "ctl join 2 1 --wait", "ctl leave 1 --wait", "get k")) {
+    for (String command : List.of("ctl join 1 1 --wait", "put k v", "ctl join 2 1 --wait")) {
       run(command).succeeded();
     }
+    JsonNode verified = json("ctl verify --wait");
+    assertThat(verified.findValuesAsText("shards")).containsExactly("16", "8");
+    assertThat(verified.findValuesAsText("owned")).containsExactly("8", "8");
+    run("ctl leave 1 --wait").succeeded();
+    run("get k").succeeded();
 
     assertThat(init().out()).hasLineCount(1).isEqualTo(cluster);
     assertThat(json("ctl status").get("groups").findValuesAsText("gid")).containsExactly("2");
