@@ -43,11 +43,7 @@ final class Comparison {
     return common.stream().mapToLong(ReplicaDigest.Shard::rowCount).sum();
   }
 
-  /**
-   * A group keeps a record of each shard that it has given away, so it may compare more than it
-   * owns.
-   */
-  void addTo(Table table, long ownedShards) {
+  void addTo(Table table) {
     for (ReplicaDigest replica : replicas) {
       boolean isSame = replica.shards().equals(common);
       String verdict = !replica.isKnown() ? "not compared" : isSame ? "equal" : "differs";
@@ -57,7 +53,6 @@ final class Comparison {
           replica.node(),
           replica.index(),
           shards.size(),
-          ownedShards,
           shards.stream().mapToLong(ReplicaDigest.Shard::rowCount).sum(),
           shards.stream().mapToLong(ReplicaDigest.Shard::sessionCount).sum(),
           replica.isKnown() ? digest(shards) : "",

@@ -38,16 +38,8 @@ final class VerifyCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     Table table =
         new Table(
-            "group",
-            "node",
-            "index",
-            "shards",
-            "owned",
-            "rows",
-            "sessions",
-            "digest",
-            "verdict",
-            "what");
+            "group", "node", "index", "shards", "rows", "sessions", "digest", "verdict", "what");
+
     ShardMap map = await(client.admin().query(-1));
     Progress progress = new Progress(shell(), "rows");
     long rows = 0;
@@ -65,8 +57,7 @@ final class VerifyCommand extends ListingCommand {
                   progress.at(
                       before + read,
                       share + (double) shard / map.shardCount() / map.groups().size()));
-      found.addTo(
-          table, map.shards().stream().filter(shard -> shard.owner() == group.gid()).count());
+      found.addTo(table);
       isEqual &= found.isEqual();
       isComplete &= found.isComplete();
       rows += found.rows();
