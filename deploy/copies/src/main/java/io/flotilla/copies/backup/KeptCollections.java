@@ -7,7 +7,9 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.GetResponse;
-import java.util.TreeSet;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The saved collections that a restore of missing keys leaves out, although their live keys differ.
@@ -16,14 +18,14 @@ import java.util.TreeSet;
 final class KeptCollections {
   private static final int NAMES_MAX = 3;
 
-  private final TreeSet<ByteString> names = new TreeSet<>(KeyOrder.UNSIGNED);
-  private long count;
+  private final NavigableSet<ByteString> names = new ConcurrentSkipListSet<>(KeyOrder.UNSIGNED);
+  private final AtomicLong count = new AtomicLong();
 
   /** Notes a record that is not written. Another deadline alone is no difference. */
-  synchronized void compare(JsonLine.Change saved, GetResponse live) {
+  void compare(JsonLine.Change saved, GetResponse live) {
     GetResponse timeless = live.toBuilder().setExpiresAtMs(saved.expiresAt()).build();
     if (saved.isCollection() && live.getFound() && !saved.isStateOf(timeless)) {
-      count++;
+      count.incrementAndGet();
       names.add(saved.key());
       if (names.size() > NAMES_MAX) {
         names.pollLast();
@@ -31,12 +33,14 @@ final class KeptCollections {
     }
   }
 
-  synchronized void report(CopySeams seams) {
-    if (count > 0) {
+  void report(CopySeams seams) {
+    if (count.get() > 0) {
       seams.warn(
           "--only-missing leaves alone "
               + Plural.of(
-                  count, "existing collection that differs", "existing collections that differ")
+                  count.get(),
+                  "existing collection that differs",
+                  "existing collections that differ")
               + " from the backup, such as '"
               + String.join("', '", names.stream().map(TextFormat::escapeBytes).toList())
               + "'; to bring one back, restore with --prefix KEY --into-prefix old:KEY instead,"
