@@ -102,7 +102,7 @@ final class CommandTreeTest {
   @Test
   void labListsItsScenariosOrRunsTheNamedOne() {
     assertThat(run("lab")).isZero();
-    assertThat(out()).hasLineCount(16).contains("split-brain  ");
+    assertThat(out()).hasLineCount(17).contains("split-brain  ", "two-phase  ");
     assertThat(run("lab", "split-brain", "--policy=all")).isZero();
     assertThat(out()).contains("policy 'all'").doesNotContain("policy 'any'");
   }
