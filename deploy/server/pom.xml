@@ -68,6 +68,16 @@
       <resource>
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
+        <includes>
+          <include>version</include>
+        </includes>
+      </resource>
+      <!-- The page's script has templates that look like Maven's properties. -->
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>version</exclude>
+        </excludes>
       </resource>
     </resources>
     <plugins>
