@@ -8,6 +8,7 @@ import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
@@ -360,6 +361,7 @@ final class UsersTest {
           .allMatch(method -> ask(flo, method, relayed) == RpcFailure.Code.INVALID_ARGUMENT);
       methods.removeAll(ofNodes);
       // These name no key when they are empty, or have a test of their own.
+      methods.remove(RedisCommits.FORWARD.name());
       methods.removeIf(
           method ->
               method.matches(

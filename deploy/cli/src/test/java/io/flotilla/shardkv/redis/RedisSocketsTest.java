@@ -4,7 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.rpc.InternalApi.RedisCommits;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.cli.CommandResult;
@@ -25,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -77,6 +84,22 @@ final class RedisSocketsTest {
           () ->
               client.call("PING").startsWith("-NOAUTH")
                   && Files.readString(audit).contains("password of user:ada"));
+    }
+  }
+
+  /** A forwarded command names its own rights, so only a node may send one. */
+  @Test
+  void notEvenAnAdminMayForwardCommands() {
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, secure.tls())) {
+      rpc.askWhenConnected(
+          secure.endpoints().get(0),
+          RedisCommits.FORWARD.name(),
+          ByteString.EMPTY,
+          WAIT_MAX.toNanos(),
+          RpcReply.of(result::complete, failure -> result.complete(failure.code())));
+
+      assertThat(result.join()).isEqualTo(RpcFailure.Code.PERMISSION_DENIED);
     }
   }
 
