@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.mix;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimProcess;
@@ -87,7 +88,11 @@ final class Restores {
   }
 
   private void requireRecords(Cut cut, long records) {
-    int rows = CopiedRows.originals(run, cut.positions()).size();
+    // The count is that of keys. The judge of a restore compares the pages too.
+    long rows =
+        CopiedRows.originals(run, cut.positions()).keySet().stream()
+            .filter(key -> !PageKey.is(key))
+            .count();
     Check.that(records == rows, "backups: the %s has %d records, not %d", cut, records, rows);
     backups.add(cut);
   }
