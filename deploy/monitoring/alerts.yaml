@@ -60,7 +60,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is above its quota"
+          summary: "The disk of {{ $labels.instance }} is low on space"
           description: Writes that add data fail with NO_SPACE. Delete data, add a node or grow the volume.
       - alert: FlotillaDiskFull
         expr: flotilla_wal_full == 1

@@ -124,7 +124,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla, instance: a}
             exp_annotations:
-              summary: The disk of a is above its quota
+              summary: The disk of a is low on space
               description: Writes that add data fail with NO_SPACE. Delete data, add a node or grow the volume.
   - name: FlotillaDiskFull
     interval: 1m

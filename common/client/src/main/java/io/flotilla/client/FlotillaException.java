@@ -45,8 +45,8 @@ public final class FlotillaException extends RuntimeException {
     /** A watch was to start at a version or token that the cluster has not reached. */
     FUTURE_VERSION,
     /**
-     * The write adds data, and a disk or the user is above its quota. It did not take effect. Reads
-     * and deletes are still served.
+     * The write adds data, and a disk is low on space or the user is above its quota. It did not
+     * take effect. Reads and deletes are still served.
      */
     NO_SPACE,
     /**

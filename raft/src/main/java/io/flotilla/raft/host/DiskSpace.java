@@ -112,7 +112,7 @@ public final class DiskSpace {
     return state == DiskState.ROOM ? Math.max(0, headroomBytes() - 2 * rules.marginBytes()) : 0;
   }
 
-  /** Says that this node's disk is above its quota or full; empty if it has room. */
+  /** Says that this node's disk is low on space or full; empty if it has room. */
   public Optional<String> shortage() {
     return state == DiskState.ROOM ? Optional.empty() : Optional.of(describe(node));
   }
@@ -252,6 +252,6 @@ public final class DiskSpace {
     return "the disk of node "
         + member
         + (report.directory().isEmpty() ? "" : " (" + report.directory() + ")")
-        + (report.state() == DiskState.ABOVE_QUOTA ? " is above its quota" : " is full");
+        + (report.state() == DiskState.ABOVE_QUOTA ? " is low on space" : " is full");
   }
 }

@@ -57,7 +57,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
       case FEW_REPLICAS -> "the group has too few replicas";
       case FEW_GROUPS -> "the cluster has too few groups for its nodes";
       case SHARED_DOMAIN -> source + " shares a host or zone with another replica";
-      case AT_QUOTA -> "the disk of " + source + " has reached its quota";
+      case AT_QUOTA -> "the disk of " + source + " is low on space";
       case LOW_DISK -> source + " is low on disk space";
       case REPLICA_BYTES -> source + " holds more data";
       case REPLICA_COUNT -> source + " holds more replicas";

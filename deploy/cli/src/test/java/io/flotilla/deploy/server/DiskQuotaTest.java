@@ -33,7 +33,7 @@ final class DiskQuotaTest {
       }
       await(() -> page(node, "/metrics").contains("\nflotilla_disk_above_quota 1"));
 
-      String words = "the disk of node 1 (" + temp.resolve("node1") + ") is above its quota";
+      String words = "the disk of node 1 (" + temp.resolve("node1") + ") is low on space";
       CommandResult put = node.run("put", "k", "w");
       assertThat(put.exit()).isEqualTo(3);
       assertThat(put.err()).hasLineCount(1).contains(words, "delete data");

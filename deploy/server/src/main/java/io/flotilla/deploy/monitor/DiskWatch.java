@@ -35,7 +35,7 @@ final class DiskWatch {
     if (shortage.isPresent() && !isAboveQuota) {
       log.warn(Kind.DISK, "%s; delete data, add a node or free space there", shortage.get());
     } else if (shortage.isEmpty() && isAboveQuota) {
-      log.info(Kind.DISK, "the disk of node %d is below its quota again", node);
+      log.info(Kind.DISK, "the disk of node %d has enough space again", node);
     }
     isAboveQuota = shortage.isPresent();
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class FullTargetsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long MARGIN = 1 << 20;
-  private static final String FULL = "the disk of node 4 (/data/4) is above its quota";
+  private static final String FULL = "the disk of node 4 (/data/4) is low on space";
 
   private final Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest().with(5, 1));
   private final AdminClient admin = scene.operator().admin();
@@ -74,7 +74,7 @@ final class FullTargetsTest {
     exceedQuota(1);
 
     assertThat(failureOf(admin.drain(3)))
-        .hasMessageContainingAll("group 2 cannot leave node 3", "above its quota", "add a node");
+        .hasMessageContainingAll("group 2 cannot leave node 3", "low on space", "add a node");
 
     assertThat(scene.replacements()).isZero();
     assertThat(scene.truth().controller().orElseThrow().replacements().drained()).isEmpty();

@@ -88,7 +88,7 @@ final class NoSpaceTest {
 
     assertThat(failureOf(client.put(KEY, VALUE)))
         .hasMessage(
-            "the disk of node %d (/data/%d) is above its quota; nothing was changed",
+            "the disk of node %d (/data/%d) is low on space; nothing was changed",
             follower, follower);
     for (CompletableFuture<?> call :
         List.of(
@@ -290,7 +290,7 @@ final class NoSpaceTest {
   @Test
   void statusNamesTheDiskAndNoShardOrReplicaIsSentThere() {
     exceedQuota(2);
-    String disk = "the disk of node 2 (/data/2) is above its quota";
+    String disk = "the disk of node 2 (/data/2) is low on space";
 
     assertThat(warnings()).anyMatch(line -> line.startsWith(disk));
     assertThat(failureOf(client.admin().move(shard, 3 - gid))).hasMessageContaining(disk);
@@ -366,9 +366,9 @@ final class NoSpaceTest {
     scene.await(writer.endLeases());
     scene.await(writer.reserve(Purpose.STANDBY, 0));
 
-    assertThatThrownBy(() -> scene.await(writer.write(rows))).hasMessageContaining("quota");
+    assertThatThrownBy(() -> scene.await(writer.write(rows))).hasMessageContaining("low on space");
     assertThatThrownBy(() -> scene.await(writer.pastQuota().putNote(1, VALUE)))
-        .hasMessageContaining("quota");
+        .hasMessageContaining("low on space");
     scene.await(writer.pastQuota().write(rows));
     scene.await(writer.remember(VALUE, 1, true));
     scene.await(writer.release(1L << 47));
