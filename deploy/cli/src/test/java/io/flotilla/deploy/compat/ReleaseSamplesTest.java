@@ -1,14 +1,17 @@
 package io.flotilla.deploy.compat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.TransactionOutcome;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -63,7 +66,7 @@ final class ReleaseSamplesTest {
   @Test
   void dataDirectoryOpensWholeAndStaysUsable() throws IOException {
     CommandResult.run("log", path("node1"), "--values").succeeded();
-    try (SingleNode node = new SingleNode(temp)) {
+    try (SingleNode node = SingleNode.withRedis(temp)) {
       assertThat(SampleTool.state(node.endpoint())).isNotEmpty().isEqualTo(lines("state.txt"));
       assertRetriesGetTheirRecordedAnswers(node);
       assertHoldsTheRecords(node);
@@ -77,6 +80,11 @@ final class ReleaseSamplesTest {
         assertThat(node.run("ctl", "events").succeeded().out())
             .containsPattern("delete-range +- +1 +prefix moved/.*\n.* 1 +prefix logged/");
       }
+      if (hasFormatAtLeast(6)) {
+        assertThat(node.run("ctl", "user", "quotas").succeeded().out())
+            .contains("moved-app", "logged-app");
+        assertThat(node.run("ctl", "placement").succeeded().out()).contains("east");
+      }
       node.run("ctl", "verify").succeeded();
       node.run("ctl", "leave", "2", "--wait").succeeded();
       node.run("put", "later", "write").succeeded();
@@ -85,7 +93,7 @@ final class ReleaseSamplesTest {
       assertThat(node.run("ctl", "upgrade", "finish").succeeded().out())
           .contains("uses feature level " + FeatureLevel.LATEST);
     }
-    try (SingleNode node = new SingleNode(temp)) {
+    try (SingleNode node = SingleNode.withRedis(temp)) {
       node.run("delete", "later").succeeded();
       assertRetriesGetTheirRecordedAnswers(node);
       assertHoldsTheRecords(node);
@@ -100,7 +108,7 @@ final class ReleaseSamplesTest {
 
   @Test
   void backupIsRestored() throws IOException {
-    try (SingleNode node = new SingleNode(temp.resolve("new"))) {
+    try (SingleNode node = SingleNode.withRedis(temp.resolve("new"))) {
       node.run("ctl", "restore", path("backup")).succeeded();
       assertHoldsTheRecords(node);
       assertThat(node.run("ctl", "verify-backup", path("backup")).succeeded().out())
@@ -111,7 +119,7 @@ final class ReleaseSamplesTest {
   @Test
   void archiveIsRestoredAndTheFeedResumesFromItsHistory() throws IOException {
     assumeTrue(hasFormatAtLeast(4));
-    try (SingleNode node = new SingleNode(temp.resolve("new"))) {
+    try (SingleNode node = SingleNode.withRedis(temp.resolve("new"))) {
       byte[] key = Files.readAllBytes(temp.resolve("archive.key"));
       node.run(key, "ctl", "restore", path("archive"), "--to=latest", "--encryption-key=-")
           .succeeded();
@@ -131,7 +139,7 @@ final class ReleaseSamplesTest {
 
   @Test
   void exportIsImported() throws IOException {
-    try (SingleNode node = new SingleNode(temp.resolve("new"))) {
+    try (SingleNode node = SingleNode.withRedis(temp.resolve("new"))) {
       node.run("import", path("export.jsonl")).succeeded();
       assertHoldsTheRecords(node);
     }
@@ -146,7 +154,7 @@ final class ReleaseSamplesTest {
   @Test
   void everyListedInterfaceIsStillOffered() throws Exception {
     List<String> missing = new ArrayList<>();
-    try (SingleNode node = new SingleNode(temp)) {
+    try (SingleNode node = SingleNode.withRedis(temp)) {
       for (var list :
           SampleTool.lists(node.endpoint(), node.admin(), Path.of("../..")).entrySet()) {
         List<String> promised = Files.readAllLines(sample.resolve(list.getKey()));
@@ -228,9 +236,23 @@ final class ReleaseSamplesTest {
   }
 
   private void assertHoldsTheRecords(SingleNode node) throws IOException {
-    assertThat(node.run("export").succeeded().out().lines())
+    assertThat(withoutCollections(node.run("export").succeeded().out().lines().toList()))
         .isNotEmpty()
-        .containsExactlyElementsOf(records());
+        .containsExactlyElementsOf(withoutCollections(records()));
+    if (hasFormatAtLeast(6)) {
+      HostPort redis = HostPort.parse(node.redis());
+      try (Socket port = new Socket(redis.host(), redis.port())) {
+        port.getOutputStream().write(Files.readAllBytes(temp.resolve("redis-reads.txt")));
+        port.getOutputStream().write("QUIT\n".getBytes(UTF_8));
+        assertThat(new String(port.getInputStream().readAllBytes(), UTF_8))
+            .isEqualTo(Files.readString(temp.resolve("redis-replies.txt")));
+      }
+    }
+  }
+
+  /** The rows of a collection have random numbers, so the Redis port judges its elements. */
+  private static List<String> withoutCollections(List<String> records) {
+    return records.stream().filter(line -> !line.contains("\"collection\":true")).toList();
   }
 
   /** The exported records that have not expired since, with the escapes that export writes. */

@@ -26,8 +26,18 @@ public final class SingleNode implements AutoCloseable {
 
   /** A node with further sections in its configuration. */
   public SingleNode(Path directory, boolean isSecure, String settings) throws IOException {
-    Layout layout =
-        new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1), isSecure, settings);
+    this(layout(directory, isSecure, settings));
+  }
+
+  public static SingleNode withRedis(Path directory) throws IOException {
+    return new SingleNode(layout(directory, false, "").withRedis());
+  }
+
+  private static Layout layout(Path directory, boolean isSecure, String settings) {
+    return new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1), isSecure, settings);
+  }
+
+  private SingleNode(Layout layout) throws IOException {
     playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
     try {
       playground.start(line -> {});
@@ -60,6 +70,10 @@ public final class SingleNode implements AutoCloseable {
 
   public String admin() {
     return playground.layout().admins().get(0);
+  }
+
+  public String redis() {
+    return playground.layout().redis().get(0);
   }
 
   public CommandResult run(String... arguments) {
