@@ -91,6 +91,7 @@ final class Inbox {
     }
     // This node is so far behind that the sender has given up on its last batch.
     if (deliveries.stream().anyMatch(other -> other.batch.getLife() == batch.getLife())) {
+      skipTo(batch.getLife(), batch.getFirst() + batch.getMessagesCount());
       done.accept(ChannelCounts.getDefaultInstance());
       return;
     }

@@ -239,6 +239,26 @@ class RedisChannelsTest {
     assertThat(redis.scene.await(published)).containsExactly("0");
   }
 
+  /** The second batch arrives while the node still matches the first, and no third one follows. */
+  @Test
+  void nodeThatDropsMessagesBecauseItIsBehindClosesItsSubscribers() {
+    RedisLink costly = listen(1, "PSUBSCRIBE x").link;
+    IntStream.range(0, 60).forEach(i -> redis.ask(costly, "PSUBSCRIBE *" + "b".repeat(240) + i));
+    Listener listener = listen(1, "SUBSCRIBE c");
+    RedisLink publisher = redis.connect(2);
+    assertThat(redis.ask(publisher, "PUBLISH c first")).isEqualTo("1");
+
+    redis.scene.node(1).clockRate(-990_000);
+    redis.ask(publisher, "MULTI; " + ("PUBLISH " + "a".repeat(1_024) + " m; ").repeat(2) + "EXEC");
+    redis.scene.pass(3 * SECOND / 2);
+    assertThat(redis.ask(publisher, "PUBLISH c second")).isEqualTo("0");
+    redis.scene.node(1).clockRate(0);
+    redis.scene.pass(3 * SECOND);
+
+    assertThat(listener.messages).containsExactly("[message c first]");
+    assertThat(listener.link.isClosed()).isTrue();
+  }
+
   @Test
   void idleSubscriberStaysUntilItsNodeStops() {
     RedisLink link = listen(1, "SUBSCRIBE c").link;
