@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.handoff.Futures;
@@ -10,6 +11,7 @@ import io.flotilla.shardkv.redis.data.PageCache.Name;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Purpose;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -139,8 +141,36 @@ final class CommitReads {
           }
           store.when(
               changed(List.copyOf(heads)),
-              changed -> (changed.isEmpty() ? next : onConflict).run(),
+              changed -> {
+                if (changed.isEmpty()) {
+                  unlessBeingCopied(heads, next);
+                } else {
+                  onConflict.run();
+                }
+              },
               failed);
+        },
+        failed);
+  }
+
+  /** A mirror or a restore may write a head long before its pages, which is no damage. */
+  private void unlessBeingCopied(Set<ByteString> heads, Runnable then) {
+    if (heads.isEmpty()) {
+      then.run();
+      return;
+    }
+    int slot = KeySlot.slot(heads.iterator().next());
+    store.when(
+        jobs.inTime().client().reservations().roleAt(slot),
+        role -> {
+          if (role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED) {
+            then.run();
+          } else {
+            failed.accept(
+                new FlotillaException(
+                    FlotillaException.Code.BUSY,
+                    "a mirror or a restore has written only a part of the collection so far"));
+          }
         },
         failed);
   }

@@ -7,23 +7,28 @@ import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.SECOND;
 import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.sweep.PageWrites;
-import java.lang.reflect.Proxy;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservedRow;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Large collections in commits, at several nodes, in virtual time. */
 @Tag("slow")
@@ -155,18 +160,30 @@ class RedisPagesTest {
         .matches("ERR the collection is damaged.*; 3; 1");
   }
 
+  /** A mirror or a restore writes a head and its pages in several steps. */
+  @ParameterizedTest
+  @EnumSource(names = {"STANDBY", "RESTORE"})
+  void aPageThatACopyHasYetToWriteIsNoDamage(Purpose purpose) {
+    paged.ask(1, push("k", 3));
+    ByteString page = paged.rowsOf("k").get(0).bytes();
+    ByteString row = scene.await(redis.library.getVersioned(page)).orElseThrow().storedBytes();
+    ReservedRow.Builder late = ReservedRow.newBuilder().setKey(page).setCollection(true);
+    Reservations reservations = redis.library.reservations();
+    ReservedWriter copy =
+        scene.await(reservations.reserve(scene.await(reservations.look()), purpose, 0));
+
+    scene.await(copy.write(List.of(late.setDeleted(true).build())));
+    assertThat(paged.ask(2, "LRANGE k 0 -1")).startsWith("TRYAGAIN");
+
+    scene.await(copy.write(List.of(late.setDeleted(false).setValue(row).build())));
+    assertThat(paged.ask(2, "LRANGE k 0 -1")).hasSize(3 * (JOB.length() + 1) + 1);
+  }
+
   @Test
   void aUserAboveTheQuotaCanStillPop() {
     paged.ask(1, push("k", 9));
-    Access full =
-        (Access)
-            Proxy.newProxyInstance(
-                Access.class.getClassLoader(),
-                new Class<?>[] {Access.class},
-                (self, method, arguments) ->
-                    method.getName().equals("overQuota")
-                        ? Optional.of("the quota is full")
-                        : method.invoke(Access.FULL, arguments));
+    LimitedUser full = new LimitedUser();
+    full.isFull = true;
 
     assertThat(redis.execute("RPUSH k x", full, CallerMemory.UNLIMITED)).startsWith("OOM");
     assertThat(redis.execute("LPOP k", full, CallerMemory.UNLIMITED)).isEqualTo(JOB);

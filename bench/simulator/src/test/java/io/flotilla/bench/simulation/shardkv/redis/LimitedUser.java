@@ -1,0 +1,49 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.RpcFailure;
+import java.util.List;
+import java.util.Optional;
+
+/** A user with all rights, whose requests are counted, and who can be above its quota of bytes. */
+final class LimitedUser implements Access {
+  boolean isFull;
+  int charged;
+
+  @Override
+  public String name() {
+    return "user:ada";
+  }
+
+  @Override
+  public int number() {
+    return 1;
+  }
+
+  @Override
+  public Optional<RpcFailure> checkLogin() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<RpcFailure> check(Role role, ByteString prefix) {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<ByteString> writablePrefixes() {
+    return List.of(ByteString.EMPTY);
+  }
+
+  @Override
+  public Optional<RpcFailure> charge(int requests) {
+    charged += requests;
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> overQuota() {
+    return Optional.of("the quota is full").filter(any -> isFull);
+  }
+}
