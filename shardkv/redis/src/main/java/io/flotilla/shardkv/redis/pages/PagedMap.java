@@ -5,9 +5,11 @@ import io.flotilla.shardkv.redis.pages.Page.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -187,18 +189,20 @@ public final class PagedMap {
 
   /** Asks for all pages of a range of ranks, and throws if one was not read yet. */
   public void requireRead(long from, long to) {
-    if (!isRead(root, from, to)) {
+    if (!isRead(root, from, to, new LinkedHashSet<>())) {
       throw PageFault.unread();
     }
   }
 
-  private boolean isRead(Page page, long from, long to) {
+  private boolean isRead(Page page, long from, long to, Set<Long> seen) {
     boolean isRead = true;
     long start = 0;
     for (int i = 0; page.height > 0 && i < page.size() && start < to; start += page.countOf(i++)) {
       if (start + page.countOf(i) > from) {
+        // A tree that names its pages twice could make millions of them from a few rows.
+        PageFault.requireIntact(page.changed(i).isPresent() || seen.add(page.numberOf(i)));
         Optional<Page> child = edits.find(page, i);
-        isRead &= child.isPresent() && isRead(child.get(), from - start, to - start);
+        isRead &= child.isPresent() && isRead(child.get(), from - start, to - start, seen);
       }
     }
     return isRead;

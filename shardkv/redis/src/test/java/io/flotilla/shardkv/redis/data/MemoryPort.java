@@ -48,8 +48,8 @@ public final class MemoryPort {
   int transactions;
   long bytesWritten;
 
-  /** Runs between the pages that go ahead and their head. */
-  Consumer<List<PageKey>> beforeHead = notes -> {};
+  /** Runs after each batch of the pages that go ahead of their head. */
+  Consumer<List<PageKey>> afterBatch = notes -> {};
 
   private final int pageBytes;
   private final SplittableRandom seeds = new SplittableRandom(1);
@@ -93,8 +93,14 @@ public final class MemoryPort {
 
   private Reply call(Rule rule, Request request) {
     Draft draft = draft(rule, request);
-    draft.plan().stages.forEach(stage -> StagedWrites.batches(stage).forEach(this::apply));
-    beforeHead.accept(draft.plan().notes);
+    for (PagePlan.Stage stage : draft.plan().stages) {
+      for (Transaction batch : StagedWrites.batches(stage)) {
+        if (batch.request().getComparesList().stream().allMatch(this::holds)) {
+          apply(batch);
+        }
+        afterBatch.accept(draft.plan().notes);
+      }
+    }
     Transaction last = Transaction.when(draft.compares()).then(draft.writes(level));
     Optional<String> problem =
         TransactionLimits.problemOf(last.request())

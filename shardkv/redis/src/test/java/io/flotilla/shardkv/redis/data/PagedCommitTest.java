@@ -149,7 +149,7 @@ class PagedCommitTest {
     push(10, 3_000);
     change(port, Kind.LIST, list -> list.set(9, KEY));
     int pages = port.pageCount();
-    port.beforeHead = notes -> notes.forEach(port::clear);
+    port.afterBatch = notes -> notes.forEach(port::clear);
 
     Reply reply =
         port.run(
@@ -281,6 +281,23 @@ class PagedCommitTest {
       assertThat(tiny.call("DEL", "k")).isEqualTo(Reply.of(1));
     }
     assertThat(refusals).isBetween(1_000, 2_900);
+  }
+
+  /** With such pages in each level, a copy would make millions of rows from a few. */
+  @Test
+  void aHeadThatNamesAPageTwiceIsNotCopied() {
+    push(2, 3_000);
+    ByteString head = port.stored.get(KEY).getValue();
+    int entriesAt = 15;
+    int entryBytes = 38;
+    ByteString twice =
+        head.substring(0, entriesAt + entryBytes)
+            .concat(head.substring(entriesAt, entriesAt + entryBytes))
+            .concat(head.substring(entriesAt + 2 * entryBytes));
+    port.stored.compute(KEY, (key, row) -> row.toBuilder().setValue(twice).build());
+
+    assertThat(port.call("LLEN", "k")).isEqualTo(Reply.of(2));
+    assertThat(text(port.call("COPY", "k", "l"))).contains("damaged");
   }
 
   private static ByteString damage(ByteString row, SplittableRandom random) {
