@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
 import java.util.List;
@@ -48,5 +49,15 @@ final class HistoryReadTest {
 
     assertThat(poll.positions).containsExactly(10, 5);
     assertThat(response.getChangesCount()).isEqualTo(15);
+  }
+
+  /** The rights of a poll are checked only for its own prefix, and not for the heads of pages. */
+  @Test
+  void onlyAPollOfAllKeysGetsPages() {
+    PollRequest.Builder request = PollRequest.newBuilder().setIsPrefix(true).setWithPages(true);
+
+    assertThat(new Poll(request.build(), due -> {}).hasPages()).isTrue();
+    request.setKey(PageKey.MARK.substring(0, 1));
+    assertThat(new Poll(request.build(), due -> {}).hasPages()).isFalse();
   }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several nodes use the keys of one slot, which node 2 leads. In virtual time. */
 @Tag("slow")
@@ -198,16 +199,36 @@ class RedisForwardingTest {
     assertThat(fates.apply(KindCase.ANSWER)).isEqualTo(Fate.PASSES);
   }
 
-  @Test
-  void outcomeIsUnknownIfTheGroupDiesWithTheHost() {
+  @ParameterizedTest
+  @ValueSource(strings = {COUNT, "BLPOP {hot}jobs {hot}n 0"})
+  void outcomeIsUnknownIfTheGroupDiesWithTheHost(String command) {
+    redis.ask(redis.connect(1), "RPUSH {hot}jobs a");
     new Load(List.of(1, 4), COUNT).await(200).stop();
     strikeOnce(KindCase.ANSWER, Fate.IS_LOST);
-    CompletableFuture<List<String>> reply = redis.send(redis.connect(1), COUNT);
+    CompletableFuture<List<String>> reply = redis.send(redis.connect(1), command);
     redis.scene.pass(500 * RedisScene.MILLI);
 
     redis.scene.nodes(2, 4).forEach(node -> node.crash(false));
 
     assertThat(redis.scene.await(10_000 * RedisScene.MILLI, reply).get(0)).startsWith("UNKNOWN");
+  }
+
+  @Test
+  void acceptedOfferThatMeetsAConflictIsNoReply() {
+    int before = new Load(List.of(1, 4), COUNT).await(100).stop().size();
+    long doubts = counted(IN_DOUBT);
+    fates =
+        step -> {
+          if (step == KindCase.OFFER) {
+            redis.scene.node(1).pause(100 * RedisScene.MILLI);
+            var unused = redis.library.increment(RedisScene.bytes("{hot}n"), 1_000);
+            strikeOnce(KindCase.OFFER, Fate.BREAKS);
+          }
+          return Fate.PASSES;
+        };
+
+    assertThat(redis.ask(redis.connect(1), COUNT)).isEqualTo("" + (before + 1_001));
+    assertThat(counted(IN_DOUBT)).isGreaterThan(doubts);
   }
 
   @Test
@@ -279,6 +300,8 @@ class RedisForwardingTest {
     String other = "EVAL `redis.call('SELECT', 1) return redis.call('INCR', 'far')` 1 {hot}n";
     assertThat(redis.ask(link, other)).isEqualTo("1");
     assertThat(counted(FORWARDED)).isEqualTo(forwarded + 3);
+    String refusedWatch = "WATCH " + "k".repeat(5_000);
+    assertThat(redis.ask(link, refusedWatch + "; " + set)).startsWith("ERR").endsWith("; nil");
 
     assertThat(redis.ask(link, "SETRANGE {hot}n 999999 x")).isEqualTo("1000000");
     assertThat(redis.ask(link, "GETSET {hot}n 7")).hasSize(1_000_000);
@@ -302,6 +325,26 @@ class RedisForwardingTest {
       assertThat(port.execute(set + "secret", user)).startsWith("NOPERM denied");
     }
     assertThat(redis.ask(redis.connect(1), "MGET {hot}own secret")).isEqualTo("[x nil]");
+  }
+
+  @Test
+  void forwardedScriptKeepsTheQuotasOfItsCaller() {
+    LimitedUser user = new LimitedUser();
+    try (RedisScene.Port port = redis.openForwardingPort()) {
+      Load load = new Load(List.of(HOST), COUNT);
+      for (int i = 0; i < 20; i++) {
+        port.execute(COUNT, user);
+      }
+      load.stop();
+      long forwarded = counted(FORWARDED);
+
+      port.execute("EVAL `redis.call('MSET', 'a', 1, 'b', 2)` 1 {hot}n", user);
+      assertThat(counted(FORWARDED)).isEqualTo(forwarded + 1);
+      assertThat(user.charged).isEqualTo(2);
+
+      user.isFull = true;
+      assertThat(port.execute("APPEND {hot}n 0", user)).startsWith("OOM");
+    }
   }
 
   /** BullMQ finds the key of a job only while its script runs. */
