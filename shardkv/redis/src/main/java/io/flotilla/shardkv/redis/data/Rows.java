@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -225,6 +226,32 @@ public final class Rows {
   /** Runs the function of a command, and keeps what it has changed in its collections. */
   Reply run(BiFunction<Request, Rows, Reply> function, Request request) {
     return collections.run(function, request);
+  }
+
+  /**
+   * Runs a step for each item. If one lacks pages, the others still ask for theirs before the
+   * command ends, so that it needs no run for each item.
+   */
+  public <T> void forEach(List<T> items, Consumer<T> step) {
+    Optional<PageFault> last = Optional.empty();
+    for (T item : items) {
+      try {
+        step.accept(item);
+      } catch (PageFault fault) {
+        if (!lacksPages()) {
+          throw fault;
+        }
+        last = Optional.of(fault);
+      }
+    }
+    if (last.isPresent()) {
+      throw last.get();
+    }
+  }
+
+  /** Whether this run is dropped for lack of pages, and has room for some that it may not need. */
+  public boolean mayReadAhead() {
+    return lacksPages() && pageBytes() < WORK_MAX / 2;
   }
 
   /** 0 for an absent key. Empty after a write, which gets its version only when it commits. */

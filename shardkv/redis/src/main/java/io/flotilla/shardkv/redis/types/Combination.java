@@ -29,6 +29,9 @@ final class Combination {
   /** The work for finding a member in the result. */
   private static final int LOOKUP_WORK = 200;
 
+  /** An intersection of so few reads them one after the other, and so only the pages it needs. */
+  private static final int FEW_SOURCES = 4;
+
   /** The first map of a set or sorted set, and what its scores are multiplied by. */
   record Source(PagedMap map, double weight) {
     double weigh(ByteString value) {
@@ -63,7 +66,7 @@ final class Combination {
       sources.sort(Comparator.comparingLong(source -> source.map().size()));
     }
     switch (operator) {
-      case UNION -> sources.forEach(this::unite);
+      case UNION -> rows.forEach(sources, this::unite);
       case INTERSECTION -> intersect(limit);
       case DIFFERENCE -> subtract();
     }
@@ -87,8 +90,26 @@ final class Combination {
     Source smallest = sources.get(0);
     Iterator<Element> members =
         (limit == 0 ? all(smallest) : smallest.map().ascending(0)).iterator();
-    while ((limit == 0 || scores.size() < limit) && members.hasNext()) {
-      addIfInAll(members.next());
+    List<Element> tried = new ArrayList<>();
+    try {
+      while ((limit == 0 || scores.size() < limit) && members.hasNext()) {
+        Element member = members.next();
+        tried.add(member);
+        addIfInAll(member);
+      }
+    } finally {
+      if (sources.size() > FEW_SOURCES) {
+        readAhead(tried);
+      }
+    }
+  }
+
+  /** A member seems absent from a source that lacks its page, so no later source was asked. */
+  private void readAhead(List<Element> members) {
+    for (Source other : others()) {
+      for (int i = 0; i < members.size() && rows.mayReadAhead(); i++) {
+        var unused = other.map().get(members.get(i).key());
+      }
     }
   }
 

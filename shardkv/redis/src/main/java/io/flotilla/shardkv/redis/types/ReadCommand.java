@@ -11,6 +11,7 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * XREAD. An attempt that finds nothing answers with a set of the ids that it has read from, which
@@ -41,22 +42,24 @@ final class ReadCommand implements Blocking {
     long wanted = options.count > 0 ? options.count : isFirst ? Long.MAX_VALUE : WOKEN_COUNT;
     List<Reply> found = new ArrayList<>();
     List<Reply> ids = new ArrayList<>();
-    for (int i = options.firstKey; i < options.firstKey + options.keys; i++) {
-      ByteString key = request.word(i);
-      if (!isFirst && !rows.kind(key).equals(Optional.of(Kind.STREAM))) {
-        ids.add(Reply.of(request.word(i + options.keys)));
-        continue;
-      }
-      OpenStream stream = OpenStream.at(key, rows);
-      EntryId seen = seen(request.text(i + options.keys), stream);
-      ids.add(Reply.of(seen.text()));
-      long from = stream.upTo(seen);
-      long count = Math.min(wanted, stream.map.size() - from);
-      if (count > 0) {
-        found.add(Reply.of(Databases.nameOf(key, request.database())));
-        found.add(Replies.array(stream.range(from, from + count), OpenStream.Entry::reply));
-      }
-    }
+    rows.forEach(
+        IntStream.range(options.firstKey, options.firstKey + options.keys).boxed().toList(),
+        i -> {
+          ByteString key = request.word(i);
+          if (!isFirst && !rows.kind(key).equals(Optional.of(Kind.STREAM))) {
+            ids.add(Reply.of(request.word(i + options.keys)));
+            return;
+          }
+          OpenStream stream = OpenStream.at(key, rows);
+          EntryId seen = seen(request.text(i + options.keys), stream);
+          ids.add(Reply.of(seen.text()));
+          long from = stream.upTo(seen);
+          long count = Math.min(wanted, stream.map.size() - from);
+          if (count > 0) {
+            found.add(Reply.of(Databases.nameOf(key, request.database())));
+            found.add(Replies.array(stream.range(from, from + count), OpenStream.Entry::reply));
+          }
+        });
     return found.isEmpty() ? new Reply.Members(ids) : new Reply.Keyed(found);
   }
 

@@ -60,6 +60,11 @@ public final class MemoryPort {
     this.pageBytes = pageBytes;
   }
 
+  /** How often the last command has run, which is once more than its rounds of reads. */
+  public int runs() {
+    return runs;
+  }
+
   public Reply call(String... words) {
     return call(Request.of(words));
   }

@@ -147,6 +147,41 @@ class TypesTest {
     assertThat(port.call("SRANDMEMBER", "k", count).toString()).contains("too much");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SUNION KEYS, 20",
+    "SINTER KEYS, 20",
+    "SINTERCARD 30 KEYS LIMIT 5, 5",
+    "ZUNIONSTORE k 30 KEYS, 20",
+    "ZINTERSTORE k 30 KEYS, 20",
+    "ZDIFF 30 KEYS, 0"
+  })
+  void aCombinationReadsThePagesOfAllItsSourcesTogether(String command, int size) {
+    List<String> keys = names("source", 30);
+    keys.forEach(key -> call("SADD " + key + " " + String.join(" ", names("m", 20))));
+
+    Reply reply = call(command.replace("KEYS", String.join(" ", keys)));
+
+    assertThat(port.runs()).isLessThan(10);
+    assertThat(reply instanceof Reply.Aggregate ? Reply.of(items(reply).size()) : reply)
+        .isEqualTo(Reply.of(size));
+  }
+
+  @Test
+  void xreadReadsThePagesOfAllItsStreamsTogether() {
+    List<String> keys = names("stream", 30);
+    keys.forEach(key -> names("", 8).forEach(value -> call("XADD " + key + " * f " + value)));
+
+    Reply reply = call("XREAD STREAMS " + String.join(" ", keys) + " 0".repeat(30));
+
+    assertThat(port.runs()).isLessThan(10);
+    assertThat(items(reply)).hasSize(2 * 30);
+  }
+
+  private Reply call(String command) {
+    return port.call(command.split(" "));
+  }
+
   private void add(String command, String name) {
     switch (command) {
       case "HSET" -> port.call(command, "k", name, "1");
