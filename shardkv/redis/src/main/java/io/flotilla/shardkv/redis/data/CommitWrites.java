@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.shardkv.redis.forward.Guest;
@@ -25,6 +26,17 @@ record CommitWrites(
     Store store, CommitJobs jobs, CommitReads reads, CommitEnd end, Runnable onConflict) {
 
   void apply(Draft draft, KeyPriorities priorities) {
+    if (draft.rows().writtenBytes() > TransactionLimits.BYTES_MAX) {
+      // The commands may be tiny, so the transaction's own refusal would not show the cause.
+      String advice = new RowWrites(draft.rows()).adviceOnSize();
+      if (!advice.isEmpty()) {
+        String limit = "a transaction has at most " + TransactionLimits.BYTES_MAX + " bytes";
+        end.fail(
+            draft.replies().size(),
+            new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, limit + advice));
+        return;
+      }
+    }
     if (draft.plan().stages.isEmpty()) {
       // Only a head of this very commit can name these versions, so its outcome does not matter.
       draft.plan().pages.forEach(store.pages()::keep);

@@ -101,7 +101,9 @@ final class Eval {
     try {
       Reply reply = run();
       if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
-        throw exceeded("the script wrote more than " + TransactionLimits.BYTES_MAX + " bytes");
+        String advice = new RowWrites(rows).adviceOnSize();
+        throw exceeded(
+            "the script wrote more than " + TransactionLimits.BYTES_MAX + " bytes" + advice);
       }
       return published.isEmpty() ? reply : new Reply.Publishing(published, Optional.of(reply));
     } catch (LimitExceeded limit) {

@@ -31,9 +31,10 @@ record HeadChange(ByteString key, Optional<Head> stored, Optional<Unsaved> unsav
     return changes;
   }
 
-  /** Whether the commands have made the collection of a key smaller, which a full quota allows. */
-  static boolean shrinks(Rows rows, ByteString key, Rows.Entry entry) {
-    long before = rows.comparedHead(key).map(Head::bytes).orElse(0L);
-    return entry.unsaved().filter(now -> now.head().bytes() < before).isPresent();
+  /** Whether the collection of a key is no larger than before, which a full quota allows. */
+  static boolean fits(Rows rows, ByteString key, Rows.Entry entry) {
+    // A new stream can have no elements, but its head takes space.
+    long before = rows.comparedHead(key).map(Head::bytes).orElse(-1L);
+    return entry.unsaved().filter(now -> now.head().bytes() <= before).isPresent();
   }
 }

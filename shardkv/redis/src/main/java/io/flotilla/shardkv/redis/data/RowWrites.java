@@ -16,6 +16,8 @@ import java.util.OptionalLong;
 
 /** Turns what commands have left in their {@link Rows} into writes of the store. Pure. */
 record RowWrites(Rows rows) {
+  /** So many heads with two full roots fit into a transaction. */
+  private static final int SAFE_HEADS = 100;
 
   /** One write for each key that the commands have changed, as the feature level allows it. */
   List<Write> all(int level, PagePlan plan) {
@@ -85,9 +87,22 @@ record RowWrites(Rows rows) {
         .allMatch(write -> write.getValue().map(entry -> fits(write.getKey(), entry)).orElse(true));
   }
 
+  /** What to add to the message that the writes are too large, if their heads may be the cause. */
+  String adviceOnSize() {
+    long heads =
+        rows.written().values().stream()
+            .filter(entry -> entry.filter(Entry::isCollection).isPresent())
+            .count();
+    return heads > SAFE_HEADS
+        ? "; each changed collection counts with up to 8 KiB, so change at most "
+            + SAFE_HEADS
+            + " at once"
+        : "";
+  }
+
   private boolean fits(ByteString key, Entry entry) {
     if (entry.unsaved().isPresent()) {
-      return HeadChange.shrinks(rows, key, entry);
+      return HeadChange.fits(rows, key, entry);
     }
     int oldBytes = rows.isCompared(key) ? rows.read(key).getValue().size() : 0;
     return oldBytes > 0 && entry.value().size() <= oldBytes;

@@ -4,6 +4,7 @@ import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
 import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.JOB;
 import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.SECOND;
 import static io.flotilla.bench.simulation.shardkv.redis.PagedScene.push;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.scene.RedisScene;
@@ -11,6 +12,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.sim.SimCallerMemory;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,6 +52,20 @@ class RedisLargeCommandsTest {
     assertThat(large.stream().map(replies -> String.join("; ", scene.await(replies))))
         .containsExactly("20000", "20000", "1", "OK; QUEUED; [nil]", "20000");
     assertThat(paged.ask(2, "SCARD other; LLEN copy")).isEqualTo("20000; 900");
+  }
+
+  @Test
+  void aChangeOfTooManyCollectionsSaysWhyItIsTooLarge() {
+    String loop = "EVAL `for i = %d, %d do redis.call('RPUSH', '{t}' .. i, %s) end` 0";
+    paged.ask(1, String.format(Locale.ROOT, loop, 0, 149, "string.rep('x', 3900)"));
+    paged.ask(1, String.format(Locale.ROOT, loop, 150, 299, "string.rep('x', 3900)"));
+    String pushes =
+        IntStream.range(0, 300).mapToObj(i -> "RPUSH {t}" + i + " y; ").collect(joining());
+
+    assertThat(paged.ask(1, "MULTI; " + pushes + "EXEC")).endsWith("change at most 100 at once");
+    assertThat(paged.ask(1, String.format(Locale.ROOT, loop, 0, 299, "'y'")))
+        .contains("change at most 100 at once");
+    assertThat(paged.ask(1, "LLEN {t}0")).isEqualTo("1");
   }
 
   @Test

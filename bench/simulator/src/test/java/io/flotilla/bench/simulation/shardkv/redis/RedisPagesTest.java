@@ -180,13 +180,16 @@ class RedisPagesTest {
   }
 
   @Test
-  void aUserAboveTheQuotaCanStillPop() {
-    paged.ask(1, push("k", 9));
+  void aUserAboveTheQuotaCanStillPopAndRenew() {
+    paged.ask(1, push("k", 9) + "; ZADD holders 1 a");
     LimitedUser full = new LimitedUser();
     full.isFull = true;
 
     assertThat(redis.execute("RPUSH k x", full, CallerMemory.UNLIMITED)).startsWith("OOM");
     assertThat(redis.execute("LPOP k", full, CallerMemory.UNLIMITED)).isEqualTo(JOB);
+    assertThat(redis.execute("ZADD holders CH 2 a", full, CallerMemory.UNLIMITED)).isEqualTo("1");
+    assertThat(redis.execute("XADD new MAXLEN 0 1 a b", full, CallerMemory.UNLIMITED))
+        .startsWith("OOM");
   }
 
   /** A copy has exactly the pages that its head names, so it shows how many the list needs. */
