@@ -87,9 +87,7 @@ final class ClusterDestination implements Destination {
 
   @Override
   public boolean replacesLiveKeys() {
-    return options.accepts(Risk.OVERWRITE)
-        && !isReserved()
-        && look().map(this::isServingSource).orElse(true);
+    return options.accepts(Risk.OVERWRITE);
   }
 
   @Override

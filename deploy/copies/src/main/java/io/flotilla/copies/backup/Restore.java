@@ -2,6 +2,7 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Portion;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
@@ -49,7 +50,7 @@ public final class Restore {
   private final LiveWriter writer;
   private final AtomicLong expired = new AtomicLong();
 
-  /** The records that were left out, because their live keys have leases. */
+  /** The records that were left out, so that their live keys stay. */
   private final AtomicLong spared = new AtomicLong();
 
   private final LiveDeadlines live = new LiveDeadlines();
@@ -80,6 +81,11 @@ public final class Restore {
     /** All records, under their own keys. */
     public Options(Mode mode, Set<Risk> risks, boolean withUsers) {
       this(mode, ByteString.EMPTY, ByteString.EMPTY, risks, withUsers);
+    }
+
+    /** Whether the records replace live keys, and all other keys stay. */
+    boolean overwrites() {
+      return mode != Mode.REPLACE && accepts(Risk.OVERWRITE);
     }
 
     boolean accepts(Risk risk) {
@@ -153,6 +159,11 @@ public final class Restore {
         backup,
         backup.cut().map(cut -> " of " + cut.time()).orElse(""));
     flaw.ifPresent(what -> seams.warn(backup + ": " + what));
+    if (options.overwrites() && replay.isPresent() && preview.isEmpty()) {
+      seams.warn(
+          "with --to, --overwrite also deletes a key whose last change in the archive is a delete"
+              + " or has expired; --dry-run lists such keys");
+    }
     recorder.accept(OptionalLong.empty());
     try {
       destination.begin();
@@ -256,13 +267,14 @@ public final class Restore {
         Workers.shuffled(missing),
         part -> {
           Sequel saved = sink -> backup.read(parts.get(part), sink);
-          long count = write(saved, sequel::replaces, destination, records);
+          long count = write(saved, sequel::replaces, options.overwrites(), destination, records);
           if (count > 0) {
             stored.ifPresent(whole -> whole.add(part, count));
           }
           records.jobDone();
         });
-    write(sequel, key -> false, destination, records);
+    // An archived change may have to remove what an earlier one, or the backup, has written.
+    write(sequel, key -> false, false, destination, records);
     boolean writesAll = preview.isEmpty() && options.mode() != Mode.ONLY_MISSING;
     records.end(writesAll ? "restored" : "compared", records.count());
     if (expired.get() > 0) {
@@ -284,7 +296,11 @@ public final class Restore {
   }
 
   private long write(
-      Sequel source, Predicate<ByteString> isReplaced, Destination destination, Tally records)
+      Sequel source,
+      Predicate<ByteString> isReplaced,
+      boolean skipsExpired,
+      Destination destination,
+      Tally records)
       throws IOException {
     Batches batches = new Batches(seams, destination, records);
     source.write(
@@ -294,7 +310,7 @@ public final class Restore {
           if (PageKey.ownerOf(saved.key()).startsWith(options.prefix())
               && (destination.isReserved() || !LockKeys.is(saved.key()))
               && !isReplaced.test(saved.key())) {
-            add(saved.at(renamed(saved.key())), batches);
+            add(saved.at(renamed(saved.key())), skipsExpired, batches);
           }
         });
     return batches.finish();
@@ -302,12 +318,24 @@ public final class Restore {
 
   /** A page follows its head, which may come into another slot. */
   private ByteString renamed(ByteString key) {
-    return PageKey.parse(key)
-        .map(page -> new PageKey(renamed(page.head()), page.id(), page.number()).bytes())
-        .orElseGet(() -> options.into().concat(key.substring(options.prefix().size())));
+    Optional<PageKey> page = PageKey.parse(key);
+    if (page.isPresent()) {
+      return new PageKey(renamed(page.get().head()), page.get().id(), page.get().number()).bytes();
+    }
+    ByteString renamed = options.into().concat(key.substring(options.prefix().size()));
+    if (renamed.size() > KeyLimits.KEY_BYTES_MAX) {
+      throw new FlotillaException(
+          FlotillaException.Code.INVALID_ARGUMENT,
+          "a key would have "
+              + renamed.size()
+              + " bytes, and may have "
+              + KeyLimits.KEY_BYTES_MAX
+              + ", so choose a shorter --into-prefix");
+    }
+    return renamed;
   }
 
-  private void add(JsonLine.Change saved, Batches batches) {
+  private void add(JsonLine.Change saved, boolean skipsExpired, Batches batches) {
     // SAFETY leased-keys-survive-a-restore: their owner would go on renewing a lease without them
     if (live.isLeased(saved.key())) {
       spared.incrementAndGet();
@@ -316,6 +344,11 @@ public final class Restore {
     JsonLine.Change change = hasExpired(saved) ? live.renewed(saved) : saved;
     if (hasExpired(change)) {
       expired.addAndGet(change.keys());
+      // Its put would delete a live key that has been made permanent since.
+      if (skipsExpired) {
+        spared.incrementAndGet();
+        return;
+      }
     }
     batches.add(change);
   }

@@ -4,6 +4,10 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.copies.SimProcess;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.copies.backup.BackupSeries;
@@ -123,6 +127,52 @@ final class LiveRestoreTest {
     assertThat(get("p/changed")).contains("leased");
     scene.await(scene.client.revoke(lease));
     assertThat(get("p/changed")).isEmpty();
+  }
+
+  @Test
+  void overwritingRestoreDeletesNoKeyForAnExpiredRecord() {
+    PutOptions brief = PutOptions.ttl(Duration.ofSeconds(10));
+    scene.await(scene.client.put("p/renewed", "saved", brief));
+    scene.await(scene.client.put("p/permanent", "saved", brief));
+    scene.backUp();
+    SimCluster successor =
+        new SimCluster(scene.simulation, ClusterConfig.smallest().with(1, 1), "successor-");
+    successor.bootstrap();
+    successor.awaitLatestLevel();
+    scene.simulation.runFor(Duration.ofSeconds(11).toNanos());
+    Restore.Options options =
+        new Restore.Options(Restore.Mode.CLUSTER, Set.of(Risk.OVERWRITE), false);
+
+    for (FlotillaClient live : List.of(scene.client, successor.operator())) {
+      scene.await(live.put("p/renewed", "later", PutOptions.ttl(Duration.ofHours(1))));
+      scene.await(live.put("p/permanent", "later"));
+
+      scene.run(
+          (job, series) ->
+              new Restore(live, job.seams(), options)
+                  .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+
+      assertThat(scene.await(live.get("p/renewed"))).contains("saved");
+      assertThat(scene.await(live.get("p/permanent"))).contains("later");
+    }
+  }
+
+  @Test
+  void restoreThatCannotSucceedNamesItsCause() {
+    assertThat(failureOf(Restore.Mode.BESIDE, "q".repeat(4_090)))
+        .contains("a key would have 4097 bytes", "shorter --into-prefix");
+  }
+
+  private String failureOf(Restore.Mode mode, String into) {
+    Restore.Options options =
+        new Restore.Options(mode, copyFromUtf8("p/"), copyFromUtf8(into), Set.of(), false);
+    SimProcess restore =
+        scene.start(
+            (job, series) ->
+                new Restore(job.client(), job.seams(), options)
+                    .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+    scene.until("the restore ends", () -> !restore.isRunning());
+    return restore.failure().orElseThrow().toString();
   }
 
   private void restore(Restore.Mode mode, Restore.Sequel sequel) {
