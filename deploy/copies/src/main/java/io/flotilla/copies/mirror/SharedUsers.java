@@ -73,6 +73,41 @@ public final class SharedUsers {
         : new SharedUsers(new Link(standby, seams, ""), shared, primary, warn).adopt();
   }
 
+  /**
+   * Warns of the shared users that differ between an old primary and its successor. Only the keys
+   * have a history, so nothing shows which of the two has changed a user.
+   */
+  public static void warnOfDifferences(
+      FlotillaClient old,
+      CopySeams seams,
+      List<String> shared,
+      UserList successor,
+      Consumer<String> warn) {
+    if (shared.isEmpty() || successor.getUsersCount() == 0) {
+      return;
+    }
+    List<String> names =
+        new SharedUsers(new Link(old, seams, ""), shared, successor, warn).differing();
+    if (!names.isEmpty()) {
+      warn.accept(
+          "the users "
+              + names
+              + " differ between the old primary and its successor, whose state counts; if you have"
+              + " changed or removed one at the old primary, repeat that with 'ctl user'");
+    }
+  }
+
+  private List<String> differing() {
+    Map<String, UserRecord> own = byName(standby.await(standby.client().admin().exportUsers()));
+    return shared.stream()
+        .filter(
+            name ->
+                Optional.ofNullable(own.get(name))
+                    .map(user -> !changes(user).isEmpty())
+                    .orElse(wanted.containsKey(name)))
+        .toList();
+  }
+
   private List<String> adopt() {
     AdminClient admin = standby.client().admin();
     Optional<String> self = standby.await(admin.self()).map(UserRecord::getName);

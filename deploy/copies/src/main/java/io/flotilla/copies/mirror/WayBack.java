@@ -45,6 +45,7 @@ final class WayBack {
   private final Following following;
   private final Conflicts conflicts;
   private final StandbyState known;
+  private final PrimaryFacts facts;
   private final SortedSet<ByteString> changed =
       new TreeSet<>(ByteString.unsignedLexicographicalComparator());
 
@@ -56,7 +57,8 @@ final class WayBack {
     this.old = standby.site;
     this.standby = standby;
     this.parting = Parting.of(old, successor);
-    this.following = new Following(setting, standby, PrimaryFacts.of(setting));
+    this.facts = PrimaryFacts.of(setting);
+    this.following = new Following(setting, standby, facts);
     // It is demoted, so it has taken all its writes before now.
     this.conflicts =
         new Conflicts(
@@ -83,6 +85,14 @@ final class WayBack {
   }
 
   private void begin() {
+    if (parting.filter(Parting::isFenced).isEmpty()) {
+      SharedUsers.warnOfDifferences(
+          old.link().client(),
+          setting.seams(),
+          known.getSharedUsersList(),
+          facts.users(),
+          setting.listener()::warn);
+    }
     standby.assume(
         StandbyState.newBuilder()
             .setPrimary(successor.name())

@@ -98,6 +98,24 @@ final class SharedUsersTest {
     assertThat(warnings).singleElement().asString().contains("user root was changed or removed");
   }
 
+  @Test
+  void oldPrimaryNamesTheSharedUsersThatDifferAtItsSuccessor() {
+    have(ROOT, reader("changed"), reader("same"), reader("own"));
+    UserRecord changed = user("changed", Grant.Role.WRITE, "w/").build();
+    UserList successor = list(ROOT, changed, reader("removed"), reader("same"));
+    List<String> shared = List.of("changed", "gone-at-both", "removed", "root", "same");
+    SimProcess mirror = new SimProcess(scene.cluster().simulation(), "mirror");
+
+    scene.await(
+        mirror.call(
+            () -> {
+              SharedUsers.warnOfDifferences(client, mirror, shared, successor, warnings::add);
+              return true;
+            }));
+
+    assertThat(warnings).singleElement().asString().contains("users [changed, removed] differ");
+  }
+
   private void have(UserRecord... users) {
     scene.await(
         scene
