@@ -83,6 +83,15 @@ public final class Channels {
     return new Subscriber(topics, meter, connection);
   }
 
+  public boolean hasSubscribers() {
+    return !topics.isEmpty();
+  }
+
+  /** Closes all subscribers, because their publishers now use another cluster. */
+  public void closeOnStandby() {
+    topics.subscribers().forEach(subscriber -> subscriber.disconnect("STANDBY"));
+  }
+
   /** Runs {@code then} when the other nodes send their messages here, which is usually at once. */
   public void whenJoined(Runnable then) {
     members.whenJoined(then);

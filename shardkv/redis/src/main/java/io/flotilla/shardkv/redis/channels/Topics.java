@@ -55,6 +55,10 @@ final class Topics {
     return byName.computeIfAbsent(kind, any -> new TreeMap<>(KeyOrder.UNSIGNED));
   }
 
+  boolean isEmpty() {
+    return byName.values().stream().allMatch(Map::isEmpty);
+  }
+
   long wildcards() {
     return wildcards;
   }

@@ -4,39 +4,48 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.redis.BlockedCommand;
+import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * The commands of one face that wait for their keys. It counts them, and releases them when the
- * cluster is a primary no more, because their keys would never tell. Owned by the loop.
+ * cluster is a primary no more, because their keys would never tell. It then also closes the
+ * subscribers, because messages do not pass between sites. Owned by the loop.
  */
 final class BlockedClients {
   private static final long CHECK_NANOS = 1_000_000_000L;
-  private static final Reply REPLICA =
+  static final Reply REPLICA =
       new Reply.Failure("READONLY this cluster is a standby or is demoted; wait at the primary");
 
   private final Meter meter;
   private final Traffic traffic;
   private final SiteRole role;
+  private final Channels channels;
   private final Alarm check;
 
   /** Whether each is a read that has begun on a standby, and so may stay there. */
   private final Map<BlockedCommand, Boolean> waiting = new LinkedHashMap<>();
 
-  BlockedClients(EventLoop loop, Meter meter, Traffic traffic, SiteRole role) {
+  BlockedClients(EventLoop loop, Meter meter, Traffic traffic, SiteRole role, Channels channels) {
     this.meter = meter;
     this.traffic = traffic;
     this.role = role;
+    this.channels = channels;
     this.check = new Alarm(loop, this::check);
   }
 
   void add(BlockedCommand command) {
     waiting.put(command, false);
     count(1);
+    watchRole();
+    role.whenKnown(() -> admit(command));
+  }
+
+  /** Checks the role every second, for as long as a command waits or the node has subscribers. */
+  void watchRole() {
     check.ringWithin(CHECK_NANOS);
-    withRole(() -> admit(command));
   }
 
   private void admit(BlockedCommand command) {
@@ -61,19 +70,11 @@ final class BlockedClients {
   }
 
   private void check() {
-    if (waiting.isEmpty()) {
+    if (waiting.isEmpty() && !channels.hasSubscribers()) {
       return;
     }
     check.ringIn(CHECK_NANOS);
-    withRole(this::releaseOnStandby);
-  }
-
-  private void withRole(Runnable then) {
-    if (role.isKnown()) {
-      then.run();
-    } else {
-      role.find(then);
-    }
+    role.whenKnown(this::releaseOnStandby);
   }
 
   private void releaseOnStandby() {
@@ -83,6 +84,7 @@ final class BlockedClients {
           .map(Map.Entry::getKey)
           .toList()
           .forEach(command -> command.release(REPLICA));
+      channels.closeOnStandby();
     }
   }
 }

@@ -178,7 +178,7 @@ public final class RedisRole implements NodeRole {
             options),
         new ServerCommands(loop, clock, release, topology.isPresent(), traffic, map),
         role,
-        new BlockedClients(loop, seams.meter(), traffic, role),
+        new BlockedClients(loop, seams.meter(), traffic, role, channels),
         scripts,
         channels,
         missing,

@@ -50,6 +50,14 @@ final class SiteRole {
     return wasStandby;
   }
 
+  void whenKnown(Runnable then) {
+    if (isKnown()) {
+      then.run();
+    } else {
+      find(then);
+    }
+  }
+
   /** Asks the cluster. Without an answer, the last one stands. */
   void find(Runnable then) {
     waiting.add(then);

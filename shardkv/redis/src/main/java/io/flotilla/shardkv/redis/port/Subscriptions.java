@@ -81,18 +81,23 @@ final class Subscriptions implements Subscriber.Connection {
               });
       return;
     }
-    face.channels()
-        .whenJoined(
-            () -> {
-              change(request, place);
-              over.run();
-            });
+    Runnable change =
+        () -> {
+          change(request, place);
+          over.run();
+        };
+    face.role().whenKnown(() -> face.channels().whenJoined(change));
   }
 
   private void change(Request request, Place place) {
     if (place.isClosed()) {
       return;
     }
+    if (face.role().isStandby() && !request.keyword(0).endsWith("unsubscribe")) {
+      place.answer(BlockedClients.REPLICA, protocol());
+      return;
+    }
+    face.blocked().watchRole();
     try {
       place.confirm(subscriber.execute(request));
     } catch (CommandError refusal) {

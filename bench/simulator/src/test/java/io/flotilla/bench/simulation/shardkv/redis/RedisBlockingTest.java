@@ -274,6 +274,8 @@ class RedisBlockingTest {
         IntStream.rangeClosed(1, 4)
             .mapToObj(node -> Blocked.at(redis, redis.connect(node), "BLPOP k 0"))
             .toList();
+    List<RedisLink> subscribers = IntStream.rangeClosed(1, 4).mapToObj(redis::connect).toList();
+    subscribers.forEach(link -> redis.ask(link, "SUBSCRIBE c"));
     Reservations reservations = redis.library.reservations();
     ReservedWriter mirror = redis.scene.await(reservations.look().thenCompose(reservations::next));
 
@@ -283,8 +285,16 @@ class RedisBlockingTest {
       assertThat(waiter.reply()).startsWith("READONLY");
       assertThat(redis.ask(waiter.link, "BLPOP k 0.1")).startsWith("READONLY");
     }
+    redis.scene.pass(2 * SECOND);
+    assertThat(subscribers).allMatch(RedisLink::isClosed);
+    for (Blocked waiter : waiters) {
+      assertThat(redis.ask(waiter.link, "PSUBSCRIBE c*")).startsWith("READONLY");
+    }
     redis.scene.await(mirror.release(0));
     redis.scene.pass(2 * SECOND);
+    for (int node = 1; node <= 4; node++) {
+      assertThat(redis.ask(redis.connect(node), "SUBSCRIBE c")).isEqualTo("[subscribe c 1]");
+    }
   }
 
   private List<RedisLink> crowd(int size, IntFunction<String> command) {
