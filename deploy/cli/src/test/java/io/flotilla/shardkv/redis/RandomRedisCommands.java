@@ -30,7 +30,9 @@ final class RandomRedisCommands {
           GETRANGE key index index|SUBSTR key index number|SETRANGE key index value|INCR key|DECR key|\
           INCRBY key number|DECRBY key number|INCRBYFLOAT key float|INCRBYFLOAT key float|\
           SET key float|SETBIT key offset bit|GETBIT key offset|BITCOUNT key|BITCOUNT key index index|\
-          BITCOUNT key index index unit|LCS key key|LCS key key lcs|LCS key key IDX lcs lcs|DEL key|\
+          BITCOUNT key index index unit|BITPOS key bit|BITPOS key bit index|BITPOS key bit index index|\
+          BITPOS key bit index index unit|BITOP logic key key|BITOP logic key key key key|\
+          LCS key key|LCS key key lcs|LCS key key IDX lcs lcs|DEL key|\
           DEL key key|UNLINK key key key|EXISTS key|EXISTS key key key|TOUCH key key|TYPE key|\
           EXPIRE key seconds|PEXPIRE key millis|EXPIRE key seconds when|PEXPIRE key millis when when|\
           EXPIREAT key time when|PEXPIREAT key moment|PEXPIREAT key 1 when|EXPIREAT key 9999999999 when|\
@@ -136,6 +138,7 @@ final class RandomRedisCommands {
       case "time" -> mostly(now / 1_000 + seconds, "0|-5|x|9223372036854775807");
       case "moment" -> mostly(now + seconds * 1_000, "0|-9223372036854775808|x");
       case "when" -> pick("NX|XX|GT|LT|gt|lt|soon");
+      case "logic" -> pick("AND|or|XOR|NOT|NAND");
       case "unit" -> pick("BIT|byte|word");
       case "type" -> pick("string|STRING|hash");
       default -> kind;

@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.IntBinaryOperator;
 
 /** The commands that see a value as bits. Bit 0 is the highest of the first byte. Pure. */
 final class Bits {
@@ -73,6 +76,82 @@ final class Bits {
     }
     Strings.Span bytes = Strings.Span.of(start, end, valueBytes);
     return new Strings.Span(bytes.from() * Byte.SIZE, bytes.to() * Byte.SIZE);
+  }
+
+  static Reply bitpos(Request request, Rows rows) {
+    long bit = Counters.integer(request.word(2));
+    if (bit != 0 && bit != 1) {
+      throw new CommandError("The bit argument must be 1 or 0.");
+    }
+    Optional<ByteString> value = rows.value(request.word(1));
+    if (value.isEmpty()) {
+      return Reply.of(bit == 1 ? -1 : 0);
+    }
+    Strings.Span bits = searched(request, value.get().size());
+    rows.charge((bits.to() - bits.from()) / Byte.SIZE);
+    byte[] bytes =
+        value.get().substring(bits.from() / Byte.SIZE, (bits.to() + 7) / Byte.SIZE).toByteArray();
+    int at = bits.from();
+    while (at < bits.to()) {
+      int fitting = bytes[at / Byte.SIZE - bits.from() / Byte.SIZE] ^ (bit == 1 ? 0 : -1);
+      if ((fitting & mask(at)) != 0) {
+        return Reply.of(at);
+      }
+      at = fitting == 0 ? (at / Byte.SIZE + 1) * Byte.SIZE : at + 1;
+    }
+    // Unless the request names an end, zeros follow the value.
+    return Reply.of(bit == 0 && request.size() < 5 && bits.to() > 0 ? bits.to() : -1);
+  }
+
+  /** The bits that BITPOS looks at. */
+  private static Strings.Span searched(Request request, int valueBytes) {
+    if (request.size() > 6) {
+      throw CommandError.syntax();
+    }
+    long start = request.size() > 3 ? Counters.integer(request.word(3)) : 0;
+    int width =
+        switch (request.size() == 6 ? request.keyword(5) : "byte") {
+          case "bit" -> 1;
+          case "byte" -> Byte.SIZE;
+          default -> throw CommandError.syntax();
+        };
+    long end = request.size() > 4 ? Counters.integer(request.word(4)) : -1;
+    int length = valueBytes * Byte.SIZE / width;
+    // Unlike BITCOUNT, it takes a reversed range before the value for the first position.
+    Strings.Span units =
+        Strings.Span.of(start < 0 ? Math.max(0, start + length) : start, end, length);
+    return new Strings.Span(units.from() * width, units.to() * width);
+  }
+
+  static Reply bitop(Request request, Rows rows) {
+    IntBinaryOperator logic =
+        switch (request.keyword(1)) {
+          case "and" -> (left, right) -> left & right;
+          case "or" -> (left, right) -> left | right;
+          case "xor", "not" -> (left, right) -> left ^ right;
+          default -> throw CommandError.syntax();
+        };
+    boolean isNot = request.keyword(1).equals("not");
+    if (isNot && request.size() != 4) {
+      throw new CommandError("BITOP NOT must be called with a single source key.");
+    }
+    List<ByteString> sources = request.words().stream().skip(3).map(rows::valueOrEmpty).toList();
+    int length = sources.stream().mapToInt(ByteString::size).max().orElseThrow();
+    rows.charge((long) length * sources.size());
+    byte[] result = new byte[length];
+    Arrays.fill(result, (byte) (isNot || request.keyword(1).equals("and") ? -1 : 0));
+    for (ByteString source : sources) {
+      byte[] bytes = source.toByteArray();
+      for (int i = 0; i < length; i++) {
+        result[i] = (byte) logic.applyAsInt(result[i], i < bytes.length ? bytes[i] : 0);
+      }
+    }
+    if (length == 0) {
+      rows.remove(request.word(2));
+    } else {
+      rows.put(request.word(2), ByteString.copyFrom(result), Deadline.NEVER);
+    }
+    return Reply.of(length);
   }
 
   /** Reads an offset that counts units of {@code width} bits, and returns it in bits. */

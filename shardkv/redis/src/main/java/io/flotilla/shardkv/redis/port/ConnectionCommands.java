@@ -239,7 +239,7 @@ final class ConnectionCommands {
       case "setname/3" -> rename(request.word(2));
       case "setinfo/4" -> Reply.OK;
       case "list/2" -> list();
-      default -> unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME, SETINFO and LIST");
+      default -> unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME, SETINFO, LIST and REPLY");
     };
   }
 

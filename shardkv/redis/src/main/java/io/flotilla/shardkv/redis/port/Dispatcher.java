@@ -21,6 +21,7 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Checks the requests of one connection in the order of Redis: name, arity, login, rights and slot.
@@ -250,6 +251,7 @@ final class Dispatcher {
     } else if (command.name().equals("reset")) {
       subscriptions.clear();
       data.reset();
+      place.choose(ReplyQueue.Mode.ON);
       isWaiting = true;
       connection.reset(done);
     } else if (data.isQueuing()) {
@@ -317,6 +319,8 @@ final class Dispatcher {
       await(over -> script(request, place, over), () -> {});
     } else if (Subscriptions.serves(command)) {
       subscribe(request, place);
+    } else if (command.name().equals("client") && request.keyword(1).equals("reply")) {
+      chooseReplies(request, place);
     } else if (!command.runsScript()) {
       pass(command, request, place);
     } else if (face.scripts().lacks(command, request)) {
@@ -331,6 +335,19 @@ final class Dispatcher {
       refuse(Reply.error("Command not allowed inside a transaction"), place);
     } else {
       await(over -> subscriptions.execute(request, place, over), () -> {});
+    }
+  }
+
+  private void chooseReplies(Request request, Place place) {
+    Optional<ReplyQueue.Mode> mode =
+        Stream.of(ReplyQueue.Mode.values())
+            .filter(each -> request.size() == 3 && each.name().equalsIgnoreCase(request.text(2)))
+            .findFirst();
+    if (data.isQueuing()) {
+      refuse(Reply.error("Command not allowed inside a transaction"), place);
+    } else {
+      mode.ifPresent(place::choose);
+      place.answer(mode.isPresent() ? Reply.OK : Reply.SYNTAX_ERROR, connection.protocol());
     }
   }
 

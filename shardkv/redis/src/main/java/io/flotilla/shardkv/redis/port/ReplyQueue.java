@@ -41,6 +41,13 @@ final class ReplyQueue {
   private static final List<String> COUNTED_ERRORS =
       List.of("MOVED", "UNKNOWN", "CLUSTERDOWN", "TRYAGAIN", "NOAUTH", "NOPERM");
 
+  /** Which of the next commands get their replies, as CLIENT REPLY chooses. */
+  enum Mode {
+    ON,
+    OFF,
+    SKIP
+  }
+
   private final EventLoop loop;
   private final ByteStream stream;
   private final CallerMemory memory;
@@ -59,6 +66,7 @@ final class ReplyQueue {
   private long reportedBytes;
   private long expectedBytes = FIRST_EXPECTED_BYTES;
   private boolean isDiscarded;
+  private Mode mode = Mode.ON;
 
   /**
    * @param onReply runs when a command has got its reply, or waits for room
@@ -78,6 +86,7 @@ final class ReplyQueue {
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
     private boolean hasWaited;
+    private boolean isSilent = mode != Mode.ON;
 
     private Place(long requestBytes) {
       this.bytes = requestBytes;
@@ -163,8 +172,15 @@ final class ReplyQueue {
       expect(reply.size());
     }
 
-    /** Answers a form of SUBSCRIBE or UNSUBSCRIBE. */
+    /** Sets the mode from this command on. SKIP covers it and the next, and does not end OFF. */
+    void choose(Mode chosen) {
+      isSilent = chosen != Mode.ON;
+      mode = mode == Mode.OFF && chosen == Mode.SKIP ? Mode.OFF : chosen;
+    }
+
+    /** Answers a form of SUBSCRIBE or UNSUBSCRIBE, in any mode, because messages join it. */
     void confirm(ByteString confirmations) {
+      isSilent = false;
       confirmation = Optional.of(this);
       set(confirmations);
     }
@@ -181,6 +197,7 @@ final class ReplyQueue {
   Place add(long requestBytes) {
     Place place = new Place(requestBytes);
     places.add(place);
+    mode = mode == Mode.SKIP ? Mode.ON : mode;
     queuedBytes += requestBytes;
     return place;
   }
@@ -232,18 +249,20 @@ final class ReplyQueue {
     int count = 0;
     for (; !places.isEmpty() && !places.element().reply.isEmpty(); count++) {
       Place first = places.remove();
-      ready = ready.concat(first.reply);
+      queuedBytes -= first.reply.size();
+      ready = first.isSilent ? ready : ready.concat(first.reply);
       if (confirmation.isPresent() && confirmation.get().equals(first)) {
         confirmation = Optional.empty();
       }
     }
     if (count > 0 || (!pushed.isEmpty() && stream.isWritable())) {
-      queuedBytes -= ready.size();
       ready = pushed.concat(ready);
       pushed = ByteString.EMPTY;
       report();
       meter.count("flotilla_redis_commands_total", count);
-      stream.write(ready);
+      if (!ready.isEmpty()) {
+        stream.write(ready);
+      }
     }
     if (!places.isEmpty() && stream.isWritable()) {
       places.element().wake();

@@ -172,6 +172,8 @@ final class ServerCommands {
         lines(
             "redis_version:" + REDIS_VERSION,
             "redis_mode:" + Face.mode(isCluster),
+            // Without it, Redisson unpacks the events of its scripts with the sizes of Windows.
+            "os:JVM",
             "server_name:flotilla",
             "flotilla_version:" + release,
             "uptime_in_seconds:" + (loop.nanoTime() - startedNanos) / 1_000_000_000));

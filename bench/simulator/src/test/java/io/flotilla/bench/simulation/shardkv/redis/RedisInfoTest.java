@@ -24,7 +24,8 @@ final class RedisInfoTest {
         .contains("role:master", "total_commands_processed:4", "total_connections_received:1")
         .contains("db0:keys=3,expires=1,", "db3:keys=1,expires=1,")
         .doesNotContain("db1:", "nan");
-    assertThat(redis.ask(link, "INFO")).doesNotContain("Keyspace");
+    // Without an os, Redisson reads the events of its scripts as if they came from Windows.
+    assertThat(redis.ask(link, "INFO")).contains("os:JVM").doesNotContain("Keyspace");
   }
 
   @Test

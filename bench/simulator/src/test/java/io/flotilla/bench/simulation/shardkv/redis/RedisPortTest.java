@@ -73,6 +73,22 @@ final class RedisPortTest {
     assertThat(replies.subList(4, 6)).hasOnlyElementsOfType(Reply.Pairs.class);
   }
 
+  /** A library that has asked for no replies would take them for those of its next commands. */
+  @Test
+  void clientReplyDropsRepliesAlsoErrors() {
+    Link link = new Link(1, false);
+    String many = "INCR key\r\n".repeat(2_000);
+    link.send("CLIENT REPLY OFF\r\n" + many + "CLIENT REPLY SKIP\r\nPING\r\nNOTHING\r\n");
+    link.send("CLIENT REPLY ON\r\nCLIENT REPLY SKIP\r\nINCR key\r\nINCR key\r\n");
+    assertThat(link.await(2)).containsExactly(Reply.OK, Reply.of(2_002));
+
+    link.send("CLIENT REPLY SKIP\r\nCLIENT REPLY ON\r\nCLIENT REPLY OFF\r\nRESET\r\nPING\r\n");
+    assertThat(link.await(3)).containsExactly(Reply.OK, new Reply.Status("RESET"), PONG);
+    assertThat(link.call("CLIENT REPLY NEVER")).isEqualTo(Reply.SYNTAX_ERROR);
+    link.send("MULTI\r\nCLIENT REPLY OFF\r\nEXEC\r\n");
+    assertThat(error(link.await(3).get(2))).startsWith("EXECABORT");
+  }
+
   @Test
   void refusedCommandFailsItsTransaction() {
     Link link = new Link(1, false);
