@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import java.util.ArrayList;
@@ -124,6 +125,7 @@ final class Bulk<P, T> {
     private final KeyValueStore store;
     private final BooleanSupplier hasRoom;
     private final CompletableFuture<T> result;
+    private final BusyRepeats repeats = new BusyRepeats();
     private final AtomicInteger wakeUps = new AtomicInteger();
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -152,7 +154,8 @@ final class Bulk<P, T> {
       }
       while (hasNext() && mayStart()) {
         running.incrementAndGet();
-        CompletableFuture<P> call = part.apply(store, keys.get(started.size()));
+        ByteString key = keys.get(started.size());
+        CompletableFuture<P> call = repeats.call(() -> part.apply(store, key));
         started.add(call);
         var unused = call.whenComplete((value, thrown) -> ended(Optional.ofNullable(thrown)));
       }
@@ -167,7 +170,8 @@ final class Bulk<P, T> {
 
     private boolean mayStart() {
       int now = running.get();
-      return now == 0 || ((isWrite || now < READS_MAX) && hasRoom.getAsBoolean());
+      return now == 0
+          || ((isWrite || now < READS_MAX) && now < repeats.atOnceMax() && hasRoom.getAsBoolean());
     }
 
     private void ended(Optional<Throwable> thrown) {

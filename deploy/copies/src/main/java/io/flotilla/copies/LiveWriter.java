@@ -10,6 +10,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Compare;
@@ -51,6 +52,7 @@ public final class LiveWriter {
   private final LongSupplier clock;
   private final boolean isOnlyMissing;
   private final AtomicLong renewedNanos;
+  private final BusyRepeats repeats = new BusyRepeats();
 
   /** By its key, whether a claim was taken. It is not if the live key is to stay. */
   private final Map<ByteString, CompletableFuture<Boolean>> claims =
@@ -129,7 +131,7 @@ public final class LiveWriter {
     if (change.isCollection()) {
       return succeeds(storing(change));
     }
-    return writeString(change).thenApply(any -> true);
+    return repeats.call(() -> writeString(change).thenApply(any -> true));
   }
 
   private CompletableFuture<?> writeString(JsonLine.Change change) {
@@ -237,7 +239,7 @@ public final class LiveWriter {
   }
 
   private CompletableFuture<Boolean> succeeds(Transaction transaction) {
-    return client.transact(transaction).thenApply(TransactionResult::succeeded);
+    return repeats.call(() -> client.transact(transaction)).thenApply(TransactionResult::succeeded);
   }
 
   private static Write hold(ByteString claim) {

@@ -238,6 +238,9 @@ public final class Calls {
       fail(call, timedOut(call));
       return;
     }
+    if (call.isTooLateAfterBusy(now)) {
+      return; // The sweep ends it.
+    }
     if (router.map().isEmpty() || (isPaused() && call.waitsForSuccessor())) {
       park(call, now);
       return;
@@ -307,7 +310,7 @@ public final class Calls {
       finish(call);
       call.completion.answered(outcome);
     } else {
-      refusals.take(attempt, outcome.getRefusal());
+      refusals.take(attempt, outcome.getRefusal(), loop.nanoTime());
     }
   }
 
@@ -323,7 +326,11 @@ public final class Calls {
   }
 
   void retryLater(PendingCall call) {
-    loop.schedule(backoff.nanosAfter(call.attempts()), () -> dispatch(call));
+    retryLater(call, 0);
+  }
+
+  void retryLater(PendingCall call, long extraNanos) {
+    loop.schedule(extraNanos + backoff.nanosAfter(call.attempts()), () -> dispatch(call));
   }
 
   private void resume() {

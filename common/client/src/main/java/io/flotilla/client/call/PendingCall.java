@@ -26,6 +26,11 @@ public final class PendingCall extends DueHeap.Entry {
   /** A node repeats every half second what a call waits for. */
   private static final long NOTICE_NANOS = 1_000_000_000L;
 
+  /** A call that is refused as busy keeps this part of its time for the last answer. */
+  private static final int PARTS_OF_TIME = 10;
+
+  private static final long RESERVE_NANOS_MAX = 1_000_000_000L;
+
   /** Receives the final answer, on the loop. */
   public interface Completion {
     /** The cluster answered. */
@@ -86,6 +91,7 @@ public final class PendingCall extends DueHeap.Entry {
   private String limit = "";
   private String awaited = "";
   private long noticeNanos;
+  private long reserveNanos;
   private int shard = UNPLACED;
   private int shardCount;
   private int attempts;
@@ -277,9 +283,19 @@ public final class PendingCall extends DueHeap.Entry {
   }
 
   /** A node has refused an attempt with BUSY, and named the {@code limit} that it reached. */
-  void refusedAsBusy(String limit) {
+  void refusedAsBusy(String limit, long nowNanos) {
     lastRefusal = Code.BUSY;
     this.limit = limit;
+    long part = Math.min(RESERVE_NANOS_MAX, (dueNanos() - nowNanos) / PARTS_OF_TIME);
+    reserveNanos = Math.max(reserveNanos, part);
+  }
+
+  /**
+   * Whether it should end as BUSY without another attempt. One that is still unanswered at the
+   * deadline would make its outcome unknown.
+   */
+  boolean isTooLateAfterBusy(long nowNanos) {
+    return lastRefusal == Code.BUSY && isDue(nowNanos + reserveNanos) && !mayHaveHappened();
   }
 
   /** A node has said that an attempt waits there for {@code what}. */

@@ -7,16 +7,23 @@ import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
+import java.util.OptionalLong;
 
 /**
  * Decides what a node's refusal means for a call: it fails, or is tried again now, later or at
  * another node. Owned by the loop.
  */
 final class Refusals {
+  /** Long enough for the other calls to fall silent, and then for a retry of the renewal. */
+  private static final long YIELD_NANOS = 500_000_000;
+
   private final Calls calls;
   private final ShardRouter router;
   private final Sessions sessions;
   private final MapWatch watch;
+
+  /** When the renewal of a lease was last refused as busy. */
+  private OptionalLong renewalNanos = OptionalLong.empty();
 
   Refusals(Calls calls, ShardRouter router, Sessions sessions, MapWatch watch) {
     this.calls = calls;
@@ -29,7 +36,7 @@ final class Refusals {
    * Every refusal except UNKNOWN guarantees that this attempt had no effect. The refusal of a
    * given-up attempt causes no retry, because another attempt is already in flight.
    */
-  void take(Attempt attempt, Refusal refusal) {
+  void take(Attempt attempt, Refusal refusal, long nowNanos) {
     PendingCall call = attempt.call;
     switch (refusal.getCode()) {
       case UNKNOWN, CODE_UNSPECIFIED, UNRECOGNIZED -> call.unanswered();
@@ -64,11 +71,11 @@ final class Refusals {
       default -> {}
     }
     if (!attempt.isGivenUp() && !call.isDone()) {
-      retryRefused(attempt, refusal);
+      retryRefused(attempt, refusal, nowNanos);
     }
   }
 
-  private void retryRefused(Attempt attempt, Refusal refusal) {
+  private void retryRefused(Attempt attempt, Refusal refusal, long nowNanos) {
     PendingCall call = attempt.call;
     switch (refusal.getCode()) {
       case NOT_LEADER -> {
@@ -88,7 +95,7 @@ final class Refusals {
         calls.retry(call, isHinted || attempt.isNear);
       }
       case SESSION_EXPIRED -> sessionExpired(call);
-      case BUSY -> busy(call, refusal);
+      case BUSY -> busy(call, refusal, nowNanos);
       case UNSUPPORTED -> {
         // A node of a new or just upgraded cluster learns the level within moments.
         call.refused(Code.UNSUPPORTED);
@@ -105,7 +112,7 @@ final class Refusals {
   }
 
   /** Space does not return within a deadline, so a call that lacks it fails at once. */
-  private void busy(PendingCall call, Refusal refusal) {
+  private void busy(PendingCall call, Refusal refusal, long nowNanos) {
     // SAFETY no-space-means-no-effect: an attempt without an answer may arrive when there is space
     boolean isFinal = refusal.getNoSpace() && !call.mayHaveHappened();
     if (isFinal) {
@@ -113,8 +120,18 @@ final class Refusals {
       calls.fail(call, FlotillaException.withEffect(Code.NO_SPACE, refusal.getMessage(), ""));
       return;
     }
-    call.refusedAsBusy(refusal.getMessage());
-    calls.retryLater(call);
+    call.refusedAsBusy(refusal.getMessage(), nowNanos);
+    if (refusal.getNoSpace() && !call.dependsOnOpenAttempts()) {
+      // No answer can settle the outcome any more.
+      calls.fail(call, call.failure("an earlier attempt has ended"));
+    } else if (call.request.getLease().hasKeepAlive()) {
+      renewalNanos = OptionalLong.of(nowNanos);
+      calls.retryLater(call);
+    } else {
+      // A flood of this client's calls would take the whole rate of its user, and end its locks.
+      long since = nowNanos - renewalNanos.orElse(nowNanos - YIELD_NANOS);
+      calls.retryLater(call, Math.max(0, YIELD_NANOS - since));
+    }
   }
 
   /**

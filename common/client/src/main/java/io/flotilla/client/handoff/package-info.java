@@ -7,6 +7,7 @@
  * PendingWork    starts operations through an inbox, and fails the running ones at a close
  * Futures        carries a result back, and a cancellation forth
  * ResourceFuture carries a result that must be closed, or releases it if nobody takes it
+ * BusyRepeats    repeats the refused calls of a work with many keys, while that makes progress
  * </pre>
  */
 package io.flotilla.client.handoff;

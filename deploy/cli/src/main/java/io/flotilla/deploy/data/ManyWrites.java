@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.CommandFailure;
@@ -48,10 +49,12 @@ final class ManyWrites<T> {
     all.forEach(ManyWrites::check);
     ManyWrites<T> writes = new ManyWrites<>();
     List<CompletableFuture<T>> calls = new ArrayList<>();
+    BusyRepeats repeats = new BusyRepeats();
     boolean goesOn = true;
     for (int next = 0; next < calls.size() || (goesOn && next < all.size()); next++) {
       while (goesOn && calls.size() < Math.min(all.size(), next + WINDOW)) {
-        calls.add(write.apply(all.get(calls.size())));
+        ByteString key = all.get(calls.size());
+        calls.add(repeats.call(() -> write.apply(key)));
       }
       goesOn &= writes.take(all.get(next), calls.get(next));
     }

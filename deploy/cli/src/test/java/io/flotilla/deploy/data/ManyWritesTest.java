@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What {@code put-many} and {@code delete-many} report when only some keys succeed. */
@@ -43,6 +44,27 @@ final class ManyWritesTest {
   void withoutAnyEffectTheFailureKeepsItsCode() {
     assertThatThrownBy(() -> write(1, Map.of("0", Code.UNAVAILABLE)))
         .isInstanceOf(FlotillaException.class);
+  }
+
+  @Test
+  void aBusyKeyIsRepeatedWhileOthersAreWritten() {
+    CompletableFuture<Boolean> starved = new CompletableFuture<>();
+    List<ByteString> keys = Stream.of("0", "1", "2").map(ByteString::copyFromUtf8).toList();
+
+    List<Boolean> results =
+        ManyWrites.run(
+            keys,
+            "set",
+            key -> {
+              sent.add(key);
+              if (sent.size() == keys.size()) {
+                starved.completeExceptionally(new FlotillaException(Code.BUSY, "no"));
+              }
+              return sent.size() == 1 ? starved : CompletableFuture.completedFuture(true);
+            });
+
+    assertThat(results).containsExactly(true, true, true);
+    fails(3, Map.of("0", Code.BUSY), 4, "2 of 3 keys were set; '0' failed: no");
   }
 
   private void fails(int keys, Map<String, Code> failures, int exit, String message) {

@@ -22,10 +22,13 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi.Kv;
+import io.flotilla.copies.LiveWriter;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
@@ -43,7 +46,11 @@ import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserQuota;
 import io.flotilla.v1.UserRecord;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -345,6 +352,62 @@ final class UserQuotasTest {
     assertThat(IntStream.of(admitted).skip(10).average().orElseThrow()).isBetween(370.0, 400.0);
     assertThat(flood.get(0).charge(1_000).or(() -> flood.get(0).charge(1)).orElseThrow().message())
         .isEqualTo("user ada is above its quota of 400 requests a second");
+  }
+
+  @Test
+  void callsWithManyKeysGoOnAtTheRateOfTheQuota() {
+    limitRequests(20);
+    FlotillaClient hasty = ada.withDeadline(Duration.ofSeconds(1));
+    Map<ByteString, ByteString> rows = new LinkedHashMap<>();
+    IntStream.range(0, 120).forEach(number -> rows.put(key(number), VALUE));
+    LiveWriter importer = new LiveWriter(hasty, 1, redis.simulation::now, false);
+
+    scene.await(hasty.putAll(rows));
+    assertThat(scene.await(hasty.getAll(rows.keySet()))).hasSameSizeAs(rows);
+    scene.await(
+        importer.write(
+            rows.keySet().stream()
+                .map(key -> new JsonLine.Change(key, Optional.empty()))
+                .toList()));
+
+    assertThat(scene.await(other.count(Range.prefix("a/")))).isZero();
+  }
+
+  @Test
+  void aWriteThatTheRateOnlyRefusesEndsAsBusy() {
+    limitRequests(1);
+    FlotillaClient hasty = ada.withDeadline(Duration.ofSeconds(1));
+    List<CompletableFuture<FlotillaException.Code>> calls = new ArrayList<>();
+    for (int number = 0; number < 500; number++) {
+      calls.add(
+          hasty
+              .put(key(number), VALUE)
+              .handle(
+                  (done, bad) ->
+                      bad == null
+                          ? FlotillaException.Code.BUSY
+                          : ((FlotillaException) bad).code()));
+    }
+
+    assertThat(scene.await(Futures.all(calls))).containsOnly(FlotillaException.Code.BUSY);
+  }
+
+  @Test
+  void aRenewalGetsItsTurnInTheFloodOfItsOwnClient() {
+    Lease lease = scene.await(ada.grantLease(key(0), Duration.ofHours(1)));
+    limitRequests(10);
+    IntStream.range(0, 200).forEach(number -> ada.put(key(0), VALUE));
+    scene.pass(SECOND);
+
+    assertThat(scene.await(ada.withDeadline(Duration.ofSeconds(1)).keepAlive(lease))).isTrue();
+  }
+
+  private void limitRequests(int perSecond) {
+    change(
+        UserChange.newBuilder()
+            .setName("ada")
+            .setQuota(UserQuota.newBuilder().setRequestsPerSecond(perSecond)));
+    scene.pass(2 * SECOND);
   }
 
   private void keepWriting(boolean[] isOver) {

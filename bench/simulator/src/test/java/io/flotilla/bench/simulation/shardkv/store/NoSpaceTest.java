@@ -223,6 +223,22 @@ final class NoSpaceTest {
   }
 
   @Test
+  void aCallWhoseAttemptDiedWithItsLeaderDoesNotWaitForSpace() {
+    int leader = leader();
+    scene.await(client.put(KEY, VALUE));
+    exceedQuota(1, 2, 3);
+    scene.node(leader).pause(60 * SECOND);
+    CompletableFuture<?> put = client.withDeadline(Duration.ofMinutes(1)).put(KEY, OTHER);
+    scene.pass(SECOND / 10);
+    scene.node(leader).crash(false);
+    scene.pass(5 * SECOND);
+
+    assertThat(put).isDone();
+    assertThat(failureOf(put).code()).isEqualTo(FlotillaException.Code.UNKNOWN_OUTCOME);
+    assertThat(failureOf(put)).hasMessageContaining("low on space");
+  }
+
+  @Test
   void aStoppedNodeAboveItsQuotaStopsNoWrite() {
     exceedQuota(3);
     scene.node(3).crash(false);
