@@ -31,6 +31,21 @@ public record VersionedValue(ByteString value, long version, boolean isCollectio
     return value;
   }
 
+  /** Like {@link #value}, but the failure names the key. */
+  @Internal
+  public ByteString valueOf(ByteString key) {
+    if (isCollection) {
+      throw noValue(key);
+    }
+    return value;
+  }
+
+  /** The failure of a caller that asks for the value of the collection {@code key}. */
+  @Internal
+  public static FlotillaException noValue(ByteString key) {
+    return Requests.invalid(CollectionRows.NO_VALUE + ": " + FlotillaException.quoted(key));
+  }
+
   /** The value, or the internal encoding of a collection. */
   @Internal
   public ByteString storedBytes() {

@@ -84,7 +84,9 @@ final class RunScan {
 
   private void apply(ByteString key, KeyWrites writes, Map<ByteString, VersionedValue> rows) {
     Optional<ByteString> before =
-        Optional.ofNullable(rows.remove(key)).map(VersionedValue::storedBytes);
+        Optional.ofNullable(rows.remove(key))
+            .filter(any -> writes.needsStored())
+            .map(row -> row.valueOf(key));
     boolean isForKeys = request.hasValueBytes() && request.getValueBytes() == 0;
     if (!writes.deletes()) {
       rows.put(

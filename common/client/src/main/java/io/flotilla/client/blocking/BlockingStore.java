@@ -334,7 +334,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
                 new DecodedChange<>(
                     layout,
                     each.key(),
-                    each.value(),
+                    each.storedBytes(),
                     each.version(),
                     each.isExpired(),
                     each.isCollection()))

@@ -11,7 +11,7 @@ public final class Change<K, V> extends DecodedChange<K, V> {
     super(
         layout,
         change.key(),
-        change.value(),
+        change.storedBytes(),
         change.version(),
         change.isExpired(),
         change.isCollection());

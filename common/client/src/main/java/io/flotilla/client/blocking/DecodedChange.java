@@ -36,7 +36,7 @@ public sealed class DecodedChange<K, V> permits Change {
 
   /** The whole new value; empty if the key was deleted. */
   public Optional<V> value() {
-    return value.map(found -> layout.valueOf(key, found.value()));
+    return value.map(found -> layout.valueOf(key, found.valueOf(key)));
   }
 
   /** Whether the key now holds a collection of the Redis port, which has no {@link #value}. */

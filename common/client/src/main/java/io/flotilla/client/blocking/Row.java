@@ -30,7 +30,7 @@ public final class Row<K, V> {
 
   /** The value. */
   public V value() {
-    return layout.valueOf(key, value.value());
+    return layout.valueOf(key, value.valueOf(key));
   }
 
   /** The version that a conditional write compares. */

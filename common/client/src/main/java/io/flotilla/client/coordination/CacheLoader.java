@@ -175,7 +175,7 @@ final class CacheLoader {
       set(
           change.key(),
           change
-              .value()
+              .storedBytes()
               .map(value -> new VersionedValue(value, change.version(), change.isCollection())));
     }
   }

@@ -87,6 +87,6 @@ record Backlog(
   private static long bytesOf(KeyChange change) {
     return (long) CHANGE_OVERHEAD_BYTES
         + change.key().size()
-        + change.value().orElse(ByteString.EMPTY).size();
+        + change.storedBytes().orElse(ByteString.EMPTY).size();
   }
 }

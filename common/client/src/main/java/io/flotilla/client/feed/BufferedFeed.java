@@ -146,7 +146,7 @@ public final class BufferedFeed implements Feed, FeedSink {
                 change ->
                     CHANGE_BYTES
                         + change.key().size()
-                        + change.value().map(ByteString::size).orElse(0))
+                        + change.storedBytes().map(ByteString::size).orElse(0))
             .sum()
         : NOTICE_BYTES;
   }

@@ -1,6 +1,9 @@
 package io.flotilla.client.feed;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
+import io.flotilla.client.VersionedValue;
 import io.flotilla.v1.KeyEvent;
 import java.time.Instant;
 import java.util.Optional;
@@ -63,5 +66,24 @@ public record FeedChange(
         .setCollection(isCollection)
         .setExpiresAtMs(deadline.map(Instant::toEpochMilli).orElse(0L))
         .build();
+  }
+
+  /**
+   * The whole new value; empty if the key was deleted.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a collection
+   */
+  @Override
+  public Optional<ByteString> value() {
+    if (isCollection && value.isPresent()) {
+      throw VersionedValue.noValue(key);
+    }
+    return value;
+  }
+
+  /** The value, or the internal encoding of a collection. */
+  @Internal
+  public Optional<ByteString> storedBytes() {
+    return value;
   }
 }

@@ -1,6 +1,9 @@
 package io.flotilla.client.watch;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
+import io.flotilla.client.VersionedValue;
 import java.util.Optional;
 
 /**
@@ -28,5 +31,24 @@ public record KeyChange(
       boolean isExpired,
       WatchToken token) {
     this(key, value, version, isExpired, token, false);
+  }
+
+  /**
+   * The whole new value; empty if the key was deleted.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a collection
+   */
+  @Override
+  public Optional<ByteString> value() {
+    if (isCollection && value.isPresent()) {
+      throw VersionedValue.noValue(key);
+    }
+    return value;
+  }
+
+  /** The value, or the internal encoding of a collection. */
+  @Internal
+  public Optional<ByteString> storedBytes() {
+    return value;
   }
 }

@@ -21,7 +21,7 @@ final class ChangeLine {
         out,
         new FeedChange(
             change.key(),
-            change.value(),
+            change.storedBytes(),
             change.version(),
             Optional.empty(),
             change.isExpired(),
@@ -42,10 +42,10 @@ final class ChangeLine {
     try (JsonGenerator json = JsonLine.JSON.createGenerator(line)) {
       json.writeStartObject();
       JsonLine.field(json, "key", change.key());
-      if (change.value().isEmpty()) {
+      if (change.storedBytes().isEmpty()) {
         json.writeBooleanField("deleted", true);
       } else if (!change.isCollection()) {
-        JsonLine.field(json, "value", change.value().get());
+        JsonLine.field(json, "value", change.storedBytes().get());
       }
       if (change.isCollection()) {
         json.writeBooleanField(JsonLine.COLLECTION, true);

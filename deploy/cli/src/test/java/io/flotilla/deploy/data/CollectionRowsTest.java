@@ -19,6 +19,12 @@ import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.BlockingWatch;
 import io.flotilla.client.blocking.Change;
 import io.flotilla.client.blocking.Row;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedChange;
+import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.RealCluster;
@@ -34,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,6 +141,7 @@ final class CollectionRowsTest {
   @Test
   void noNativeReadTakesAHeadForAValue() {
     BlockingStore<String, String> store = client.blocking();
+    redis("RPUSH {c}list a");
     for (ThrowingCallable read :
         List.<ThrowingCallable>of(
             () -> client.get(SMALL).join(),
@@ -145,6 +153,12 @@ final class CollectionRowsTest {
                     .orElseThrow()
                     .value(),
             () -> store.getAll(List.of("c/small")),
+            () ->
+                store.runAtomically(
+                    tx -> {
+                      tx.append("{c}list", "x");
+                      tx.scan(Range.prefix("{c}")).forEach(row -> tx.put(row.key(), row.value()));
+                    }),
             () -> store.getVersioned("c/small").orElseThrow().value(),
             () ->
                 store.runAtomically(tx -> tx.put("c/small", tx.get("c/small").orElse("") + "x")))) {
@@ -160,6 +174,24 @@ final class CollectionRowsTest {
       assertThat(json.succeeded().out()).contains("\"collection\":true").doesNotContain("value");
     }
     assertThat(eval(DIGEST)).isEqualTo(whole);
+  }
+
+  @Test
+  void noChangeTakesAHeadForAValue() {
+    try (Watch watch = client.watch(WatchSpec.key(SMALL)).join();
+        Feed feed = client.feed(FeedSpec.prefix(SMALL)).join()) {
+      redis("HSET c/small c d");
+      KeyChange watched = watch.next().join().get(0);
+      FeedChange fed =
+          Stream.generate(() -> feed.next().join())
+              .filter(FeedEvent.Changes.class::isInstance)
+              .map(event -> ((FeedEvent.Changes) event).changes().get(0))
+              .findFirst()
+              .orElseThrow();
+
+      assertThatThrownBy(watched::value).hasMessage(CollectionRows.NO_VALUE + ": 'c/small'");
+      assertThatThrownBy(fed::value).hasMessage(CollectionRows.NO_VALUE + ": 'c/small'");
+    }
   }
 
   @Test

@@ -63,7 +63,7 @@ public final class JsonLine {
     public static Change of(FeedChange change) {
       return new Change(
           change.key(),
-          change.value(),
+          change.storedBytes(),
           change.deadline().map(Instant::toEpochMilli).orElse(0L),
           change.isCollection());
     }

@@ -202,7 +202,7 @@ final class FakeCluster implements Archiver.Source {
     Map<ByteString, JsonLine.Change> rows = new HashMap<>();
     for (FeedChange change : log.subList(0, changesIn(cut))) {
       long deadline = change.deadline().map(Instant::toEpochMilli).orElse(0L);
-      apply(new JsonLine.Change(change.key(), change.value(), deadline), rows);
+      apply(new JsonLine.Change(change.key(), change.storedBytes(), deadline), rows);
     }
     return rows;
   }

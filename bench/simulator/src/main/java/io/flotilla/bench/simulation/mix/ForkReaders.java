@@ -51,7 +51,7 @@ final class ForkReaders {
       then(
           watch.next(),
           changes -> {
-            changes.forEach(change -> put(change.key(), change.value()));
+            changes.forEach(change -> put(change.key(), change.storedBytes()));
             read(watch);
           });
     }
@@ -61,7 +61,7 @@ final class ForkReaders {
           feed.next(),
           event -> {
             if (event instanceof FeedEvent.Changes batch) {
-              batch.changes().forEach(change -> put(change.key(), change.value()));
+              batch.changes().forEach(change -> put(change.key(), change.storedBytes()));
             }
             read(feed);
           });

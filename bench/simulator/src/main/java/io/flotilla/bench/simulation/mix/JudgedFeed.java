@@ -144,7 +144,7 @@ final class JudgedFeed {
     long deadline = got.deadline().map(Instant::toEpochMilli).orElse(0L);
     return got.version() == expected.version()
         && got.key().equals(expected.key())
-        && got.value().equals(expected.row().map(Row::value))
+        && got.storedBytes().equals(expected.row().map(Row::value))
         && got.isExpired() == expected.isExpired()
         && (lifetime.lease() == 0 ? deadline == lifetime.expiresAt() : deadline > 0);
   }

@@ -196,7 +196,7 @@ public final class JudgedWatcher {
         next.isPresent()
             && next.get().version() == change.version()
             && next.get().key().equals(change.key())
-            && next.get().row().map(Row::value).equals(change.value())
+            && next.get().row().map(Row::value).equals(change.storedBytes())
             && next.get().isExpired() == change.isExpired(),
         "watches: each change once and in order, but %s comes instead of %s",
         change,

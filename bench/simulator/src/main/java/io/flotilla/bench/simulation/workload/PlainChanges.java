@@ -93,7 +93,8 @@ public final class PlainChanges {
           .map(FeedChange::of)
           .map(
               each ->
-                  new KeyChange(each.key(), each.value(), each.version(), each.isExpired(), token))
+                  new KeyChange(
+                      each.key(), each.storedBytes(), each.version(), each.isExpired(), token))
           .toList();
     }
 

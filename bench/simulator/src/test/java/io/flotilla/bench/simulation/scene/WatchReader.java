@@ -24,7 +24,7 @@ public final class WatchReader {
         .map(
             change ->
                 change.key().toStringUtf8()
-                    + change.value().map(value -> "=" + value.toStringUtf8()).orElse(""))
+                    + change.storedBytes().map(value -> "=" + value.toStringUtf8()).orElse(""))
         .toList();
   }
 

@@ -186,7 +186,7 @@ final class WaitLines {
     private long elementsAfter(KeyChange change) {
       try {
         return change
-            .value()
+            .storedBytes()
             .filter(any -> change.isCollection())
             .map(Head::decode)
             .filter(head -> head.kind() == name.kind)

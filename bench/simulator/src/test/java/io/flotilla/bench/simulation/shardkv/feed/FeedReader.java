@@ -37,7 +37,7 @@ final class FeedReader {
 
   List<String> values() {
     return changes.stream()
-        .map(change -> change.value().map(ByteString::toStringUtf8).orElse("deleted"))
+        .map(change -> change.storedBytes().map(ByteString::toStringUtf8).orElse("deleted"))
         .toList();
   }
 
