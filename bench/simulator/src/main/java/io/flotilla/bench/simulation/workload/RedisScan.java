@@ -19,6 +19,10 @@ final class RedisScan {
   static final int KEYS = 40;
   static final String PREFIX = "redis-scanned";
 
+  private static final int SCRIPT_COUNT = 4;
+  private static final String SCRIPT =
+      "return redis.call('scan', ARGV[1], 'match', ARGV[2], 'count', " + SCRIPT_COUNT + ")";
+
   private final ArrayDeque<Integer> masters = new ArrayDeque<>();
   private final Set<ByteString> found = new TreeSet<>(KeyOrder.UNSIGNED);
   private String cursor = "0";
@@ -41,7 +45,11 @@ final class RedisScan {
     return Optional.ofNullable(masters.peek());
   }
 
+  /** A script lists all shards, so only a scan of the single face takes some pages from one. */
   Request next(int count) {
+    if (master().isEmpty() && count == SCRIPT_COUNT) {
+      return Request.of("EVAL_RO", SCRIPT, "0", cursor, PREFIX + "*");
+    }
     return Request.of("SCAN", cursor, "MATCH", PREFIX + "*", "COUNT", Integer.toString(count));
   }
 

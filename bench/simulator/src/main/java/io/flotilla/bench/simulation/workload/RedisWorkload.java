@@ -103,6 +103,7 @@ public final class RedisWorkload {
             "redis stream trimmed",
             "redis stream id ahead of the clock",
             "redis scan",
+            "redis scan in a script",
             "redis scan of all masters",
             "redis masters share a scan",
             "redis key expired",
@@ -403,11 +404,13 @@ public final class RedisWorkload {
       if (master.isPresent() != isCluster || master.orElse(node) != node) {
         connect(master.orElse(node), master.isPresent());
       }
+      Request page = running.next(1 << random.nextInt(5));
       ask(
-          List.of(running.next(1 << random.nextInt(5))),
+          List.of(page),
           replies -> {
             if (areAnswers(replies)) {
               running.take(replies.get(0));
+              reach("redis scan in a script", page.keyword(0).equals("eval_ro"));
             }
             if (running.isOver()) {
               scanned(running);

@@ -31,6 +31,10 @@ public final class CommandError extends RuntimeException {
     return new CommandError(message, Reply.error(message), true);
   }
 
+  static CommandError ofPort(Reply reply) {
+    return new CommandError("", reply, true);
+  }
+
   public static CommandError wrongType() {
     return new CommandError(
         new Reply.Failure("WRONGTYPE Operation against a key holding the wrong kind of value"));

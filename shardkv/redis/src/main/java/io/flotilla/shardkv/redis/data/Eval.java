@@ -150,7 +150,8 @@ final class Eval {
   private Reply call(Request call) {
     execution.charge(COMMAND_STEPS);
     String name = call.keyword(0);
-    Optional<Rule> rule = CommandTable.ruleOf(name).filter(Eval::mayCall);
+    Optional<Rule> rule =
+        CommandTable.ruleOf(name).filter(Eval::mayCall).or(() -> Listings.ruleOf(name));
     Optional<Command> command = rule.map(Rule::command).or(() -> find(name, WITHOUT_DATA));
     if (command.isEmpty() || RedisCommands.isMissingSubcommand(RedisCommands.nameOf(call))) {
       return missing(call);

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.service.Sender;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ final class ScriptRuns {
   private final List<ByteString> sharedPrefixes;
 
   private final Map<Trial.Use, Reply> refusals = new LinkedHashMap<>();
+  private final Listings listings = new Listings();
   private int chargedUses;
   private int guessed;
 
@@ -98,6 +100,13 @@ final class ScriptRuns {
           Stream.concat(jobs.keys().stream(), takeGuesses(trial)), () -> draft(then, onSlow));
     } else if (draft.rows().lacksPages()) {
       then.accept(draft);
+    } else if (!jobs.held.raiseTo(listings.bytes())) {
+      end.failAll(HeldValues.noRoom());
+    } else if (trial.lackingListing().isPresent() && lane != Lane.SLOW) {
+      // A listing asks every shard, for which the other commands on these keys must not wait.
+      onSlow.run();
+    } else if (trial.lackingListing().isPresent()) {
+      list(trial.lackingListing().get(), () -> draft(then, onSlow));
     } else if (trial.isExceeded() && lane == Lane.INLINE) {
       lane = Lane.QUICK;
       draft(then, onSlow);
@@ -107,6 +116,15 @@ final class ScriptRuns {
       hasExceededSlowLane |= trial.isExceeded();
       then.accept(draft);
     }
+  }
+
+  private void list(Request request, Runnable then) {
+    jobs.first()
+        .access()
+        .charge(1)
+        .map(RpcFailure::message)
+        .ifPresentOrElse(
+            end::giveUp, () -> listings.make(request, jobs.inTime(), jobs.first(), then));
   }
 
   private Optional<Draft> draftInTime() {
@@ -120,14 +138,15 @@ final class ScriptRuns {
         Math.min(
             FIRST_GUESSES * jobs.all.size() + 2 * chargedUses - guessed, keysMax - chargedUses);
     return new Trial(
-        store.lanes().programs,
-        lane,
-        keysMax,
-        guessesMax,
-        seed,
-        jobs.all.size() > 1,
-        sharedPrefixes,
-        refusals);
+            store.lanes().programs,
+            lane,
+            keysMax,
+            guessesMax,
+            seed,
+            jobs.all.size() > 1,
+            sharedPrefixes,
+            refusals)
+        .knowing(listings);
   }
 
   /** The keys that the next run will probably use, as far as the caller may use them. */

@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.lua.runtime.Limits;
 import io.flotilla.shardkv.redis.data.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Program;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.LinkedHashSet;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /**
  * What the scripts of one {@link Draft} may use, and what they have asked for beyond that. Rights
@@ -49,6 +51,8 @@ final class Trial {
   private final Set<Use> guesses = new LinkedHashSet<>();
   private final int guessesMax;
   private final Set<String> missing = new LinkedHashSet<>();
+  private Function<Request, Optional<Reply>> listings = request -> Optional.empty();
+  private Optional<Request> lackingListing = Optional.empty();
   private int repeats;
   private int ticks;
   private long steps;
@@ -145,6 +149,28 @@ final class Trial {
     return guesses;
   }
 
+  /** Gives it the listings that earlier runs have asked for. */
+  Trial knowing(Listings known) {
+    listings = known::find;
+    return this;
+  }
+
+  /** The reply to KEYS or SCAN. If that is yet to be made, the script ends. */
+  Reply listing(Request request) {
+    requireAlone();
+    Optional<Reply> known = listings.apply(request);
+    if (known.isEmpty() && lackingListing.isEmpty()) {
+      lackingListing = Optional.of(request);
+    }
+    return known.orElseThrow(
+        () -> CommandError.ofPort("the script needs keys that were not listed"));
+  }
+
+  /** With one, the run means nothing. */
+  Optional<Request> lackingListing() {
+    return lackingListing;
+  }
+
   /** Notes the name of a command that a script has called in vain. */
   void miss(String command) {
     if (missing.size() < MISSING_MAX) {
@@ -170,7 +196,7 @@ final class Trial {
   void requireAlone() {
     if (isShared) {
       mustBeAlone = true;
-      throw new CommandError("the script needs a commit of its own");
+      throw CommandError.ofPort("the script needs a commit of its own");
     }
   }
 
@@ -180,7 +206,7 @@ final class Trial {
 
   /** Whether this draft will be dropped, so that further commands would only waste time. */
   boolean mustRunAgain() {
-    return mustBeAlone || (isExceeded && !isSlow());
+    return mustBeAlone || lackingListing.isPresent() || (isExceeded && !isSlow());
   }
 
   void exceed() {

@@ -28,8 +28,8 @@
  * in the {@code WaitLines}, which watch its keys.
  *
  * <p>A script is one more such function, {@code Eval}. {@code ScriptRuns} makes its drafts in the
- * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs. Commands with too much
- * work for the loop go the same way.
+ * {@code ScriptLanes}, and a {@code Trial} brings back what else it needs, such as {@code Listings}
+ * of keys. Commands with too much work for the loop go the same way.
  *
  * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}, and {@code
  * KeyspaceInfo} counts the keys for INFO. {@code HeldValues} counts what a command has read and

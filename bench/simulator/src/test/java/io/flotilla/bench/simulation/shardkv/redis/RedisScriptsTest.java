@@ -81,6 +81,62 @@ class RedisScriptsTest {
     assertThat(ask("EVAL `" + remove + keys + "; DBSIZE")).isEqualTo("1000; 0");
   }
 
+  /** Dramatiq does this to recover the jobs of a dead worker. */
+  @ParameterizedTest
+  @ValueSource(strings = {"redis.call('keys', 'a*')", "redis.call('scan', 0, 'match', 'a*')[2]"})
+  void aScriptListsKeysAfterItsOwnWrites(String listing) {
+    ask("SET a0 1; SELECT 2; MSET a1 1 a2 1 a3 1 b1 1");
+    String script =
+        "EVAL `redis.call('incr', KEYS[1]) redis.call('del', 'a1') redis.call('sadd', 'a4', 1)"
+            + " redis.call('mset', 'a2', 2, 'b2', 2) local keys = "
+            + listing
+            + " table.sort(keys) return keys` 1 k";
+
+    assertThat(ask(String.join("; ", COUNT, script, COUNT))).isEqualTo("1; [a2 a3 a4]; 3");
+  }
+
+  @Test
+  void aScriptDeletesWhatItScansPageByPage() {
+    ask("EVAL `for i = 1, 60 do redis.call('mset', 'job' .. i, 1, 'job' .. i .. 'x', 1) end` 0");
+    String script =
+        "EVAL `local cursor, n = '0', 0 repeat"
+            + " local page = redis.call('scan', cursor, 'match', 'job*x') cursor = page[1]"
+            + " for _, key in ipairs(page[2]) do n = n + redis.call('del', key) end"
+            + " until cursor == '0' return n` 0";
+
+    assertThat(ask(script + "; DBSIZE")).isEqualTo("60; 60");
+    assertThat(
+            ask(
+                "EVAL `redis.call('sadd', 's', 1) redis.call('set', 't', 1)"
+                    + " return redis.call('scan', 0, 'count', 999, 'type', 'set')` 0"))
+        .isEqualTo("[0 [s]]");
+  }
+
+  @Test
+  void aScriptListsOnlyWhatItsCallerMayRead() {
+    Access writer = new PrefixUser(Access.Role.WRITE, "own");
+    String script = "EVAL `redis.call('incr', 'own') return redis.pcall('keys', ARGV[1])` 0 ";
+
+    assertThat(as(writer, script + "o*")).startsWith("NOPERM");
+    assertThat(as(writer, script + "own*")).isEqualTo("[own]");
+    assertThat(ask("GET own")).isEqualTo("1");
+  }
+
+  @Test
+  void aScriptThatListsKeysCommitsBesideWritersAtAllNodes() {
+    String listing = "EVAL `redis.call('incr', KEYS[1]) return redis.call('keys', 'a*')` 1 k";
+    String counts = String.join("; ", Collections.nCopies(20, COUNT));
+    ask("SET a 1");
+    List<CompletableFuture<List<String>>> all =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(
+                node -> redis.send(redis.connect(node), String.join("; ", counts, listing, counts)))
+            .toList();
+
+    all.forEach(replies -> assertThat(redis.scene.await(replies).get(20)).isEqualTo("[a]"));
+    assertThat(ask("GET k")).isEqualTo("123");
+  }
+
   @Test
   void aLoadedScriptCountsOnceInAMulti() {
     String sha =
@@ -132,7 +188,9 @@ class RedisScriptsTest {
           """
           redis.call('pubsub', 'numpat')                 ; no 'pubsub|numpat'
           redis.pcall('pfadd', 'h', 1)                   ; no 'pfadd'
-          pcall(redis.call, 'scan', 0)                   ; no 'scan'
+          pcall(redis.call, 'dbsize')                    ; no 'dbsize'
+          pcall(redis.call, 'keys', ('*'):rep(300))      ; a pattern has at most
+          pcall(redis.call, 'scan', 'x')                 ; invalid cursor
           redis.pcall('memory', 'stats')                 ; no 'memory|stats'
           pcall(function() return coroutine end)         ; 'coroutine' is not supported
           pcall(collectgarbage)                          ; 'collectgarbage' is not supported

@@ -1,0 +1,115 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.pages.Kind;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * KEYS and SCAN in the scripts of one {@link Commit}. A run that asks for a new listing ends, the
+ * node makes that listing as it would for a client, and the next run finds it here. No commit
+ * compares a listing, so it is no more atomic than outside a script. Owned by the loop, which
+ * leaves it alone during a run.
+ */
+final class Listings {
+  private static final List<Rule> RULES = List.of(rule("keys", 2), rule("scan", -2));
+
+  private final Map<Request, Reply> replies = new LinkedHashMap<>();
+  private Optional<Cursors> cursors = Optional.empty();
+  private long bytes;
+
+  private static Rule rule(String name, int arity) {
+    return new Rule(
+        Command.keyless(name, arity, Command.Kind.READ), Rule.Needs.HEAD, Listings::call);
+  }
+
+  /** Only a script may use these rules. */
+  static Optional<Rule> ruleOf(String name) {
+    return RULES.stream().filter(rule -> rule.command().name().equals(name)).findFirst();
+  }
+
+  /** Answers the call of a script, or ends its run. Pure. */
+  private static Reply call(Request request, Rows rows) {
+    if (rows.lacksRows() || rows.lacksPages()) {
+      throw CommandError.ofPort("the script needs rows that were not read");
+    }
+    Reply listed = rows.trial().orElseThrow().listing(request);
+    if (!(listed instanceof Reply.Array array)) {
+      throw CommandError.ofPort(listed);
+    } else if (request.keyword(0).equals("keys")) {
+      return afterWrites(array, Glob.in(request.database(), request.word(1)), request, true, rows);
+    }
+    Reply cursor = array.items().get(0);
+    Glob glob =
+        Glob.in(request.database(), option(request, "match").orElse(ByteString.copyFromUtf8("*")));
+    Reply.Array keys = (Reply.Array) array.items().get(1);
+    return Reply.array(
+        cursor, afterWrites(keys, glob, request, cursor.equals(Reply.of("0")), rows));
+  }
+
+  /** The store has not seen the writes of the run. The last page gets the keys that it has made. */
+  private static Reply afterWrites(
+      Reply.Array listed, Glob glob, Request request, boolean isLastPage, Rows rows) {
+    rows.charge(ReplyWriter.bytesMax(listed) + rows.written().size());
+    Optional<String> type =
+        option(request, "type").map(word -> word.toStringUtf8().toLowerCase(Locale.ROOT));
+    Set<Reply> names = new LinkedHashSet<>(listed.items());
+    for (ByteString key : rows.written().keySet()) {
+      if (key.startsWith(glob.prefix())) {
+        rows.charge(glob.workFor(key));
+        Reply name = Reply.of(Databases.nameOf(key, request.database()));
+        String found = rows.kind(key).map(Kind::typeName).orElse("string");
+        if (!rows.has(key) || !type.orElse(found).equals(found)) {
+          names.remove(name);
+        } else if (isLastPage && glob.matches(key)) {
+          names.add(name);
+        }
+      }
+    }
+    return new Reply.Array(List.copyOf(names));
+  }
+
+  private static Optional<ByteString> option(Request request, String name) {
+    for (int i = request.size() - 2; i >= 2; i -= 2) {
+      if (request.keyword(i).equals(name)) {
+        return Optional.of(request.word(i + 1));
+      }
+    }
+    return Optional.empty();
+  }
+
+  Optional<Reply> find(Request request) {
+    return Optional.ofNullable(replies.get(request));
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Lists the keys of all shards, with the rights of the job's caller. */
+  void make(Request request, Store store, Job job, Runnable then) {
+    cursors = cursors.or(() -> Optional.of(new Cursors()));
+    new Keyspace(
+            store, cursors.orElseThrow(), Optional.empty(), job.memory(), /* mayFlushAll= */ false)
+        .execute(
+            ruleOf(request.keyword(0)).orElseThrow().command(),
+            request,
+            job.access(),
+            reply -> {
+              replies.put(request, reply);
+              bytes += ReplyWriter.bytesMax(reply);
+              bytes += request.words().stream().mapToLong(ByteString::size).sum();
+              then.run();
+            });
+  }
+}
