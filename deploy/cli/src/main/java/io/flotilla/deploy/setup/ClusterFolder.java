@@ -153,14 +153,13 @@ final class ClusterFolder {
       TextFiles.replace(part.resolve(file.getKey()), file.getValue(), mode(mode));
     }
     if (software.isPresent()) {
-      boolean isDeb = software.get().toString().endsWith(".deb");
-      Files.copy(software.get(), part.resolve(isDeb ? "flotilla.deb" : "flotilla.tar.gz"));
+      Files.copy(software.get(), part.resolve(copyOf(software.get())));
     }
     Files.move(part, folder, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** The files of a host's existing folder that a new one would have in another form. */
-  List<String> outdated(HostFiles host) throws IOException {
+  List<String> outdated(HostFiles host, Optional<Path> software) throws IOException {
     List<String> names = new ArrayList<>();
     for (Map.Entry<String, String> wanted : settings(host).entrySet()) {
       Path file = of(host.member().host()).resolve(wanted.getKey());
@@ -169,7 +168,18 @@ final class ClusterFolder {
         names.add(wanted.getKey());
       }
     }
+    if (software.isPresent()) {
+      Path file = of(host.member().host()).resolve(copyOf(software.get()));
+      if (!Files.exists(file) || Files.mismatch(file, software.get()) >= 0) {
+        names.add(copyOf(software.get()));
+      }
+    }
     return names;
+  }
+
+  /** The name that a package has in a host's folder. */
+  private static String copyOf(Path software) {
+    return software.toString().endsWith(".deb") ? "flotilla.deb" : "flotilla.tar.gz";
   }
 
   /** The host's settings and certificates. It issues those that are missing. */

@@ -88,7 +88,7 @@ public final class SetupCommand extends FlotillaCommand {
       HostFiles host = new HostFiles(cluster, controllers, member);
       Path path = folder.of(member.host());
       if (Files.exists(path)) {
-        reportKept(path, folder.outdated(host));
+        reportKept(path, folder.outdated(host, cluster.software()));
         continue;
       }
       folder.add(host, cluster.software());

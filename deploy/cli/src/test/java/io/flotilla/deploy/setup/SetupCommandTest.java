@@ -113,6 +113,17 @@ final class SetupCommandTest {
   }
 
   @Test
+  void aFolderWithAnotherPackageIsReported() throws IOException {
+    Files.writeString(temp.resolve("old.deb"), "old");
+    Files.writeString(temp.resolve("new.deb"), "new");
+    setup(THREE + "package: old.deb").succeeded();
+
+    assertThat(setup(THREE + "package: old.deb").succeeded().err()).doesNotContain("stays");
+    assertThat(setup(THREE + "package: new.deb").succeeded().err())
+        .contains("db2 stays", "differ in flotilla.deb");
+  }
+
+  @Test
   void leaderZonesAreAListOfTheHostsZones() throws Exception {
     String zoned =
         "cluster: prod\nhosts: [{name: db1, zone: a}, {name: db2, zone: b}, {name: db3, zone: c}]\n";
