@@ -87,7 +87,13 @@ final class ClusterDestination implements Destination {
 
   @Override
   public boolean replacesLiveKeys() {
-    return options.accepts(Risk.OVERWRITE);
+    // Without a salt the cluster was empty at first, so its keys are from an earlier run.
+    return options.accepts(Risk.OVERWRITE) && parts.map(own -> own.salt() != 0).orElse(true);
+  }
+
+  @Override
+  public boolean keepsLeases() {
+    return !isReserved() && look().map(this::isServingSource).orElse(true);
   }
 
   @Override

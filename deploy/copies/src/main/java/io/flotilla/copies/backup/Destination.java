@@ -31,6 +31,11 @@ interface Destination {
     return false;
   }
 
+  /** Whether the owners of leases can go on renewing them. */
+  default boolean keepsLeases() {
+    return true;
+  }
+
   /** Once it has begun, what it keeps for a repetition. Otherwise that writes all again. */
   default Optional<StoredParts> parts() {
     return Optional.empty();

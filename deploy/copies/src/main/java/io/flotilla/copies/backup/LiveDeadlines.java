@@ -23,8 +23,16 @@ final class LiveDeadlines {
   private final Set<ByteString> leased = new TreeSet<>(KeyOrder.UNSIGNED);
   private long bytes;
 
-  void read(FlotillaClient client, CopySeams seams, ByteString prefix) {
-    Destination.scanKeys(client, seams, prefix, rows -> rows.forEach(this::hold));
+  /**
+   * @param keepsLeases if not, a key that stayed for its lease would soon be gone with it
+   */
+  void read(FlotillaClient client, CopySeams seams, ByteString prefix, boolean keepsLeases) {
+    Destination.scanKeys(
+        client,
+        seams,
+        prefix,
+        rows ->
+            rows.stream().filter(row -> keepsLeases || row.getLease() == 0).forEach(this::hold));
     if (!leased.isEmpty()) {
       seams.say(
           "%s alive",

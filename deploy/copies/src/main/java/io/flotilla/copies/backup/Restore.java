@@ -170,7 +170,7 @@ public final class Restore {
       if (real.replacesLiveKeys()) {
         // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
 
-        live.read(client, seams, options.into());
+        live.read(client, seams, options.into(), real.keepsLeases());
       }
       long records = load(backup, changes, destination);
       if (records + spared.get() == 0) {

@@ -14,6 +14,7 @@ import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.Risk;
 import io.flotilla.copies.line.JsonLine;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -135,15 +136,12 @@ final class LiveRestoreTest {
     scene.await(scene.client.put("p/renewed", "saved", brief));
     scene.await(scene.client.put("p/permanent", "saved", brief));
     scene.backUp();
-    SimCluster successor =
-        new SimCluster(scene.simulation, ClusterConfig.smallest().with(1, 1), "successor-");
-    successor.bootstrap();
-    successor.awaitLatestLevel();
+    FlotillaClient successor = otherCluster();
     scene.simulation.runFor(Duration.ofSeconds(11).toNanos());
     Restore.Options options =
         new Restore.Options(Restore.Mode.CLUSTER, Set.of(Risk.OVERWRITE), false);
 
-    for (FlotillaClient live : List.of(scene.client, successor.operator())) {
+    for (FlotillaClient live : List.of(scene.client, successor)) {
       scene.await(live.put("p/renewed", "later", PutOptions.ttl(Duration.ofHours(1))));
       scene.await(live.put("p/permanent", "later"));
 
@@ -157,10 +155,58 @@ final class LiveRestoreTest {
     }
   }
 
+  /** Such a cluster refuses the renewals of the lease while the restore runs. */
+  @Test
+  void overwritingRestoreOfAnotherClusterReplacesALeasedKey() {
+    FlotillaClient other = otherCluster();
+    Lease lease = scene.await(other.grantLease(copyFromUtf8("p/changed"), Duration.ofSeconds(5)));
+    scene.await(other.put("p/changed", "leased", PutOptions.lease(lease)));
+
+    scene.run(whole(other, Set.of(Risk.OVERWRITE), Restore.Sequel.NONE));
+    scene.simulation.runFor(Duration.ofSeconds(7).toNanos());
+
+    assertThat(scene.await(other.get("p/changed"))).contains("saved");
+  }
+
+  @Test
+  void repeatedRestoreBorrowsNoDeadlineFromItsFirstRun() {
+    ByteString key = copyFromUtf8("p/shortened");
+    scene.await(scene.client.put(key, copyFromUtf8("saved"), PutOptions.ttl(Duration.ofDays(1))));
+    scene.backUp();
+    FlotillaClient other = otherCluster();
+    Restore.Sequel unreadable =
+        sink -> {
+          throw new IOException("the bucket is gone");
+        };
+    SimProcess first = scene.start(whole(other, Set.of(), unreadable));
+    scene.until("the restore ends", () -> !first.isRunning());
+    assertThat(scene.await(other.get(key))).isPresent();
+
+    JsonLine.Change expired = new JsonLine.Change(key, Optional.of(copyFromUtf8("saved")), 1);
+    scene.run(whole(other, Set.of(Risk.OVERWRITE), sink -> sink.write(expired)));
+
+    assertThat(scene.await(other.get(key))).isEmpty();
+  }
+
   @Test
   void restoreThatCannotSucceedNamesItsCause() {
     assertThat(failureOf(Restore.Mode.BESIDE, "q".repeat(4_090)))
         .contains("a key would have 4097 bytes", "shorter --into-prefix");
+  }
+
+  private FlotillaClient otherCluster() {
+    SimCluster other =
+        new SimCluster(scene.simulation, ClusterConfig.smallest().with(1, 1), "successor-");
+    other.bootstrap();
+    other.awaitLatestLevel();
+    return other.operator();
+  }
+
+  private static CopyScene.Command whole(
+      FlotillaClient target, Set<Risk> risks, Restore.Sequel sequel) {
+    Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, risks, false);
+    return (job, series) ->
+        new Restore(target, job.seams(), options).run(BackupSeries.choose(series), sequel);
   }
 
   private String failureOf(Restore.Mode mode, String into) {
