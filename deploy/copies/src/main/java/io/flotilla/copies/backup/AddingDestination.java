@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
@@ -24,6 +25,7 @@ final class AddingDestination implements Destination {
   private final boolean overwrites;
   private final AtomicLong added = new AtomicLong();
   private final KeptCollections kept = new KeptCollections();
+  private final BusyRepeats repeats = new BusyRepeats();
 
   AddingDestination(
       FlotillaClient client, CopySeams seams, LiveWriter writer, Restore.Options options) {
@@ -77,8 +79,8 @@ final class AddingDestination implements Destination {
   }
 
   private CompletableFuture<?> compare(JsonLine.Change head) {
-    return client
-        .getResponse(head.key(), ReadLevel.LINEARIZABLE)
+    return repeats
+        .call(() -> client.getResponse(head.key(), ReadLevel.LINEARIZABLE))
         .thenAccept(live -> kept.compare(head, live));
   }
 
@@ -94,6 +96,10 @@ final class AddingDestination implements Destination {
                       ? compare(record).thenApply(any -> 0L)
                       : CompletableFuture.completedFuture(added.addAndGet(isWritten ? 1 : 0)));
     }
+    return repeats.call(() -> addString(record));
+  }
+
+  private CompletableFuture<Long> addString(JsonLine.Change record) {
     PutOptions options = LiveWriter.lifetimeOf(record);
     // SAFETY missing-keys-only: a key that a client has written since must stay as it is
     options = options.ifAbsent();

@@ -9,6 +9,7 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
@@ -34,6 +35,7 @@ public final class Preview implements Destination {
   private final BiConsumer<Effect, ByteString> listener;
   private final AtomicLongMap<Effect> counts = AtomicLongMap.create();
   private final KeptCollections kept = new KeptCollections();
+  private final BusyRepeats repeats = new BusyRepeats();
 
   /** The cluster's keys that the backup has too. It is present if the others would be deleted. */
   private final Optional<BloomFilter<byte[]>> shared;
@@ -102,8 +104,8 @@ public final class Preview implements Destination {
   }
 
   private CompletableFuture<Compared> compare(JsonLine.Change change) {
-    return client
-        .getResponse(change.key(), ReadLevel.LINEARIZABLE)
+    return repeats
+        .call(() -> client.getResponse(change.key(), ReadLevel.LINEARIZABLE))
         .thenApply(live -> new Compared(change.key(), live.getFound(), effectOf(change, live)));
   }
 
