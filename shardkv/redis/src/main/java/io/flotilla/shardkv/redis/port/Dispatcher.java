@@ -33,6 +33,9 @@ final class Dispatcher {
   private static final int HTTP_WORD_BYTES_MAX = 5;
   private static final Reply CROSS_SLOT =
       new Reply.Failure("CROSSSLOT Keys in request don't hash to the same slot");
+  private static final Reply NO_RECEIVERS = Reply.of(0);
+  private static final Reply UNHEARD =
+      new Reply.Failure("READONLY this cluster is a standby or is demoted; publish at the primary");
 
   private final Face face;
   private final Runnable onResumed;
@@ -278,7 +281,8 @@ final class Dispatcher {
     } else if (queuedSlot == SEVERAL_SLOTS && command.name().equals("exec")) {
       data.reset();
       refuse(CROSS_SLOT, place);
-    } else if (!needsTopology(command, slot, topology)) {
+    } else if (place.isSilent() || !needsTopology(command, slot, topology)) {
+      // A client that gets no MOVED would lose all its writes to a slot whose leader has changed.
       executeIn(slot, command, request, place);
     } else if (topology.isFresh()) {
       redirect(slot, command, request, place);
@@ -399,7 +403,8 @@ final class Dispatcher {
               ? reply -> place.answerRead(reply, protocol)
               : reply ->
                   face.channels()
-                      .publish(reply, access, place, last -> place.answer(last, protocol)));
+                      .publish(
+                          reply, access, place, last -> answer(command, last, place, protocol)));
       data.blocked().ifPresent(blocked -> await(over -> follow(blocked, over), () -> {}));
     } else if (subscriptions.isConfined()) {
       place.answer(Subscriptions.pong(request), protocol);
@@ -407,6 +412,16 @@ final class Dispatcher {
       place.answer(connection.queue(command, request, data), protocol);
     } else {
       place.answerRead(connection.execute(command, request), protocol);
+    }
+  }
+
+  /** A standby has no subscribers, and only an error sends a publisher to the primary. */
+  private void answer(Command command, Reply reply, Place place, int protocol) {
+    if (command.publishes() && reply.equals(NO_RECEIVERS)) {
+      SiteRole role = face.role();
+      role.whenKnown(() -> place.answer(role.isStandby() ? UNHEARD : reply, protocol));
+    } else {
+      place.answer(reply, protocol);
     }
   }
 

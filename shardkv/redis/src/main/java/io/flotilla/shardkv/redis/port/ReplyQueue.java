@@ -172,6 +172,10 @@ final class ReplyQueue {
       expect(reply.size());
     }
 
+    boolean isSilent() {
+      return isSilent;
+    }
+
     /** Sets the mode from this command on. SKIP covers it and the next, and does not end OFF. */
     void choose(Mode chosen) {
       isSilent = chosen != Mode.ON;

@@ -27,7 +27,7 @@ final class SiteRole {
   private final Operations operations;
   private final FlotillaClient client;
 
-  /** At most one for each connection. */
+  /** At most one for each command under way. */
   private final List<Runnable> waiting = new ArrayList<>();
 
   private boolean wasStandby;

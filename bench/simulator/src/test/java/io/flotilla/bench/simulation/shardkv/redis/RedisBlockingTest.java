@@ -289,10 +289,12 @@ class RedisBlockingTest {
     assertThat(subscribers).allMatch(RedisLink::isClosed);
     for (Blocked waiter : waiters) {
       assertThat(redis.ask(waiter.link, "PSUBSCRIBE c*")).startsWith("READONLY");
+      assertThat(redis.ask(waiter.link, "PUBLISH c lost")).startsWith("READONLY");
     }
     redis.scene.await(mirror.release(0));
     redis.scene.pass(2 * SECOND);
     for (int node = 1; node <= 4; node++) {
+      assertThat(redis.ask(redis.connect(node), "PUBLISH other heard")).isEqualTo("0");
       assertThat(redis.ask(redis.connect(node), "SUBSCRIBE c")).isEqualTo("[subscribe c 1]");
     }
   }

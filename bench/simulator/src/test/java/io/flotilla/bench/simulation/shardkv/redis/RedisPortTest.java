@@ -186,6 +186,17 @@ final class RedisPortTest {
   }
 
   @Test
+  void clusterFaceForwardsWhatItCannotRedirectWithoutReplies() {
+    Link link = new Link(leader().id() % 3 + 1, true);
+
+    link.send("CLIENT REPLY OFF\r\nINCR key\r\nMULTI\r\nINCR key\r\nEXEC\r\nCLIENT REPLY ON\r\n");
+    link.send("CLIENT REPLY SKIP\r\nINCR key\r\nINCR key\r\n");
+
+    assertThat(error(link.await(2).get(1))).startsWith("MOVED");
+    assertThat(new Link(leader().id(), true).call("INCR key")).isEqualTo(Reply.of(4));
+  }
+
+  @Test
   void deadLeaderLeavesTheTopologyAtOnceAndNoHole() {
     ClusterNode dead = leader();
     Link link = new Link(dead.id() % 3 + 1, true);
