@@ -99,7 +99,8 @@ final class RecoverControllerCommand extends EndpointsCommand {
     out.println(
         orders.getMapVersion() > 0
             ? "pins and drains are kept; repeat any leave, replace or rebalance that was under way"
-            : "repeat any pin, drain, leave, replace or rebalance that was in effect");
+            : "repeat any pin, drain, leave, replace or rebalance that was in effect, and set the"
+                + " leader zones again if you had any");
     if (!plan.lostGroups().isEmpty()) {
       out.println(
           "groups " + list(plan.lostGroups()) + " have no majority: run flotilla ctl recover");
