@@ -3,10 +3,12 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.v1.GetResponse;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,6 +65,7 @@ final class Listings {
     rows.charge(ReplyWriter.bytesMax(listed) + rows.written().size());
     Optional<String> type =
         option(request, "type").map(word -> word.toStringUtf8().toLowerCase(Locale.ROOT));
+    boolean isFirstPage = request.keyword(0).equals("keys") || request.text(1).equals("0");
     Set<Reply> names = new LinkedHashSet<>(listed.items());
     for (ByteString key : rows.written().keySet()) {
       if (key.startsWith(glob.prefix())) {
@@ -71,12 +74,24 @@ final class Listings {
         String found = rows.kind(key).map(Kind::typeName).orElse("string");
         if (!rows.has(key) || !type.orElse(found).equals(found)) {
           names.remove(name);
-        } else if (isLastPage && glob.matches(key)) {
+        } else if (isLastPage
+            && glob.matches(key)
+            && (isFirstPage || !isInStore(key, type, rows))) {
           names.add(name);
         }
       }
     }
     return new Reply.Array(List.copyOf(names));
+  }
+
+  /** Whether a scan of the store finds the key, so that one of its pages has it already. */
+  private static boolean isInStore(ByteString key, Optional<String> type, Rows rows) {
+    GetResponse row = rows.read(key);
+    Optional<String> stored =
+        row.getCollection()
+            ? Head.kindOf(row.getValue()).map(Kind::typeName)
+            : Optional.of("string");
+    return row.getFound() && (type.isEmpty() || type.equals(stored));
   }
 
   private static Optional<ByteString> option(Request request, String name) {

@@ -112,6 +112,21 @@ class RedisScriptsTest {
         .isEqualTo("[0 [s]]");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", ", 'type', 'string'"})
+  void aScriptThatWritesWhatItScansGetsEachKeyOnce(String type) {
+    ask("EVAL `for i = 1, 30 do redis.call('set', 'n' .. i, 0) end` 0; SADD n-set 1");
+    String script =
+        "EVAL `redis.call('mset', 'n-new', 0, 'n-set', 0) local cursor, n = '0', 0 repeat"
+            + " local page = redis.call('scan', cursor, 'match', 'n*'"
+            + type
+            + ") cursor = page[1]"
+            + " for _, key in ipairs(page[2]) do n = n + 1 redis.call('set', key, n) end"
+            + " until cursor == '0' return n` 0";
+
+    assertThat(ask(script)).isEqualTo("32");
+  }
+
   @Test
   void aScriptListsOnlyWhatItsCallerMayRead() {
     Access writer = new PrefixUser(Access.Role.WRITE, "own");
