@@ -159,6 +159,9 @@ final class ClusterDestination implements Destination {
     if (standing.purpose().equals(Optional.of(Purpose.STANDBY))) {
       throw CopyFailure.refused("the cluster is a standby; restore into a new one");
     }
+    if (standing.purpose().equals(Optional.of(Purpose.DEMOTED))) {
+      throw CopyFailure.refused("the cluster is demoted; restore into a new one");
+    }
     if (standing.rows() == 0 || options.accepts(Risk.OVERWRITE)) {
       return;
     }

@@ -19,6 +19,8 @@ import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Place;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +45,9 @@ public final class Restore {
 
   /** A failed restore tries so long to end its claims, which otherwise expire. */
   private static final Duration ABANDON_TIME = Duration.ofSeconds(5);
+
+  /** Without an answer in this time, a restore goes on, and a standby refuses its writes. */
+  private static final Duration ROLE_TIME = Duration.ofSeconds(5);
 
   private final FlotillaClient client;
   private final CopySeams seams;
@@ -145,6 +150,9 @@ public final class Restore {
       throw CopyFailure.refused(
           "%s: %s; --accept-incomplete restores what it has", backup, flaw.get());
     }
+    if (options.mode() != Mode.CLUSTER) {
+      requirePrimary();
+    }
     Destination real = destination(backup, replay);
     // A dry run makes the real destination too, so that it is refused where the restore would be.
     Destination destination =
@@ -197,6 +205,19 @@ public final class Restore {
           destination.unfinished(),
           failure instanceof Damaged ? "; if the damage stays, restore an earlier backup" : "");
     }
+  }
+
+  private void requirePrimary() {
+    seams
+        .awaitAtMost(client.reservations().role(), ROLE_TIME)
+        .map(ReservationResponse::getPurpose)
+        .filter(purpose -> purpose == Purpose.STANDBY || purpose == Purpose.DEMOTED)
+        .ifPresent(
+            purpose -> {
+              throw CopyFailure.refused(
+                  "the cluster is %s, so nothing was changed; name its primary with --endpoints",
+                  purpose == Purpose.STANDBY ? "a standby" : "demoted");
+            });
   }
 
   private Destination destination(SavedBackup backup, Optional<Replay> replay) {

@@ -10,16 +10,20 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.reserve.Reservations;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.Risk;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.Purpose;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore into a cluster whose clients have gone on writing since the backup. */
 final class LiveRestoreTest {
@@ -192,6 +196,17 @@ final class LiveRestoreTest {
   void restoreThatCannotSucceedNamesItsCause() {
     assertThat(failureOf(Restore.Mode.BESIDE, "q".repeat(4_090)))
         .contains("a key would have 4097 bytes", "shorter --into-prefix");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"STANDBY, is a standby", "DEMOTED, is demoted"})
+  void clusterThatTakesNoWritesIsRefusedAtOnce(Purpose purpose, String words) {
+    Reservations reservations = scene.client.reservations();
+    scene.await(reservations.reserve(scene.await(reservations.look()), purpose, 0));
+
+    for (Restore.Mode mode : Restore.Mode.values()) {
+      assertThat(failureOf(mode, "q/")).contains(words).doesNotContain("repeat");
+    }
   }
 
   private FlotillaClient otherCluster() {
