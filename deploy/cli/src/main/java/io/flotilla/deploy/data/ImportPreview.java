@@ -38,7 +38,7 @@ final class ImportPreview {
       }
       next = records.next();
       if (next.isEmpty() || some.size() == RECORDS_AT_ONCE) {
-        ImportStep.read(client, some, (key, value) -> true).forEach(this::print);
+        ImportStep.read(client, some, (change, live) -> true).forEach(this::print);
         some.clear();
       }
     }

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.data;
 
 import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
@@ -39,7 +38,7 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
   static List<ImportStep> read(
       FlotillaClient client,
       List<JsonLine.Change> changes,
-      BiPredicate<ByteString, Optional<ByteString>> isExpected) {
+      BiPredicate<JsonLine.Change, GetResponse> isExpected) {
     List<ImportStep> steps = new ArrayList<>();
     for (List<JsonLine.Change> some : Lists.partition(changes, READS_MAX)) {
       List<CompletableFuture<GetResponse>> reads =
@@ -56,20 +55,18 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
   private static ImportStep of(
       JsonLine.Change given,
       GetResponse found,
-      BiPredicate<ByteString, Optional<ByteString>> isExpected) {
+      BiPredicate<JsonLine.Change, GetResponse> isExpected) {
     JsonLine.Change wanted =
         given.isAlive(Instant.now()) ? given : new JsonLine.Change(given.key(), Optional.empty());
-    Optional<ByteString> value =
-        found.getFound() ? Optional.of(found.getValue()) : Optional.empty();
     Kind kind;
     if (wanted.isStateOf(found)) {
       kind = Kind.SAME;
-    } else if (!isExpected.test(given.key(), value)) {
+    } else if (!isExpected.test(given, found)) {
       kind = Kind.CONFLICT;
     } else if (wanted.value().isEmpty()) {
       kind = Kind.DELETE;
     } else {
-      kind = value.isPresent() ? Kind.REPLACE : Kind.CREATE;
+      kind = found.getFound() ? Kind.REPLACE : Kind.CREATE;
     }
     return new ImportStep(wanted, kind, found.getFound() ? found.getVersion() : 0);
   }

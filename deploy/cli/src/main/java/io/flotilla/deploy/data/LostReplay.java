@@ -18,14 +18,17 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.data.ImportStep.Kind;
 import io.flotilla.deploy.view.KeyText;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -193,8 +196,15 @@ final class LostReplay {
   }
 
   private List<ImportStep> read(List<JsonLine.Change> changes) {
-    return ImportStep.read(
-        client, changes, (key, value) -> new LostLine.State(value).equals(expected.get(key)));
+    return ImportStep.read(client, changes, this::isExpected);
+  }
+
+  private boolean isExpected(JsonLine.Change lost, GetResponse live) {
+    // A renewal keeps the value, and the expired line would delete a key that is still in use.
+    boolean mayBeRenewed =
+        lost.value().isPresent() && !lost.isAlive(Instant.now()) && live.getExpiresAtMs() != 0;
+    Optional<ByteString> value = Optional.of(live.getValue()).filter(any -> live.getFound());
+    return !mayBeRenewed && new LostLine.State(value).equals(expected.get(lost.key()));
   }
 
   private List<ImportStep> due(List<ImportStep> found) {

@@ -134,6 +134,18 @@ final class LostReplayTest {
   }
 
   @Test
+  void anExpiredLineConflictsWithAKeyThatWasRenewed() throws IOException {
+    node.run("touch", "cart", "--ttl", "1h").succeeded();
+    String line =
+        "{'key':'cart','value':'full','expires_at_ms':1700000000000,'expect':{'value':'full'}}";
+
+    assertThat(run(HEADER + line).exit()).isOne();
+    assertThat(rows()).isEqualTo(BEFORE);
+    run(HEADER + line, "--overwrite-conflicts").succeeded();
+    assertThat(rows()).isEqualTo("ada=100 bob=100");
+  }
+
+  @Test
   void aFileOfAnotherPairIsRefused() throws IOException {
     run(HEADER.replace("HERE", "stranger") + WRITES).refused("for the cluster stranger");
 
