@@ -41,6 +41,10 @@ make_login() {
 exec $(command -v ssh) -F none -l ada -i '$work/key' -o BatchMode=yes -o IdentityAgent=none -o LogLevel=ERROR \\
   -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null "\$@"
 SCRIPT
+  install /dev/stdin "$work/bin/scp" <<SCRIPT
+#!/bin/sh
+exec $(command -v scp) -S '$work/bin/ssh' "\$@"
+SCRIPT
   PATH=$work/bin:$PATH
   hash -r
 }
