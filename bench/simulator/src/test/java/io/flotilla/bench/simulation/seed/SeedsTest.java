@@ -15,6 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit. The
@@ -65,6 +67,17 @@ final class SeedsTest {
   @Test
   void otherSeedsOfThisCommitHold() throws Exception {
     runSeedsOfCommit(SAMPLE, SEEDS_OF_COMMIT - SAMPLE);
+  }
+
+  /** It switches over between distant zones with the tightest window of Raft. */
+  @ParameterizedTest
+  @ValueSource(longs = {3_158_737_231L})
+  void seedsWithRareCombinationsHold(long seed) {
+    assumeFalse(areSeedsChosen());
+
+    run(Mix.DRAWN, seed, 1);
+
+    judge();
   }
 
   private void runSeedsOfCommit(long skipped, long seeds) throws Exception {
