@@ -79,19 +79,25 @@ public final class ImportCommand extends DataCommand {
       }
       checked.collections.requireLevel(client);
       try (InputStream in = input.again()) {
-        RecordReader records = options.reader(file, in, (warning, line) -> {});
+        RecordReader records =
+            checked.expired.filter(options.reader(file, in, (warning, line) -> {}));
         if (isDryRun) {
           new ImportPreview(shell()).ofRecords(client, records);
         } else {
           store(client, file, records, checked.records);
         }
+        checked.expired.report(shell());
       }
     }
     return Exit.DONE;
   }
 
   /** A file has either plain records or lost writes. */
-  private record Checked(long records, ImportedCollections collections, Optional<LostFile> lost) {}
+  private record Checked(
+      long records,
+      ImportedCollections collections,
+      ExpiredRecords expired,
+      Optional<LostFile> lost) {}
 
   /** Reads the whole file. Each kind of warning is given once. */
   private Checked check(InputFile file, InputStream in) throws IOException {
@@ -108,7 +114,7 @@ public final class ImportCommand extends DataCommand {
       Optional<String> first = lines.nextNonBlank();
       Optional<LostFile> lost = LostFile.read(first, lines, isLostWrites, page -> {});
       return lost.isPresent()
-          ? new Checked(0, new ImportedCollections(), lost)
+          ? new Checked(0, new ImportedCollections(), new ExpiredRecords(), lost)
           : count(new JsonLinesReader(lines, first));
     } catch (TextException bad) {
       throw CommandFailure.usage("%s:%d: %s; nothing was imported", file, bad.line(), bad.reason());
@@ -122,13 +128,15 @@ public final class ImportCommand extends DataCommand {
     }
     long total = 0;
     ImportedCollections collections = new ImportedCollections();
+    ExpiredRecords expired = new ExpiredRecords();
     for (var next = records.next(); next.isPresent(); next = records.next()) {
       next.get().refuseSeconds(records.line());
       collections.add(next.get().change(), records.line());
+      expired.add(next.get().change());
       total++;
     }
     collections.requirePages();
-    return new Checked(total, collections, Optional.empty());
+    return new Checked(total, collections, expired, Optional.empty());
   }
 
   private int replay(FlotillaClient client, InputFile file, RereadableInput input, LostFile lost)
@@ -195,7 +203,6 @@ public final class ImportCommand extends DataCommand {
       long imported =
           importer.run(records, done -> progress.at(importer.imported(), (double) done / total));
       progress.end("imported", imported);
-      Importer.reportExpired(importer.expired(), shell());
     }
   }
 

@@ -27,7 +27,7 @@ public record ImportRecord(ByteString key, ByteString value, long expiresAt, boo
   /** This is the year 1973 in milliseconds, and the year 5138 in seconds. */
   private static final long DEADLINE_MILLIS_MIN = 100_000_000_000L;
 
-  /** Read as milliseconds, such a deadline has passed, so the record would delete its key. */
+  /** Read as milliseconds, such a deadline has passed, so the record would be left out. */
   void refuseSeconds(long line) throws TextException {
     if (expiresAt != 0 && expiresAt < DEADLINE_MILLIS_MIN) {
       throw new TextException(

@@ -12,7 +12,6 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
@@ -42,7 +41,6 @@ public final class Importer {
   private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Portion portion = Portion.growingTo(IN_FLIGHT_BYTES_MAX);
   private long bytesInFlight;
-  private long expired;
   private long acknowledged;
   private final AtomicLong imported = new AtomicLong();
 
@@ -105,22 +103,7 @@ public final class Importer {
     return imported.get();
   }
 
-  /** How many records were past their deadline, by this machine's clock. */
-  public long expired() {
-    return expired;
-  }
-
-  /** Warns of records that count as written but cannot be read. */
-  static void reportExpired(long records, Shell shell) {
-    if (records > 0) {
-      shell.warn(records + " of these records had expired, so their keys are absent now");
-    }
-  }
-
   private void send(long line, ImportRecord found) {
-    if (found.expiresAt() != 0 && found.expiresAt() <= System.currentTimeMillis()) {
-      expired += found.change().keys();
-    }
     CompletableFuture<?> before = keys.get(found.key());
     while (before != null && keys.get(found.key()) == before) {
       takeOldest();

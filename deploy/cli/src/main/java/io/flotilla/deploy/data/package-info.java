@@ -22,6 +22,7 @@
  * │ │ ├ FirstRow                notices a header
  * │ │ └ RowLayout               their separator and quoting
  * │ └ ImportRecord              a valid record
+ * ├ ExpiredRecords              leaves out what would delete a live key
  * ├ LostFile, LostReplay        a file of lost writes; its replay
  * ├ ImportStep, ImportPreview   what a change would do to its key; --dry-run
  * └ Importer                     puts many records at a time

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,7 +90,7 @@ final class ExpiryCommandsTest {
     node.run("put", "leased", "v".repeat(5_000), "--lease", lease).succeeded();
     node.run("put", "touched", "v").succeeded();
     assertThat(importWithTime("past", "1000000000000").succeeded().err())
-        .contains("1 of these records had expired");
+        .contains("left out 1 record");
     importWithTime("future", "99000000000000").succeeded();
     Path series = temp.resolve("series");
     node.run("ctl", "backup", "--into", series.toString(), "--keep", "1").succeeded();
@@ -118,9 +119,40 @@ final class ExpiryCommandsTest {
     node.run("delete", "seconds").succeeded();
   }
 
+  @Test
+  void anExpiredRecordLeavesItsKeyAlone() {
+    node.run("put", "e/renewed", "live", "--ttl", "1h").succeeded();
+    node.run("put", "e/permanent", "live").succeeded();
+    String past = "1000000000000";
+    String future = "99000000000000";
+    byte[] file =
+        String.join(
+                "\n",
+                line("e/renewed", past),
+                line("e/permanent", past),
+                line("e/ended", future),
+                line("e/ended", past),
+                line("e/again", past),
+                line("e/again", future))
+            .getBytes(StandardCharsets.UTF_8);
+
+    CommandResult dry = node.run(file, "import", "--format", "jsonl", "--dry-run", "-");
+    CommandResult real = node.run(file, "import", "--format", "jsonl", "-");
+
+    assertThat(node.run("scan", "--prefix", "e/").out().lines())
+        .containsExactly("e/again\tv", "e/permanent\tlive", "e/renewed\tlive");
+    assertThat(dry.succeeded().out().lines()).containsExactly("create\te/again");
+    assertThat(real.succeeded().err()).contains("imported 1 record", "left out 5 records");
+    List.of("e/again", "e/permanent", "e/renewed").forEach(key -> node.run("delete", key));
+  }
+
   private static CommandResult importWithTime(String key, String time) {
-    String line = "{\"key\":\"" + key + "\",\"value\":\"v\",\"expires_at_ms\":" + time + "}";
-    return node.run(line.getBytes(StandardCharsets.UTF_8), "import", "--format", "jsonl", "-");
+    byte[] file = line(key, time).getBytes(StandardCharsets.UTF_8);
+    return node.run(file, "import", "--format", "jsonl", "-");
+  }
+
+  private static String line(String key, String time) {
+    return "{\"key\":\"" + key + "\",\"value\":\"v\",\"expires_at_ms\":" + time + "}";
   }
 
   private static String grant(String key) {
