@@ -9,8 +9,8 @@ import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
 
 /**
- * Reduces the changes after a backup to the last one of each key, for a restore that must see every
- * key once. It holds their keys in memory, and reads the changes twice.
+ * Reduces the changes after a backup to the last one of each key, so that a restore sees every key
+ * once. It holds their keys in memory, and reads the changes twice.
  */
 final class LastChanges implements Restore.Sequel {
   static final long BYTES_MAX = 128 << 20;
@@ -22,12 +22,16 @@ final class LastChanges implements Restore.Sequel {
   private final Multiset<ByteString> left = LinkedHashMultiset.create();
   private long bytes;
 
-  LastChanges(Restore.Sequel changes, ByteString prefix) throws IOException {
+  /**
+   * @param mustHoldAll if not, the keys beyond the limit of memory keep all their changes
+   */
+  LastChanges(Restore.Sequel changes, ByteString prefix, boolean mustHoldAll) throws IOException {
     this.changes = changes;
     changes.write(
         change -> {
-          if (PageKey.ownerOf(change.key()).startsWith(prefix) && left.add(change.key(), 1) == 0) {
-            hold(change.key());
+          if (PageKey.ownerOf(change.key()).startsWith(prefix)
+              && (left.contains(change.key()) || hasRoomFor(change.key(), mustHoldAll))) {
+            left.add(change.key());
           }
         });
   }
@@ -43,19 +47,21 @@ final class LastChanges implements Restore.Sequel {
     changes.write(
         change -> {
           // SAFETY only-the-last-change-counts: an earlier one would bring back an outdated value
-          if (left.remove(change.key(), 1) == 1) {
+          if (left.remove(change.key(), 1) <= 1) {
             sink.write(change);
           }
         });
   }
 
-  private void hold(ByteString key) {
+  /** Once there is no room, there never is again. So a key is counted always or never. */
+  private boolean hasRoomFor(ByteString key, boolean mustHoldAll) {
     bytes += key.size() + ENTRY_BYTES;
-    if (bytes > BYTES_MAX) {
+    if (bytes > BYTES_MAX && mustHoldAll) {
       throw CopyFailure.badInput(
           "over %d keys have changed between the backup and that time, which is too many for"
               + " --dry-run and --only-missing; give a longer --prefix",
-          left.elementSet().size() - 1);
+          left.elementSet().size());
     }
+    return bytes <= BYTES_MAX;
   }
 }

@@ -159,8 +159,7 @@ public final class Restore {
         preview.isPresent() ? new Preview(client, seams, options, backup, preview.get()) : real;
     check(backup);
     requireLevel(backup, sequel);
-    boolean seesKeysOnce = preview.isPresent() || options.mode() == Mode.ONLY_MISSING;
-    Sequel changes = seesKeysOnce ? new LastChanges(sequel, options.prefix()) : sequel;
+    Sequel changes = reduced(sequel, real);
     seams.say(
         "%s %s%s",
         preview.isPresent() ? "comparing with" : "restoring",
@@ -177,7 +176,6 @@ public final class Restore {
       destination.begin();
       if (real.replacesLiveKeys()) {
         // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
-
         live.read(client, seams, options.into(), real.keepsLeases());
       }
       long records = load(backup, changes, destination);
@@ -205,6 +203,14 @@ public final class Restore {
           destination.unfinished(),
           failure instanceof Damaged ? "; if the damage stays, restore an earlier backup" : "");
     }
+  }
+
+  /** A repetition would take the deadline of an outdated state for that of the live key. */
+  private Sequel reduced(Sequel sequel, Destination real) throws IOException {
+    boolean seesKeysOnce = preview.isPresent() || options.mode() == Mode.ONLY_MISSING;
+    return seesKeysOnce || real.replacesLiveKeys()
+        ? new LastChanges(sequel, options.prefix(), seesKeysOnce)
+        : sequel;
   }
 
   private void requirePrimary() {

@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,7 @@ final class LastChangesTest {
   @Test
   void firstKeyAboveTheLimitIsRefusedWithAdvice() {
     assertThatExceptionOfType(CopyFailure.class)
-        .isThrownBy(() -> new LastChanges(tooMany(LastChangesTest::key), ByteString.EMPTY))
+        .isThrownBy(() -> new LastChanges(tooMany(LastChangesTest::key), ByteString.EMPTY, true))
         .withMessageContainingAll("over " + KEYS_MAX + " keys", "give a longer --prefix")
         .extracting(CopyFailure::kind)
         .isEqualTo(CopyFailure.Kind.BAD_INPUT);
@@ -30,7 +32,7 @@ final class LastChangesTest {
 
   @Test
   void keysOutsideThePrefixDoNotCount() throws IOException {
-    LastChanges last = new LastChanges(tooMany(LastChangesTest::key), copyFromUtf8("10000"));
+    LastChanges last = new LastChanges(tooMany(LastChangesTest::key), copyFromUtf8("10000"), true);
 
     assertThat(last.replaces(key(9))).isTrue();
     assertThat(last.replaces(key(10))).isFalse();
@@ -40,7 +42,26 @@ final class LastChangesTest {
   void keyThatChangesOftenCountsOnce() throws IOException {
     ByteString key = key(0);
 
-    assertThat(new LastChanges(tooMany(number -> key), ByteString.EMPTY).replaces(key)).isTrue();
+    assertThat(new LastChanges(tooMany(number -> key), ByteString.EMPTY, true).replaces(key))
+        .isTrue();
+  }
+
+  @Test
+  void keysAboveTheLimitCanKeepAllTheirChanges() throws IOException {
+    Restore.Sequel once = tooMany(LastChangesTest::key);
+    Restore.Sequel twice =
+        sink -> {
+          once.write(sink);
+          once.write(sink);
+        };
+    LastChanges last = new LastChanges(twice, ByteString.EMPTY, false);
+    List<ByteString> written = new ArrayList<>();
+
+    assertThat(last.replaces(key(KEYS_MAX))).isFalse();
+    last.write(change -> written.add(change.key()));
+
+    assertThat(written.size()).isEqualTo(KEYS_MAX + 2);
+    assertThat(written.get(0)).isEqualTo(key(KEYS_MAX)).isEqualTo(written.get(KEYS_MAX + 1));
   }
 
   private static Restore.Sequel tooMany(IntFunction<ByteString> keys) {

@@ -41,6 +41,7 @@ final class CollectionCopiesTest {
   private static final ClusterConfig ONE_NODE = ClusterConfig.smallest().with(1, 2);
   private static final ByteString PREFIX = copyFromUtf8("p/");
   private static final ByteString SMALL = copyFromUtf8("p/small");
+  private static final int STEADY_KEYS = 32;
 
   private final CopyScene scene = new CopyScene(ONE_NODE);
   private final SimCluster live = scene.cluster;
@@ -49,6 +50,10 @@ final class CollectionCopiesTest {
 
   @Test
   void aClusterWithAnotherShardCountGetsThemWholeAlsoOverItsLaterState() {
+    // A part of the backup counts as stored only if it has a key that the archive leaves alone.
+    for (int key = 0; key < STEADY_KEYS; key++) {
+      scene.put("steady/" + key, "saved");
+    }
     moving.start(live);
     moving.awaitSteps(2);
     int before = moving.step();
@@ -67,7 +72,7 @@ final class CollectionCopiesTest {
     restore(target, options(Mode.CLUSTER, "", ""), Optional.empty());
     assertThat(moving.stepIn(target, "p/")).isBetween(before, archived - 1);
     assertThat(scene.await(target.operator().count(Range.all())))
-        .isEqualTo(MovingCollections.COUNT);
+        .isEqualTo(MovingCollections.COUNT + STEADY_KEYS);
 
     // The collections keep their ids, and get pages that the backup and the archive do not know.
     moving.ask(target, List.of("RPUSH p/list" + " later".repeat(100)));

@@ -192,6 +192,51 @@ final class LiveRestoreTest {
     assertThat(scene.await(other.get(key))).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"REPLACE, p/, p/", "BESIDE, p/, q/", "CLUSTER, '', ''"})
+  void repeatedLiveRestoreEndsLikeAnUnbrokenOne(Restore.Mode mode, String prefix, String into) {
+    String live = into.isEmpty() ? "p/" : into;
+    scene.await(scene.client.put("p/shortened", "saved", PutOptions.ttl(Duration.ofDays(1))));
+    scene.put("p/renewed", "saved");
+    scene.put("p/deleted", "saved");
+    scene.backUp();
+    scene.await(scene.client.delete("p/deleted"));
+    scene.await(scene.client.delete("p/shortened"));
+    scene.await(scene.client.put(live + "renewed", "later", PutOptions.ttl(Duration.ofHours(1))));
+    Restore.Sequel expiring =
+        sink -> {
+          for (String key : List.of("p/shortened", "p/renewed")) {
+            sink.write(
+                new JsonLine.Change(copyFromUtf8(key), Optional.of(copyFromUtf8("last")), 1));
+          }
+        };
+    Restore.Options options =
+        new Restore.Options(
+            mode, copyFromUtf8(prefix), copyFromUtf8(into), Set.of(Risk.OVERWRITE), false);
+    SimProcess first =
+        scene.start(
+            (job, series) ->
+                new Restore(job.client(), job.seams(), options)
+                    .run(
+                        BackupSeries.choose(series),
+                        sink -> {
+                          if (job.seams().await(job.client().exists(live + "deleted"))) {
+                            throw new IOException("the bucket is gone");
+                          }
+                          expiring.write(sink);
+                        }));
+    scene.until("the restore ends", () -> !first.isRunning());
+    assertThat(first.failure().orElseThrow()).hasMessageContaining("repeat the command");
+
+    scene.run(
+        (job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(BackupSeries.choose(series), expiring));
+
+    assertThat(List.of(get(live + "shortened"), get(live + "renewed")))
+        .containsExactly(Optional.empty(), Optional.of("last"));
+  }
+
   @Test
   void restoreThatCannotSucceedNamesItsCause() {
     assertThat(failureOf(Restore.Mode.BESIDE, "q".repeat(4_090)))
