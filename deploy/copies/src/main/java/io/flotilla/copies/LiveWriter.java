@@ -8,12 +8,16 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.PutResult;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Write;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +70,7 @@ public final class LiveWriter {
    *
    * @param salt a random number, which makes the ids fresh
    * @param clock is monotonic, in nanoseconds
-   * @param isOnlyMissing whether a collection is written only if its key is absent
+   * @param isOnlyMissing whether a record is written only if its key is absent
    */
   public LiveWriter(FlotillaClient client, long salt, LongSupplier clock, boolean isOnlyMissing) {
     this.client = client;
@@ -87,7 +91,7 @@ public final class LiveWriter {
   }
 
   /** The lifetime that a put gives to the key of {@code record}. */
-  public static PutOptions lifetimeOf(JsonLine.Change record) {
+  private static PutOptions lifetimeOf(JsonLine.Change record) {
     return record.expiresAt() == 0
         ? PutOptions.forever()
         : PutOptions.expiresAt(Instant.ofEpochMilli(record.expiresAt()));
@@ -105,6 +109,16 @@ public final class LiveWriter {
     return write.toBuilder()
         .setCollection(change.isCollection() || PageKey.is(change.key()))
         .build();
+  }
+
+  /** Reads a live key. Like all calls here, it slows down to a quota of requests. */
+  public CompletableFuture<GetResponse> read(ByteString key) {
+    return repeats.call(() -> client.getResponse(key, ReadLevel.LINEARIZABLE));
+  }
+
+  /** Returns whether a scanned key was deleted, which it is not if it has changed since. */
+  public CompletableFuture<Boolean> deleteIfUnchanged(KeyValue row) {
+    return repeats.call(() -> client.deleteIfVersion(row.getKey(), row.getVersion()));
   }
 
   /** Writes changes of different keys. */
@@ -131,16 +145,24 @@ public final class LiveWriter {
     if (change.isCollection()) {
       return succeeds(storing(change));
     }
-    return repeats.call(() -> writeString(change).thenApply(any -> true));
+    return repeats.call(() -> writeString(change));
   }
 
-  private CompletableFuture<?> writeString(JsonLine.Change change) {
+  private CompletableFuture<Boolean> writeString(JsonLine.Change change) {
+    if (isOnlyMissing) {
+      PutOptions options = lifetimeOf(change);
+      // SAFETY missing-keys-only: a key that a client has written since must stay as it is
+      options = options.ifAbsent();
+      return client
+          .put(change.key(), change.value().orElseThrow(), options)
+          .thenApply(PutResult::stored);
+    }
     if (change.value().isEmpty()) {
-      return client.delete(change.key());
+      return client.delete(change.key()).thenApply(any -> true);
     }
     return change.expiresAt() == 0
-        ? client.put(change.key(), change.value().get())
-        : client.put(change.key(), change.value().get(), lifetimeOf(change));
+        ? client.put(change.key(), change.value().get()).thenApply(any -> true)
+        : client.put(change.key(), change.value().get(), lifetimeOf(change)).thenApply(any -> true);
   }
 
   private CompletableFuture<Boolean> writePage(PageKey saved, JsonLine.Change change) {

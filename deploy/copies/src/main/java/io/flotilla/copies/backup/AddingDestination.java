@@ -3,10 +3,7 @@ package io.flotilla.copies.backup;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
-import io.flotilla.client.ReadLevel;
-import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
@@ -18,19 +15,16 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A running cluster that keeps its keys: the records fill a new prefix, or the gaps in one. */
 final class AddingDestination implements Destination {
-  private final FlotillaClient client;
   private final CopySeams seams;
   private final LiveWriter writer;
   private final boolean isOnlyMissing;
   private final boolean overwrites;
   private final AtomicLong added = new AtomicLong();
   private final KeptCollections kept = new KeptCollections();
-  private final BusyRepeats repeats = new BusyRepeats();
 
   AddingDestination(
       FlotillaClient client, CopySeams seams, LiveWriter writer, Restore.Options options) {
     this.writer = writer;
-    this.client = client;
     this.seams = seams;
     this.isOnlyMissing = options.mode() == Restore.Mode.ONLY_MISSING;
     this.overwrites = !isOnlyMissing && options.accepts(Risk.OVERWRITE);
@@ -79,32 +73,19 @@ final class AddingDestination implements Destination {
   }
 
   private CompletableFuture<?> compare(JsonLine.Change head) {
-    return repeats
-        .call(() -> client.getResponse(head.key(), ReadLevel.LINEARIZABLE))
-        .thenAccept(live -> kept.compare(head, live));
+    return writer.read(head.key()).thenAccept(live -> kept.compare(head, live));
   }
 
   private CompletableFuture<Long> add(JsonLine.Change record) {
-    if (record.isCollection()) {
-      // Only the end shows whether a large collection is written.
-      boolean isSmall = record.pagesId() == 0 && !PageKey.is(record.key());
-      return writer
-          .write(record)
-          .thenCompose(
-              isWritten ->
-                  isSmall && !isWritten
-                      ? compare(record).thenApply(any -> 0L)
-                      : CompletableFuture.completedFuture(added.addAndGet(isWritten ? 1 : 0)));
-    }
-    return repeats.call(() -> addString(record));
-  }
-
-  private CompletableFuture<Long> addString(JsonLine.Change record) {
-    PutOptions options = LiveWriter.lifetimeOf(record);
-    // SAFETY missing-keys-only: a key that a client has written since must stay as it is
-    options = options.ifAbsent();
-    return client
-        .put(record.key(), record.value().orElseThrow(), options)
-        .thenApply(result -> added.addAndGet(result.stored() ? 1 : 0));
+    // Only the end shows whether a large collection is written.
+    boolean isSmallCollection =
+        record.isCollection() && record.pagesId() == 0 && !PageKey.is(record.key());
+    return writer
+        .write(record)
+        .thenCompose(
+            isWritten ->
+                isSmallCollection && !isWritten
+                    ? compare(record).thenApply(any -> 0L)
+                    : CompletableFuture.completedFuture(added.addAndGet(isWritten ? 1 : 0)));
   }
 }

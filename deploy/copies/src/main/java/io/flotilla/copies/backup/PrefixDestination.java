@@ -5,7 +5,6 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
-import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.Rewrites;
@@ -28,7 +27,6 @@ final class PrefixDestination implements Destination {
   private final LiveWriter writer;
   private final ShardMap map;
   private final Cut before;
-  private final BusyRepeats repeats = new BusyRepeats();
   private long deleted;
 
   /** Whether a key has changed between its scan and its deletion, which may have been a rewrite. */
@@ -90,7 +88,7 @@ final class PrefixDestination implements Destination {
             .filter(row -> row.getLease() == 0)
             .filter(
                 row -> Rewrites.writtenVersion(row) <= before.position(map.shardOf(row.getKey())))
-            .map(row -> repeats.call(() -> client.deleteIfVersion(row.getKey(), row.getVersion())))
+            .map(writer::deleteIfUnchanged)
             .toList();
     long done = deletions.stream().filter(seams::await).count();
     deleted += done;

@@ -8,10 +8,9 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
-import io.flotilla.client.ReadLevel;
-import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
@@ -31,11 +30,11 @@ public final class Preview implements Destination {
 
   private final FlotillaClient client;
   private final CopySeams seams;
+  private final LiveWriter writer;
   private final Restore.Options options;
   private final BiConsumer<Effect, ByteString> listener;
   private final AtomicLongMap<Effect> counts = AtomicLongMap.create();
   private final KeptCollections kept = new KeptCollections();
-  private final BusyRepeats repeats = new BusyRepeats();
 
   /** The cluster's keys that the backup has too. It is present if the others would be deleted. */
   private final Optional<BloomFilter<byte[]>> shared;
@@ -54,11 +53,13 @@ public final class Preview implements Destination {
   Preview(
       FlotillaClient client,
       CopySeams seams,
+      LiveWriter writer,
       Restore.Options options,
       SavedBackup backup,
       BiConsumer<Effect, ByteString> listener) {
     this.client = client;
     this.seams = seams;
+    this.writer = writer;
     this.options = options;
     this.listener = listener;
     boolean deletes = options.mode() == Restore.Mode.REPLACE && !backup.manifest().lacksShards();
@@ -104,8 +105,8 @@ public final class Preview implements Destination {
   }
 
   private CompletableFuture<Compared> compare(JsonLine.Change change) {
-    return repeats
-        .call(() -> client.getResponse(change.key(), ReadLevel.LINEARIZABLE))
+    return writer
+        .read(change.key())
         .thenApply(live -> new Compared(change.key(), live.getFound(), effectOf(change, live)));
   }
 

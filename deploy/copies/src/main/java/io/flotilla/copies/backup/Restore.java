@@ -156,7 +156,9 @@ public final class Restore {
     Destination real = destination(backup, replay);
     // A dry run makes the real destination too, so that it is refused where the restore would be.
     Destination destination =
-        preview.isPresent() ? new Preview(client, seams, options, backup, preview.get()) : real;
+        preview.isPresent()
+            ? new Preview(client, seams, writer, options, backup, preview.get())
+            : real;
     check(backup);
     requireLevel(backup, sequel);
     Sequel changes = reduced(sequel, real);
