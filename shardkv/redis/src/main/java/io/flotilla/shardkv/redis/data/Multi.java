@@ -27,8 +27,11 @@ final class Multi {
   static final Reply QUEUED = new Reply.Status("QUEUED");
   static final Reply NOT_ALLOWED = Reply.error("Command not allowed inside a transaction");
 
-  /** Twice what a transaction can write, because commands may overwrite each other. */
-  private static final long BYTES_MAX = 2L * TransactionLimits.BYTES_MAX;
+  /**
+   * More than a transaction can write, because the pages of collections are written before it. The
+   * connection's memory holds the commands until the reply of EXEC.
+   */
+  private static final long BYTES_MAX = 8L << 20;
 
   /** The memory of a word, apart from its bytes. */
   private static final int WORD_BYTES = 48;

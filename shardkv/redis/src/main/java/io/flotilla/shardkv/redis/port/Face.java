@@ -24,6 +24,7 @@ record Face(
     ScriptSources scripts,
     Channels channels,
     MissingCommands missing,
+    Refusals refusals,
     Traffic traffic,
     Consumer<String> log,
     Optional<Topology> topology) {

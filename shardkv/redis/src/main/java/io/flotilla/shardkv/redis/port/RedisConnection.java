@@ -64,7 +64,7 @@ final class RedisConnection implements ByteStream.Listener {
             + " has filled its memory with replies that its client does not read, so the node reads"
             + " no more commands. A library that writes a whole pipeline first now hangs; send smaller pipelines";
     this.warning = Optional.of(() -> face.log().accept(problem));
-    this.replies = new ReplyQueue(loop, stream, face.meter(), this::advanceSoon);
+    this.replies = new ReplyQueue(loop, stream, face.meter(), face.refusals(), this::advanceSoon);
     this.dispatcher = new Dispatcher(face, stream, replies, id, this::advanceSoon, this::end);
   }
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -107,16 +108,13 @@ public final class RedisRole implements NodeRole {
                 operations::distanceNanos),
             log);
     MissingCommands missing = new MissingCommands(seams.meter(), log);
-    Face single = face(seams, operations, client, scripts, channels, missing, Optional.empty());
+    Refusals refusals = new Refusals(seams.meter(), seams.loop()::nanoTime, log);
+    Function<Optional<Topology>, Face> faces =
+        its -> face(seams, operations, client, scripts, channels, missing, refusals, its);
+    Face single = faces.apply(Optional.empty());
     single.data().joinOthers(seams, node.identity().node());
     running =
-        Optional.of(
-            new Running(
-                seams,
-                client,
-                single,
-                topology.map(
-                    any -> face(seams, operations, client, scripts, channels, missing, topology))));
+        Optional.of(new Running(seams, client, single, topology.map(any -> faces.apply(topology))));
   }
 
   /** Takes the connections of the face that looks like one Redis. */
@@ -157,6 +155,7 @@ public final class RedisRole implements NodeRole {
       ScriptSources scripts,
       Channels channels,
       MissingCommands missing,
+      Refusals refusals,
       Optional<Topology> topology) {
     EventLoop loop = seams.loop();
     Supplier<Optional<ShardMap>> map = operations::map;
@@ -182,6 +181,7 @@ public final class RedisRole implements NodeRole {
         scripts,
         channels,
         missing,
+        refusals,
         traffic,
         log,
         topology);

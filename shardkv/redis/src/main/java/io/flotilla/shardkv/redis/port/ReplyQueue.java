@@ -52,6 +52,7 @@ final class ReplyQueue {
   private final ByteStream stream;
   private final CallerMemory memory;
   private final Meter meter;
+  private final Refusals refusals;
   private final Runnable onReply;
   private final ArrayDeque<Place> places = new ArrayDeque<>();
 
@@ -71,11 +72,12 @@ final class ReplyQueue {
   /**
    * @param onReply runs when a command has got its reply, or waits for room
    */
-  ReplyQueue(EventLoop loop, ByteStream stream, Meter meter, Runnable onReply) {
+  ReplyQueue(EventLoop loop, ByteStream stream, Meter meter, Refusals refusals, Runnable onReply) {
     this.loop = loop;
     this.stream = stream;
     this.memory = stream.memory();
     this.meter = meter;
+    this.refusals = refusals;
     this.onReply = onReply;
   }
 
@@ -166,6 +168,7 @@ final class ReplyQueue {
       if (result instanceof Reply.Failure failure) {
         count(failure);
       }
+      refusals.note(result);
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();

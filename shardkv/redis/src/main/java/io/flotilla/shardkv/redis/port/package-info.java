@@ -6,6 +6,7 @@
  * ├ Face                  what the connections of one face share
  * ├ Traffic               the connections and commands, for INFO
  * ├ MissingCommands       the calls of commands that the port lacks
+ * ├ Refusals              the commands that exceed a limit which Redis lacks
  * ├ SiteRole              whether the cluster is a standby
  * ├ BlockedClients        the commands that wait for their keys, which a standby releases
  * ├ ScriptSources         the scripts by their SHA-1, which the nodes share

@@ -42,7 +42,8 @@ class RedisDatabasesTest {
 
   @Test
   void theGuardRefusesOnlyFlushesOfTheWholeStore() {
-    assertThat(guarded("FLUSHDB", 0, Access.FULL)).contains("redis.flush-all is false");
+    assertThat(guarded("FLUSHDB", 0, Access.FULL))
+        .startsWith("ERR this would delete every key of the store, and redis.flush-all is false");
     assertThat(guarded("FLUSHALL", 1, Access.FULL)).contains("redis.flush-all is false");
     assertThat(guarded("FLUSHDB", 1, Access.FULL)).isEqualTo("OK");
     assertThat(ask("SELECT 0; DBSIZE")).isEqualTo("OK; 2");

@@ -1,0 +1,97 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.workload.RedisLink;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What Redis would run and the port refuses, in virtual time. Libraries hide these errors. */
+@Tag("slow")
+class RedisRefusalsTest {
+  private static final String REFUSALS = "flotilla_redis_refusals_total";
+  private static final String ENDLESS = "EVAL `while true do end` 0";
+  private static final String HALF = "x".repeat(600_000);
+
+  private final RedisScene redis = new RedisScene();
+  private final RedisLink link = redis.connect(1);
+
+  @Test
+  void eachLimitIsCounted() {
+    redis.ask(link, "SET half " + HALF + "; RPUSH list" + " x".repeat(30_000));
+    List<String> refused =
+        List.of(
+            "MULTI; " + repeat(1_100, "SET key# v") + "; EXEC",
+            "MULTI; " + repeat(15, "RPUSH jobs " + HALF) + "; EXEC",
+            "MSET a " + HALF + " b " + HALF,
+            "SET a " + HALF + HALF,
+            "APPEND half " + HALF,
+            "RPUSH jobs " + "x".repeat(1_000_000),
+            "EVAL `redis.call('mset', 'a', ARGV[1], 'b', ARGV[1])` 0 " + HALF,
+            "EVAL `for i = 1, 2 do redis.call('publish', 'c', ARGV[1]) end` 0 " + HALF,
+            "EVAL " + "-".repeat(65_537) + " 0",
+            "EVAL `string.rep('x', 4e7)` 0",
+            "MULTI; " + repeat(60, "GET half") + "; EXEC",
+            "MULTI; " + repeat(9, "LPOS list y") + "; EXEC",
+            "MULTI; SET a 1; " + ENDLESS + "; EXEC",
+            ENDLESS);
+
+    for (String commands : refused) {
+      long before = counted(REFUSALS);
+      String replies = redis.ask(link, commands).replace("QUEUED; ", "");
+      assertThat(counted(REFUSALS)).as(replies).isGreaterThan(before);
+    }
+  }
+
+  @Test
+  void aLastingCauseIsLoggedOnceAMinute() {
+    String tooMany =
+        "MSET" + IntStream.range(0, 1_100).mapToObj(i -> " k" + i + " v").collect(joining());
+
+    redis.ask(link, tooMany + "; " + tooMany);
+    assertThat(counted("redis warnings")).isEqualTo(1);
+    redis.ask(link, ENDLESS);
+    assertThat(counted("redis warnings")).isEqualTo(2);
+    redis.scene.pass(60_000 * MILLI);
+    redis.ask(link, tooMany);
+
+    assertThat(counted("redis warnings")).isEqualTo(3);
+    assertThat(counted(REFUSALS)).isEqualTo(4);
+  }
+
+  @Test
+  void theErrorsOfRedisAreNoRefusals() {
+    redis.ask(link, "SET a x; INCR a; LPUSH a y; GET; EVALSHA f00 0; MULTI; INCR a; EXEC");
+
+    assertThat(counted(REFUSALS) + counted("redis warnings")).isZero();
+  }
+
+  /** Laravel's {@code Queue::bulk} sends this, and does not look at the replies. */
+  @Test
+  void aTransactionPushesThousandsOfJobs() {
+    String push =
+        "EVAL `redis.call('rpush', KEYS[1], ARGV[1]) redis.call('rpush', KEYS[2], 1)` 2 jobs notify #"
+            + "x".repeat(700);
+
+    redis.ask(link, "MULTI; " + repeat(6_000, push) + "; EXEC");
+
+    assertThat(redis.ask(redis.connect(2), "LLEN jobs; LLEN notify; LINDEX jobs -1"))
+        .startsWith("6000; 6000; 5999x");
+  }
+
+  private long counted(String name) {
+    return redis.simulation.meter().counted(name);
+  }
+
+  /** In the command, # stands for its number. */
+  private static String repeat(int count, String command) {
+    return IntStream.range(0, count)
+        .mapToObj(number -> command.replace("#", Integer.toString(number)))
+        .collect(joining("; "));
+  }
+}
