@@ -65,6 +65,13 @@ public final class RedisLink {
     if (isClosed) {
       loseReplies();
     } else {
+      sendUnanswered(requests);
+    }
+  }
+
+  /** Sends requests for which no reply is awaited. */
+  void sendUnanswered(List<Request> requests) {
+    if (!isClosed) {
       stream.write(ByteString.copyFrom(requests.stream().map(ReplyWriter::encode).toList()));
     }
   }

@@ -43,6 +43,8 @@ final class RedisScripts {
       end
       """;
 
+  private static final String LISTING = "return #redis.call('KEYS', ARGV[1])";
+
   private static final List<String> ENDINGS =
       List.of(
           "returns", "returns", "is slow", "asks the time", "raises", "exceeds", "lacks a command");
@@ -66,9 +68,10 @@ final class RedisScripts {
    * @param isOrdered whether the node keeps a pipeline's order also on keys that are not declared
    */
   Step any(String hot, boolean isOrdered) {
-    return switch (random.nextInt(6)) {
+    return switch (random.nextInt(7)) {
       case 0, 1, 2 -> onLists(hot, List.of(hot), false);
       case 3, 4 -> onLists(hot, steps.lists(random.nextInt(3)), isOrdered && random.nextBoolean());
+      case 5 -> listKeys();
       default ->
           RedisSteps.checked(
               eval(
@@ -79,6 +82,17 @@ final class RedisScripts {
               "a script finds the twins equal",
               Reply.NIL::equals);
     };
+  }
+
+  /** A script lists all shards on both faces. */
+  private Step listKeys() {
+    return RedisSteps.checked(
+        eval("EVAL_RO", LISTING, List.of(), List.of(RedisScan.PREFIX + "*")),
+        "a script lists the keys that always exist",
+        reply -> {
+          reach.accept("redis KEYS in a script");
+          return reply.equals(Reply.of(RedisScan.KEYS));
+        });
   }
 
   private Step onLists(String read, List<String> written, boolean hidesKeys) {

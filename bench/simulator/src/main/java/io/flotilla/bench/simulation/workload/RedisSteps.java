@@ -106,6 +106,11 @@ final class RedisSteps {
         reply -> Optional.of(effect));
   }
 
+  /** An APPEND whose reply is dropped, and the command before it that asks for that. */
+  static List<Request> withoutReply(Effect.Append append) {
+    return List.of(Request.of("CLIENT", "REPLY", "SKIP"), append(append));
+  }
+
   private static Request append(Effect.Append append) {
     return Request.of("APPEND", append.key(), append.element() + "\n");
   }
@@ -176,6 +181,25 @@ final class RedisSteps {
         request("MGET", TWINS),
         "the twins are equal",
         reply -> items(reply).get(0).equals(items(reply).get(1)));
+  }
+
+  /** Equal twins differ in no bit. */
+  Step compareBits(Runnable onCompared) {
+    String difference = "redis-difference";
+    return new Step(
+        multi(
+            Stream.of(
+                Request.of("BITOP", "XOR", difference, TWINS.get(0), TWINS.get(1)),
+                Request.of("BITPOS", difference, "1"))),
+        NOTHING,
+        reply -> {
+          Check.that(
+              items(reply).get(1).equals(Reply.of(-1)), "redis: the twins differ: %s", reply);
+          if (!items(reply).get(0).equals(Reply.of(0))) {
+            onCompared.run();
+          }
+          return Optional.empty();
+        });
   }
 
   static Step checked(Request request, String claim, Predicate<Reply> holds) {

@@ -96,6 +96,9 @@ public final class RedisWorkload {
             "redis script",
             "redis script with undeclared keys",
             "redis script of a structure",
+            "redis KEYS in a script",
+            "redis bits compared",
+            "redis write without a reply",
             "redis many keys",
             "redis pop",
             "redis move between collections",
@@ -241,7 +244,7 @@ public final class RedisWorkload {
         useManyKeys();
         return;
       }
-      switch (random.nextInt(22)) {
+      switch (random.nextInt(23)) {
         case 0, 1 -> checkAndSet(true);
         case 2 -> checkAndSet(false);
         case 3 -> watchPassingKey();
@@ -249,6 +252,7 @@ public final class RedisWorkload {
         case 6 -> appendByLibrary();
         case 7, 8, 9 -> followDeadline();
         case 10, 11, 12, 13, 14, 15, 16 -> useCollections(COLLECTION_ROUNDS);
+        case 17 -> appendWithoutReply();
         default -> {
           String hot = steps.lists(1).get(0);
           int count = random.nextInt(PIPELINE_STEPS_MAX) + 1;
@@ -308,6 +312,8 @@ public final class RedisWorkload {
       int choice = random.nextInt(16);
       if (choice < 3) {
         return scripts.any(hot, cluster.nodes().get(node - 1).ordersPipelines());
+      } else if (choice == 4) {
+        return steps.compareBits(() -> reach("redis bits compared", true));
       }
       return choice == 3 && !isCluster ? steps.appendInDatabase() : steps.any(hot);
     }
@@ -460,6 +466,14 @@ public final class RedisWorkload {
             expiring = expiring.filter(any -> !key.isOver());
             done();
           });
+    }
+
+    private void appendWithoutReply() {
+      Effect effect = steps.appends(steps.lists(1));
+      link.sendUnanswered(RedisSteps.withoutReply(effect.appends().get(0)));
+      history.add(name, simulation.now(), OpStatus.UNKNOWN, effect);
+      reach("redis write without a reply", !link.isClosed());
+      send(List.of(steps.read("GET", List.of(effect.appends().get(0).key()))), any -> done());
     }
 
     private void appendByLibrary() {
