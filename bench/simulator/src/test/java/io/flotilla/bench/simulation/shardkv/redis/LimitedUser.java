@@ -6,8 +6,9 @@ import io.flotilla.base.rpc.RpcFailure;
 import java.util.List;
 import java.util.Optional;
 
-/** A user with all rights, whose requests are counted, and who can be above its quota of bytes. */
+/** A user whose requests are counted, and who can lose all its rights or be above its quota. */
 final class LimitedUser implements Access {
+  boolean isRevoked;
   boolean isFull;
   int charged;
 
@@ -28,7 +29,8 @@ final class LimitedUser implements Access {
 
   @Override
   public Optional<RpcFailure> check(Role role, ByteString prefix) {
-    return Optional.empty();
+    return Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "denied"))
+        .filter(any -> isRevoked);
   }
 
   @Override

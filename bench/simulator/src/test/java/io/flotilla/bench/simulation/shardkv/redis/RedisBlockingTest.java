@@ -3,9 +3,6 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Access;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.RedisScene;
@@ -15,7 +12,6 @@ import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.v1.Purpose;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -240,7 +236,7 @@ class RedisBlockingTest {
 
   @Test
   void waiterThatHasLostItsRightTakesNothing() {
-    RevocableUser user = new RevocableUser();
+    LimitedUser user = new LimitedUser();
     try (RedisScene.Port port = redis.openForwardingPort()) {
       CompletableFuture<String> reply = port.send("BLPOP k 0", user);
       redis.scene.pass(5 * SECOND);
@@ -251,6 +247,7 @@ class RedisBlockingTest {
       assertThat(redis.scene.await(reply)).startsWith("NOPERM");
       assertThat(other.reply() + ask("LLEN k")).isEqualTo("[k a]1");
     }
+    assertThat(user.charged).as("its connection has charged the command already").isZero();
   }
 
   @Test
@@ -313,46 +310,5 @@ class RedisBlockingTest {
   private long operations() {
     redis.scene.pass(10 * SECOND);
     return redis.simulation.meter().counted("flotilla_shard_operations_total");
-  }
-
-  /** Its connection has charged its command, so nothing may charge it again. */
-  private static final class RevocableUser implements Access {
-    boolean isRevoked;
-
-    @Override
-    public String name() {
-      return "user:ada";
-    }
-
-    @Override
-    public int number() {
-      return 1;
-    }
-
-    @Override
-    public Optional<RpcFailure> checkLogin() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<RpcFailure> check(Role role, ByteString prefix) {
-      return Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "denied"))
-          .filter(any -> isRevoked);
-    }
-
-    @Override
-    public Optional<RpcFailure> charge(int requests) {
-      throw new AssertionError("a waiter is charged again");
-    }
-
-    @Override
-    public List<ByteString> writablePrefixes() {
-      return List.of();
-    }
-
-    @Override
-    public Optional<String> overQuota() {
-      return Optional.empty();
-    }
   }
 }

@@ -4,10 +4,8 @@ import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
 import static io.flotilla.bench.simulation.scene.RedisScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -24,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -333,44 +330,7 @@ class RedisCommandsTest {
   @Test
   void commandsOnAllKeysKeepToTheCallersRights() {
     ask("MSET own:1 v own:2 v other v");
-    Access limited =
-        new Access() {
-          @Override
-          public String name() {
-            return "user:ada";
-          }
-
-          @Override
-          public int number() {
-            return 1;
-          }
-
-          @Override
-          public Optional<RpcFailure> checkLogin() {
-            return Optional.empty();
-          }
-
-          @Override
-          public Optional<RpcFailure> check(Role role, ByteString prefix) {
-            return Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "denied"))
-                .filter(any -> !prefix.startsWith(bytes("own:")));
-          }
-
-          @Override
-          public List<ByteString> writablePrefixes() {
-            return List.of();
-          }
-
-          @Override
-          public Optional<String> overQuota() {
-            return Optional.empty();
-          }
-
-          @Override
-          public Optional<RpcFailure> charge(int requests) {
-            return Optional.empty();
-          }
-        };
+    Access limited = new PrefixUser(Access.Role.READ, "own:");
     CallerMemory all = CallerMemory.UNLIMITED;
 
     for (String denied :
