@@ -12,6 +12,7 @@ import io.flotilla.shardkv.service.Caller;
 import io.flotilla.shardkv.service.OperationStats;
 import io.flotilla.shardkv.service.PendingOperation;
 import io.flotilla.shardkv.service.Sender;
+import io.flotilla.shardkv.service.message.Charges;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.shardkv.service.message.Refusals;
@@ -63,6 +64,7 @@ final class BatchConnection implements RpcStream.Listener {
   private final Backlogs.Backlog backlog;
   private final PendingOperation.WaitListener onWait = this::waits;
   private final Map<String, BatchResponse.Waiting.Builder> notices = new LinkedHashMap<>();
+  private final Charges charges = new Charges();
   private final OperationStats stats;
   private final StepObserver observer;
   private final ArrayDeque<Outcome> outbox = new ArrayDeque<>();
@@ -215,7 +217,7 @@ final class BatchConnection implements RpcStream.Listener {
   }
 
   private boolean admit(Operation operation, Access access) {
-    Optional<RpcFailure> failure = OperationRights.admit(operation, access);
+    Optional<RpcFailure> failure = charges.admit(operation, access);
     if (failure.isPresent()) {
       Outcome outcome = Refusals.notAdmitted(failure.get());
       stats.refused(outcome.getRefusal().getCode());

@@ -25,6 +25,10 @@ public final class OperationRights {
 
   /** Checks the keys, the session and the rate limit, in that order. */
   public static Optional<RpcFailure> admit(Operation operation, Access access) {
+    return check(operation, access).or(() -> access.charge(1));
+  }
+
+  static Optional<RpcFailure> check(Operation operation, Access access) {
     Optional<RpcFailure> refusal = checkKeys(operation, access);
     if (refusal.isPresent()) {
       return refusal;
@@ -33,7 +37,7 @@ public final class OperationRights {
     long session =
         (operation.hasPrepare() ? operation.getPrepare().getTransaction() : operation.getOp())
             .getSession();
-    return checkSession(session, access).or(() -> access.charge(1));
+    return checkSession(session, access);
   }
 
   /**

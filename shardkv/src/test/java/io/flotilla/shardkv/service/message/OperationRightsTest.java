@@ -17,6 +17,7 @@ import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,6 +109,26 @@ final class OperationRightsTest {
             .build());
   }
 
+  @Test
+  void onlyABegunTransactionPassesTheRateAndItsStepsAreBoundedAndPaid() {
+    FirstUser user = new FirstUser();
+    user.requestsLeft = 1;
+    Charges charges = new Charges();
+    Operation.Builder step = Operation.newBuilder();
+    step.getPrepareBuilder().getTransactionBuilder().setSeq(1);
+    Operation begun = step.build();
+    step.getPrepareBuilder().getTransactionBuilder().setSeq(2);
+
+    assertThat(charges.admit(begun, user)).isEmpty();
+    assertThat(charges.admit(step.build(), user)).isPresent();
+    assertThat(IntStream.range(0, 5_000).filter(any -> charges.admit(begun, user).isEmpty()))
+        .hasSize(2_048);
+
+    user.requestsLeft = 1;
+    assertThat(charges.admit(step.build(), user)).isEmpty();
+    assertThat(user.requestsLeft).isEqualTo(-2_048);
+  }
+
   private static boolean admits(Operation.Builder operation) {
     return OperationRights.admit(operation.build(), new FirstUser()).isEmpty();
   }
@@ -151,6 +172,8 @@ final class OperationRightsTest {
   }
 
   private static final class FirstUser implements Access {
+    int requestsLeft = Integer.MAX_VALUE;
+
     @Override
     public String name() {
       return "user:ada";
@@ -188,6 +211,10 @@ final class OperationRightsTest {
 
     @Override
     public Optional<RpcFailure> charge(int requests) {
+      if (requestsLeft <= 0) {
+        return Optional.of(new RpcFailure(RpcFailure.Code.BUSY, "above the rate"));
+      }
+      requestsLeft -= requests;
       return Optional.empty();
     }
   }
