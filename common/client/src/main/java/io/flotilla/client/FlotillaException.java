@@ -195,9 +195,15 @@ public final class FlotillaException extends RuntimeException {
 
   /**
    * Whether the cause may pass by itself, so that the same call can succeed later. It is false if
-   * the client, or the watch, feed or cache, is closed.
+   * the client, or the watch, feed or cache, is closed. A call with many keys that has stopped
+   * halfway is as transient as the failure that stopped it.
    */
   public boolean isTransient() {
+    if (code == Code.UNKNOWN_OUTCOME
+        && getCause() instanceof FlotillaException cause
+        && !cause.isTransient()) {
+      return false;
+    }
     return !isOfClosed()
         && (code == Code.UNAVAILABLE
             || code == Code.UNKNOWN_OUTCOME
