@@ -24,7 +24,7 @@ final class CallAdmission {
 
   /** Takes room for a call, or throws BUSY or INTERRUPTED. */
   void enter(CallOptions options, int bytes) {
-    if (options.window() == CallOptions.ADMITTED) {
+    if (options.window() == CallOptions.ADMITTED || options.window() == CallOptions.BULK) {
       pending.force(bytes);
     } else if (options.window() != CallOptions.NO_WINDOW && mayWait()) {
       await(bytes, options.window());

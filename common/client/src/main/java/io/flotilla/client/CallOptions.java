@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * The settings in which the variants of one client differ.
  *
- * @param window the pending calls at which a caller waits, or one of the two constants
+ * @param window the pending calls at which a caller waits, or one of the constants
  * @param executor completes the caller's futures; empty for the loop
  * @param failedWrite the first failure of a write since the last flush
  * @param trace of the observed call that these calls are parts of
@@ -27,8 +27,11 @@ record CallOptions(
   /** Above the client's limit, calls fail with BUSY. */
   static final int NO_WINDOW = 0;
 
-  /** The calls are parts of a bulk call, which paces them. */
+  /** The calls are parts of a larger call, which paces them. */
   static final int ADMITTED = -1;
+
+  /** The same for the parts of a bulk call, which are many, and so give way to other calls. */
+  static final int BULK = -2;
 
   static CallOptions of(ClientConfig config) {
     return new CallOptions(
@@ -75,8 +78,12 @@ record CallOptions(
   }
 
   CallOptions forParts() {
+    return forParts(ADMITTED);
+  }
+
+  CallOptions forParts(int kind) {
     return new CallOptions(
-        deadlineNanos, ADMITTED, Optional.empty(), new AtomicReference<>(), listeners, trace);
+        deadlineNanos, kind, Optional.empty(), new AtomicReference<>(), listeners, trace);
   }
 
   /** The future to give to the caller. */

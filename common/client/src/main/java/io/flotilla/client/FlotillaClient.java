@@ -362,7 +362,8 @@ public final class FlotillaClient implements KeyValueStore {
 
   private <T> CompletableFuture<T> bulk(String name, Bulk<?, T> bulk) {
     return observed(
-        name, own -> core.keys.bulk(own, bulk, new FlotillaClient(core, own.forParts())));
+        name,
+        own -> core.keys.bulk(own, bulk, new FlotillaClient(core, own.forParts(CallOptions.BULK))));
   }
 
   /**

@@ -133,6 +133,11 @@ final class KeyCalls {
     }
 
     @Override
+    public boolean isOfBulk() {
+      return options.window() == CallOptions.BULK;
+    }
+
+    @Override
     public boolean isCancelled() {
       return future.isCancelled();
     }

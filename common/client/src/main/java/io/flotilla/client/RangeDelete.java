@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.request.Requests;
@@ -56,6 +57,7 @@ public final class RangeDelete {
   private final KeyValueStore store;
   private final CompletableFuture<Long> result;
   private final Queue<Place> waiting = new ConcurrentLinkedQueue<>();
+  private final BusyRepeats repeats = new BusyRepeats();
   private final AtomicLong deleted = new AtomicLong();
   private final AtomicInteger lanes = new AtomicInteger();
   private final AtomicInteger idleAnswers = new AtomicInteger();
@@ -196,12 +198,7 @@ public final class RangeDelete {
         DeleteRangeRequest request = step.build();
         CompletableFuture<?> taken =
             CompletableFuture.completedFuture(route.get())
-                .thenCompose(
-                    key ->
-                        store.call(
-                            key,
-                            () -> Operation.newBuilder().setDeleteRange(request).setDeleteId(id),
-                            Outcome::getDeleteRange))
+                .thenCompose(key -> repeats.call(() -> send(key, request)))
                 .thenAccept(this::take)
                 .exceptionally(this::failed);
         if (!taken.isDone()) {
@@ -219,6 +216,14 @@ public final class RangeDelete {
       } else {
         finish(first);
       }
+    }
+
+    private CompletableFuture<DeleteRangeResponse> send(
+        ByteString key, DeleteRangeRequest request) {
+      return store.call(
+          key,
+          () -> Operation.newBuilder().setDeleteRange(request).setDeleteId(id),
+          Outcome::getDeleteRange);
     }
 
     private void take(DeleteRangeResponse answer) {

@@ -44,6 +44,11 @@ public final class PendingCall extends DueHeap.Entry {
       return false;
     }
 
+    /** Whether it is one of the many parts of a bulk call. */
+    default boolean isOfBulk() {
+      return false;
+    }
+
     /** Whether the caller goes on using {@code id}, under which the call had no effect. */
     default boolean takesBack(Id id) {
       return false;

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * another node. Owned by the loop.
  */
 final class Refusals {
-  /** Long enough for the other calls to fall silent, and then for a retry of the renewal. */
+  /** Long enough for the other calls to fall silent, and then for a retry of the favoured one. */
   private static final long YIELD_NANOS = 500_000_000;
 
   private final Calls calls;
@@ -24,6 +24,12 @@ final class Refusals {
 
   /** When the renewal of a lease was last refused as busy. */
   private OptionalLong renewalNanos = OptionalLong.empty();
+
+  /**
+   * When the parts of bulk calls last began to give way to another call. It stays while they do, so
+   * that they all return together and leave a gap.
+   */
+  private OptionalLong singleNanos = OptionalLong.empty();
 
   Refusals(Calls calls, ShardRouter router, Sessions sessions, MapWatch watch) {
     this.calls = calls;
@@ -129,9 +135,19 @@ final class Refusals {
       calls.retryLater(call);
     } else {
       // A flood of this client's calls would take the whole rate of its user, and end its locks.
-      long since = nowNanos - renewalNanos.orElse(nowNanos - YIELD_NANOS);
-      calls.retryLater(call, Math.max(0, YIELD_NANOS - since));
+      long pause = restOfYield(renewalNanos, nowNanos);
+      long ofBulk = restOfYield(singleNanos, nowNanos);
+      if (call.completion.isOfBulk()) {
+        pause = Math.max(pause, ofBulk);
+      } else if (ofBulk == 0) {
+        singleNanos = OptionalLong.of(nowNanos);
+      }
+      calls.retryLater(call, pause);
     }
+  }
+
+  private static long restOfYield(OptionalLong beganNanos, long nowNanos) {
+    return Math.max(0, YIELD_NANOS - (nowNanos - beganNanos.orElse(nowNanos - YIELD_NANOS)));
   }
 
   /**
