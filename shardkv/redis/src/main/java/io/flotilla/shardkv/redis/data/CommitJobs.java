@@ -3,7 +3,6 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The jobs that share a {@link Commit}, their keys and their memory. Owned by the loop. */
@@ -13,7 +12,7 @@ final class CommitJobs {
   private final Store store;
   private final boolean isOfSlot;
   private List<ByteString> keys;
-  private BooleanSupplier addsNothing = () -> false;
+  private Optional<RowWrites> writes = Optional.empty();
 
   /**
    * @param all those of one queue, or those of one connection. A job with absent keys is alone.
@@ -70,7 +69,7 @@ final class CommitJobs {
 
   /** Names the draft that is about to be written. */
   void willWrite(Draft draft) {
-    addsNothing = new RowWrites(draft.rows())::addsNothing;
+    writes = Optional.of(new RowWrites(draft.rows()));
   }
 
   /** Whether these are several commands of one connection, which need not be atomic. */
@@ -103,13 +102,16 @@ final class CommitJobs {
    */
   Store inTime() {
     Store timed = store.until(first().deadlineNanos());
-    if (addsNothing.getAsBoolean()) {
+    if (writes.filter(RowWrites::addsNothing).isPresent()) {
       return timed.addingNothing();
     }
     for (Job job : all) {
       Optional<String> reason = job.isRead() ? Optional.empty() : job.access().overQuota();
       if (reason.isPresent()) {
-        return timed.overQuota(reason.get());
+        // A move may fill the disks of another group, so it passes only the user's quota.
+        return writes.filter(RowWrites::onlyMoves).isPresent()
+            ? timed
+            : timed.overQuota(reason.get());
       }
     }
     return timed;

@@ -5,12 +5,16 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.redis.data.OpenCollection.Unsaved;
 import io.flotilla.shardkv.redis.data.Rows.Entry;
+import io.flotilla.shardkv.redis.pages.Head;
+import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -18,6 +22,8 @@ import java.util.OptionalLong;
 record RowWrites(Rows rows) {
   /** So many heads with two full roots fit into a transaction. */
   private static final int SAFE_HEADS = 100;
+
+  private static final int NEW_LIST_KEY_BYTES_MAX = 256;
 
   /** One write for each key that the commands have changed, as the feature level allows it. */
   List<Write> all(int level, PagePlan plan) {
@@ -85,6 +91,34 @@ record RowWrites(Rows rows) {
   boolean addsNothing() {
     return rows.written().entrySet().stream()
         .allMatch(write -> write.getValue().map(entry -> fits(write.getKey(), entry)).orElse(true));
+  }
+
+  /**
+   * Whether the writes add nothing but what they take from other lists, as when a worker takes a
+   * job. Each element can so gain at most one short key.
+   */
+  boolean onlyMoves() {
+    long bytes = 0;
+    long elements = 0;
+    for (Map.Entry<ByteString, Optional<Entry>> write : rows.written().entrySet()) {
+      ByteString key = write.getKey();
+      Optional<Head> before = rows.comparedHead(key).filter(head -> head.kind() == Kind.LIST);
+      // A renamed list gets new pages, while its old ones still count.
+      Optional<Head> after =
+          write
+              .getValue()
+              .flatMap(Entry::unsaved)
+              .filter(now -> now.head().kind() == Kind.LIST && now.home().equals(key))
+              .filter(now -> before.isPresent() || key.size() <= NEW_LIST_KEY_BYTES_MAX)
+              .map(Unsaved::head);
+      if (after.isPresent() || write.getValue().isEmpty()) {
+        bytes += after.map(Head::bytes).orElse(0L) - before.map(Head::bytes).orElse(0L);
+        elements += after.map(Head::size).orElse(0L) - before.map(Head::size).orElse(0L);
+      } else if (!fits(key, write.getValue().get())) {
+        return false;
+      }
+    }
+    return bytes <= 0 && elements <= 0;
   }
 
   /** What to add to the message that the writes are too large, if their heads may be the cause. */

@@ -192,6 +192,30 @@ class RedisPagesTest {
         .startsWith("OOM");
   }
 
+  @Test
+  void aUserAboveTheQuotaCanMoveJobsBetweenLists() {
+    paged.ask(1, push("k", 9) + "; RPUSH few ab");
+    LimitedUser full = new LimitedUser();
+    full.isFull = true;
+
+    for (String refused :
+        List.of(
+            "LMOVE k " + "w".repeat(257) + " LEFT LEFT",
+            "COPY k work",
+            "RENAME k work",
+            "EVAL `redis.call('LPOP', 'k') redis.call('RPUSH', 'work', 1, 2)` 0",
+            "EVAL `redis.call('LPOP', 'few') redis.call('RPUSH', 'work', 'abc')` 0")) {
+      assertThat(redis.execute(refused, full, CallerMemory.UNLIMITED))
+          .as(refused)
+          .startsWith("OOM");
+    }
+    for (int job = 0; job < 9; job++) {
+      assertThat(redis.execute("LMOVE k work LEFT LEFT", full, CallerMemory.UNLIMITED))
+          .isEqualTo(JOB);
+    }
+    assertThat(paged.ask(2, "LLEN work")).isEqualTo("9");
+  }
+
   /** A copy has exactly the pages that its head names, so it shows how many the list needs. */
   @Test
   void largeWritesAreWholeOrAbsentThroughCrashesAndMovesAndLeaveNoPage() {
