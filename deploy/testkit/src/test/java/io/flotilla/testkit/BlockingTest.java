@@ -371,6 +371,21 @@ class BlockingTest {
   }
 
   @Test
+  void aTransactionThatReleasesItsOwnLockSaysSo() {
+    assertFails(
+        Code.LEASE_EXPIRED,
+        () ->
+            store.runAtomically(
+                tx -> {
+                  try (HeldLock lock = stock.lock("count")) {
+                    tx.fence(lock);
+                    tx.put("k", "v");
+                  }
+                }));
+    assertFalse(store.exists("k"));
+  }
+
+  @Test
   void aCacheHasTheTypesOfItsStore() {
     stock.put("mug", 3L);
     try (CachedKeys<String, Long> cache = stock.cache("")) {

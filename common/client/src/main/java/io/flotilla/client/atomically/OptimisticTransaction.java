@@ -2,6 +2,7 @@ package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
@@ -219,6 +220,17 @@ public final class OptimisticTransaction<T> {
     }
 
     private void conflicted(Optional<ByteString> key) {
+      // A run cannot fence a lock that is gone, so each of these two has taken one of its own.
+      if (key.filter(LockKeys::is).isPresent()
+          && contended.filter(LockKeys::is).isPresent()
+          && !key.equals(contended)) {
+        fail(
+            FlotillaException.withEffect(
+                Code.LEASE_EXPIRED,
+                "the lock of the transaction has ended before its commit, in two runs",
+                ": take and release it outside the function"));
+        return;
+      }
       if (key.isPresent()) {
         contended = key;
         setting.trace().ifPresent(trace -> trace.contended = key);
