@@ -126,7 +126,7 @@ public interface KeyValueStore extends AutoCloseable {
     return call(
         key,
         () -> Requests.get(key, level),
-        outcome -> versioned(outcome.getGet()).map(VersionedValue::value));
+        outcome -> versioned(outcome.getGet()).map(row -> row.valueOf(key)));
   }
 
   /** The value of {@code key} with its version. */

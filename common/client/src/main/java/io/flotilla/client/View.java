@@ -62,7 +62,7 @@ public interface View extends AutoCloseable {
 
   /** Reads {@code key}. The result is empty if the key is absent. */
   default CompletableFuture<Optional<ByteString>> get(ByteString key) {
-    return Futures.map(getVersioned(key), found -> found.map(VersionedValue::value));
+    return Futures.map(getVersioned(key), found -> found.map(row -> row.valueOf(key)));
   }
 
   /** Reads text. */

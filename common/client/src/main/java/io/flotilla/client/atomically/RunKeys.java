@@ -153,7 +153,7 @@ public final class RunKeys {
 
   /** Reads {@code key} as the earlier writes of this run left it. */
   public <T> CompletableFuture<Optional<T>> read(ByteString key, Function<ByteString, T> convert) {
-    return read(key, this::stored, VersionedValue::value, convert);
+    return read(key, this::stored, row -> row.valueOf(key), convert);
   }
 
   /** The same, but only whether it exists, which a collection can answer too. */
@@ -164,7 +164,7 @@ public final class RunKeys {
 
   /** The same, but a change of the key causes no conflict. */
   public <T> CompletableFuture<Optional<T>> peek(ByteString key, Function<ByteString, T> convert) {
-    return read(key, any -> deliver(stored.peek(key)).delivered, VersionedValue::value, convert);
+    return read(key, any -> deliver(stored.peek(key)).delivered, row -> row.valueOf(key), convert);
   }
 
   private <T> CompletableFuture<Optional<T>> read(
@@ -210,7 +210,7 @@ public final class RunKeys {
     KeyWrites own = writesOf(key);
     CompletableFuture<Optional<VersionedValue>> before =
         own.needsStored() ? stored.get(key) : CompletableFuture.completedFuture(Optional.empty());
-    return before.thenApply(found -> own.after(found.map(VersionedValue::value)));
+    return before.thenApply(found -> own.after(found.map(row -> row.valueOf(key))));
   }
 
   private static Map<ByteString, ByteString> existing(

@@ -191,7 +191,8 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   /** Reads many keys, but not as a snapshot. The result has those that exist, in the same order. */
   @Override
   public Map<K, V> getAll(Collection<K> keys) {
-    return layout.getAll(keys, rows -> waits.read(() -> store.getAll(rows)), VersionedValue::value);
+    return layout.getAll(
+        keys, rows -> waits.read(() -> store.getAll(rows)), VersionedValue::valueOf);
   }
 
   /** Sets any number of keys, but not atomically. If one is invalid, none is set. */

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** How the keys and values of a typed store become rows. */
@@ -36,12 +37,12 @@ record KeyspaceLayout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
   <R> Map<K, V> getAll(
       Collection<K> wanted,
       Function<Collection<ByteString>, Map<ByteString, R>> read,
-      Function<R, ByteString> bytes) {
+      BiFunction<R, ByteString, ByteString> bytes) {
     Map<ByteString, K> asked = new LinkedHashMap<>();
     wanted.forEach(key -> asked.put(key(key), key));
     Map<K, V> found = new LinkedHashMap<>();
     read.apply(asked.keySet())
-        .forEach((row, value) -> found.put(asked.get(row), valueOf(row, bytes.apply(value))));
+        .forEach((row, value) -> found.put(asked.get(row), valueOf(row, bytes.apply(value, row))));
     return found;
   }
 

@@ -50,7 +50,7 @@ public final class PrefixCache implements AutoCloseable {
           FlotillaException.Code.INVALID_ARGUMENT,
           "the key does not start with the prefix of the cache");
     }
-    return Optional.ofNullable(rows().get(key)).map(VersionedValue::value);
+    return Optional.ofNullable(rows().get(key)).map(row -> row.valueOf(key));
   }
 
   /**

@@ -164,6 +164,14 @@ final class CollectionRowsTest {
                 store.runAtomically(tx -> tx.put("c/small", tx.get("c/small").orElse("") + "x")))) {
       assertThatThrownBy(read).hasMessageContaining(CollectionRows.NO_VALUE);
     }
+    List<String> both = List.of("c/none", "c/small");
+    for (ThrowingCallable read :
+        List.<ThrowingCallable>of(
+            () -> store.get("c/small"),
+            () -> store.getAll(both),
+            () -> store.atomically(tx -> tx.getAll(both)))) {
+      assertThatThrownBy(read).hasMessage(CollectionRows.NO_VALUE + ": 'c/small'");
+    }
     assertThat(store.<Boolean>atomically(tx -> tx.exists("c/small"))).isTrue();
     CommandResult get = run("get", "c/small");
     assertThat(get.out()).isEmpty();
