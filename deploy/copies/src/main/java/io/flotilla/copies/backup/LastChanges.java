@@ -18,22 +18,40 @@ final class LastChanges implements Restore.Sequel {
   /** What the JVM needs for a key beside its bytes. */
   static final int ENTRY_BYTES = 128;
 
+  /** A restore that can do without this class must also fit a small heap. */
+  private static final long OPTIONAL_BYTES_MAX = BYTES_MAX / 4;
+
   private final Restore.Sequel changes;
+  private final boolean isOptional;
   private final Multiset<ByteString> left = LinkedHashMultiset.create();
   private long bytes;
 
-  /**
-   * @param mustHoldAll if not, the keys beyond the limit of memory keep all their changes
-   */
-  LastChanges(Restore.Sequel changes, ByteString prefix, boolean mustHoldAll) throws IOException {
+  LastChanges(Restore.Sequel changes, ByteString prefix) throws IOException {
+    this(changes, prefix, false);
+  }
+
+  private LastChanges(Restore.Sequel changes, ByteString prefix, boolean isOptional)
+      throws IOException {
     this.changes = changes;
+    this.isOptional = isOptional;
     changes.write(
         change -> {
           if (PageKey.ownerOf(change.key()).startsWith(prefix)
-              && (left.contains(change.key()) || hasRoomFor(change.key(), mustHoldAll))) {
-            left.add(change.key());
+              && (!isFull() || left.contains(change.key()))
+              && left.add(change.key(), 1) == 0) {
+            hold(change.key());
           }
         });
+  }
+
+  /** The same for as many keys as fit. The others keep their record and all their changes. */
+  static LastChanges asFarAsFits(Restore.Sequel changes, ByteString prefix) throws IOException {
+    return new LastChanges(changes, prefix, true);
+  }
+
+  /** Whether some keys may not have fitted. */
+  boolean isFull() {
+    return isOptional && bytes > OPTIONAL_BYTES_MAX;
   }
 
   @Override
@@ -53,15 +71,13 @@ final class LastChanges implements Restore.Sequel {
         });
   }
 
-  /** Once there is no room, there never is again. So a key is counted always or never. */
-  private boolean hasRoomFor(ByteString key, boolean mustHoldAll) {
+  private void hold(ByteString key) {
     bytes += key.size() + ENTRY_BYTES;
-    if (bytes > BYTES_MAX && mustHoldAll) {
+    if (bytes > BYTES_MAX) {
       throw CopyFailure.badInput(
           "over %d keys have changed between the backup and that time, which is too many for"
               + " --dry-run and --only-missing; give a longer --prefix",
-          left.elementSet().size());
+          left.elementSet().size() - 1);
     }
-    return bytes <= BYTES_MAX;
   }
 }

@@ -207,12 +207,24 @@ public final class Restore {
     }
   }
 
-  /** A repetition would take the deadline of an outdated state for that of the live key. */
+  /**
+   * No live key may go back to a state before the last. Clients would see it, and a repetition
+   * would take its deadline for the live one.
+   */
   private Sequel reduced(Sequel sequel, Destination real) throws IOException {
-    boolean seesKeysOnce = preview.isPresent() || options.mode() == Mode.ONLY_MISSING;
-    return seesKeysOnce || real.replacesLiveKeys()
-        ? new LastChanges(sequel, options.prefix(), seesKeysOnce)
-        : sequel;
+    if (preview.isPresent() || options.mode() == Mode.ONLY_MISSING) {
+      return new LastChanges(sequel, options.prefix());
+    }
+    if (!real.replacesLiveKeys()) {
+      return sequel;
+    }
+    LastChanges last = LastChanges.asFarAsFits(sequel, options.prefix());
+    if (last.isFull()) {
+      seams.warn(
+          "so many keys have changed since the backup that some get their older states first,"
+              + " and keep them if the restore stops; a longer --prefix avoids that");
+    }
+    return last;
   }
 
   private void requirePrimary() {

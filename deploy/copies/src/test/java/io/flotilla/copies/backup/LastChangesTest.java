@@ -9,6 +9,7 @@ import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -24,15 +25,36 @@ final class LastChangesTest {
   @Test
   void firstKeyAboveTheLimitIsRefusedWithAdvice() {
     assertThatExceptionOfType(CopyFailure.class)
-        .isThrownBy(() -> new LastChanges(tooMany(LastChangesTest::key), ByteString.EMPTY, true))
+        .isThrownBy(() -> new LastChanges(tooMany(LastChangesTest::key), ByteString.EMPTY))
         .withMessageContainingAll("over " + KEYS_MAX + " keys", "give a longer --prefix")
         .extracting(CopyFailure::kind)
         .isEqualTo(CopyFailure.Kind.BAD_INPUT);
   }
 
   @Test
+  void keysThatDoNotFitKeepAllTheirChanges() throws IOException {
+    Restore.Sequel once = tooMany(LastChangesTest::key);
+    LastChanges last =
+        LastChanges.asFarAsFits(
+            sink -> {
+              once.write(sink);
+              once.write(sink);
+            },
+            ByteString.EMPTY);
+    assertThat(last.isFull()).isTrue();
+    assertThat(last.replaces(key(0))).isTrue();
+    assertThat(last.replaces(key(KEYS_MAX))).isFalse();
+
+    List<ByteString> written = new ArrayList<>();
+    last.write(change -> written.add(change.key()));
+
+    assertThat(Collections.frequency(written, key(0))).isEqualTo(1);
+    assertThat(Collections.frequency(written, key(KEYS_MAX))).isEqualTo(2);
+  }
+
+  @Test
   void keysOutsideThePrefixDoNotCount() throws IOException {
-    LastChanges last = new LastChanges(tooMany(LastChangesTest::key), copyFromUtf8("10000"), true);
+    LastChanges last = new LastChanges(tooMany(LastChangesTest::key), copyFromUtf8("10000"));
 
     assertThat(last.replaces(key(9))).isTrue();
     assertThat(last.replaces(key(10))).isFalse();
@@ -42,26 +64,7 @@ final class LastChangesTest {
   void keyThatChangesOftenCountsOnce() throws IOException {
     ByteString key = key(0);
 
-    assertThat(new LastChanges(tooMany(number -> key), ByteString.EMPTY, true).replaces(key))
-        .isTrue();
-  }
-
-  @Test
-  void keysAboveTheLimitCanKeepAllTheirChanges() throws IOException {
-    Restore.Sequel once = tooMany(LastChangesTest::key);
-    Restore.Sequel twice =
-        sink -> {
-          once.write(sink);
-          once.write(sink);
-        };
-    LastChanges last = new LastChanges(twice, ByteString.EMPTY, false);
-    List<ByteString> written = new ArrayList<>();
-
-    assertThat(last.replaces(key(KEYS_MAX))).isFalse();
-    last.write(change -> written.add(change.key()));
-
-    assertThat(written.size()).isEqualTo(KEYS_MAX + 2);
-    assertThat(written.get(0)).isEqualTo(key(KEYS_MAX)).isEqualTo(written.get(KEYS_MAX + 1));
+    assertThat(new LastChanges(tooMany(number -> key), ByteString.EMPTY).replaces(key)).isTrue();
   }
 
   private static Restore.Sequel tooMany(IntFunction<ByteString> keys) {

@@ -71,6 +71,30 @@ final class LiveRestoreTest {
     assertThat(get("p/deleted")).contains("last");
   }
 
+  @ParameterizedTest
+  @CsvSource({"REPLACE, p/", "CLUSTER, ''"})
+  void restoreToATimeWritesNoOlderState(Restore.Mode mode, String prefix) {
+    Set<Risk> risks = mode == Restore.Mode.CLUSTER ? Set.of(Risk.OVERWRITE) : Set.of();
+    Restore.Options options =
+        new Restore.Options(mode, copyFromUtf8(prefix), copyFromUtf8(prefix), risks, false);
+    Restore.Sequel changes =
+        sink -> {
+          sink.write(change("p/changed", "x".repeat(512 << 10)));
+          sink.write(change("p/changed", "later"));
+          sink.write(new JsonLine.Change(copyFromUtf8("p/deleted"), Optional.empty()));
+        };
+    scene.put("p/changed", "later");
+    long before = version("p/changed");
+
+    scene.run(
+        (job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(BackupSeries.choose(series), changes));
+
+    assertThat(get("p/changed")).contains("later");
+    assertThat(version("p/changed")).isEqualTo(before + 1);
+  }
+
   @Test
   void keyWhoseSavedDeadlineHasPassedKeepsItsLiveOne() {
     for (String key : List.of("p/sliding", "p/archived", "p/ended")) {
@@ -288,6 +312,10 @@ final class LiveRestoreTest {
         (job, series) ->
             new Restore(job.client(), job.seams(), options)
                 .run(BackupSeries.choose(series), sequel));
+  }
+
+  private long version(String key) {
+    return scene.await(scene.client.getVersioned(copyFromUtf8(key))).orElseThrow().version();
   }
 
   private Optional<String> get(String key) {
