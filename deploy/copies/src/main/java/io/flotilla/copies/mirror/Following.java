@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 final class Following {
   private static final long RECORD_NANOS = 10_000_000_000L;
 
+  /** An interval that takes so much longer than planned is reported, and again after this time. */
+  private static final long REPORT_NANOS = 20_000_000_000L;
+
   private static final int ERAS_MAX = 512;
 
   private final MirrorSetting setting;
@@ -48,11 +51,14 @@ final class Following {
   /** When the primary gets the next record of its standby. */
   private long recordNanos;
 
+  private long reportedNanos;
+
   Following(MirrorSetting setting, Standby standby, PrimaryFacts facts) {
     this.setting = setting;
     this.primary = setting.source();
     this.standby = standby;
     this.facts = facts;
+    this.reportedNanos = setting.seams().nanoTime() + setting.interval().toNanos();
   }
 
   /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
@@ -83,7 +89,7 @@ final class Following {
 
   /** Applies all changes that the primary has acknowledged before this call, as one interval. */
   void catchUp() {
-    commit(primary.changesSince(standby.state().getToken(), batch -> stage(rows(batch))));
+    commit(primary.changesSince(standby.state().getToken(), this::receive));
   }
 
   /** The same across a gap. It refuses if the primary has lost writes that the standby has. */
@@ -291,7 +297,7 @@ final class Following {
 
   private void take(FeedEvent event) {
     if (event instanceof FeedEvent.Changes batch) {
-      stage(rows(batch.changes()));
+      receive(batch.changes());
     } else if (event instanceof FeedEvent.Resolved resolved) {
       refreshFacts();
       commit(resolved.cut());
@@ -299,6 +305,20 @@ final class Following {
       setting.listener().warn(Link.PRIMARY + ((FeedEvent.Delayed) event).reason());
       // A mirror whose primary is lost learns in this way that the standby was promoted.
       standby.record(standby.state());
+    }
+  }
+
+  private void receive(List<FeedChange> batch) {
+    stage(rows(batch));
+    long now = setting.seams().nanoTime();
+    if (now - reportedNanos >= REPORT_NANOS) {
+      reportedNanos = now;
+      setting
+          .listener()
+          .tell(
+              "still reading the changes up to the next cut, "
+                  + changes
+                  + " so far; if the standby does not catch up, the link is too thin");
     }
   }
 
@@ -321,6 +341,7 @@ final class Following {
     note();
     setting.listener().reached(cut, changes);
     changes = 0;
+    reportedNanos = setting.seams().nanoTime() + setting.interval().toNanos();
   }
 
   /** Nothing waits for a record, and a lost one shows as the lag of the standby. */

@@ -13,8 +13,11 @@ import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ReservedStepRequest.Rows;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +31,9 @@ final class Standby {
   /** Each round of writes costs a log entry in every shard, however few rows it has. */
   private static final int NOTES_AT_ONCE = 8;
 
+  /** A third of the time after which a mirror takes a silent command for dead. */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
   final ReservedWriter writer;
 
   /** The cluster just after this writer has taken it. */
@@ -39,12 +45,17 @@ final class Standby {
   private long lowestCounter;
   private int notes;
   private boolean takesCollections;
+  private boolean isAssumed;
+  private long recordedNanos;
+  private int signsOfLife;
+  private int notesAtOnce = 1;
 
   Standby(ReservedWriter writer, Site taken) {
     this.link = taken.link();
     this.writer = writer;
     this.site = taken;
     this.state = taken.state().orElse(StandbyState.getDefaultInstance());
+    this.recordedNanos = link.seams().nanoTime();
     // The shards of a demoted cluster become those of a standby when their counters are raised.
     this.lowestCounter =
         taken.standing().shards().stream()
@@ -91,6 +102,7 @@ final class Standby {
   /** Continues from a state that must not be recorded, because the keys are not at its token. */
   void assume(StandbyState assumed) {
     state = assumed;
+    isAssumed = true;
   }
 
   /** Tells a mirror that waits for this command that it may take over. */
@@ -124,9 +136,40 @@ final class Standby {
   }
 
   void record(StandbyState next) {
+    remember(next);
+    state = next;
+    isAssumed = false;
+  }
+
+  private void remember(StandbyState next) {
     boolean isReached = next.getPhase() != StandbyState.Phase.COPYING && next.getStaged() == 0;
     link.await(writer.remember(MARK.concat(next.toByteString()), next.getCutMs(), isReached));
-    state = next;
+    recordedNanos = link.seams().nanoTime();
+  }
+
+  /**
+   * Changes the memo during a long interval, so that a mirror goes on waiting for a command, and a
+   * writer that is fenced stops reading. The progress names no writer, so nobody resumes from it.
+   */
+  private void showLife() {
+    if (link.seams().nanoTime() - recordedNanos >= SILENCE_MAX.toNanos()
+        && !isAssumed
+        && state.getPhase() == StandbyState.Phase.FOLLOWING
+        && !state.hasProgress()) {
+      remember(
+          state.toBuilder()
+              .setProgress(StandbyState.Progress.newBuilder().setNotes(++signsOfLife))
+              .build());
+    }
+  }
+
+  /** Waits for megabytes, which may take minutes on a thin link. */
+  private <T> T awaitLong(CompletableFuture<T> call) {
+    while (!call.isDone()) {
+      showLife();
+      link.seams().awaitAtMost(call.handle((result, failure) -> true), SILENCE_MAX);
+    }
+    return link.await(call);
   }
 
   /** Finishes the interval that an earlier writer has recorded, and drops one that it has not. */
@@ -174,6 +217,7 @@ final class Standby {
   /** Adds changes to the open interval. */
   void stage(List<ReservedRow> rows) {
     requireLevelFor(rows);
+    showLife();
     rows.forEach(open::add);
     if (open.isFull()) {
       put(open.takeNotes());
@@ -191,10 +235,28 @@ final class Standby {
   }
 
   private void put(List<Rows> contents) {
-    for (List<Rows> round : Lists.partition(contents, NOTES_AT_ONCE)) {
-      link.await(
-          Futures.all(
-              round.stream().map(rows -> writer.putNote(++notes, rows.toByteString())).toList()));
+    inRounds(
+        contents,
+        round ->
+            awaitLong(
+                Futures.all(
+                    round.stream()
+                        .map(rows -> writer.putNote(++notes, rows.toByteString()))
+                        .toList())));
+  }
+
+  /** A sign of life waits behind a round of notes, so the rounds grow only while they are brief. */
+  private <T> void inRounds(List<T> all, Consumer<List<T>> work) {
+    for (int from = 0; from < all.size(); ) {
+      List<T> round = all.subList(from, Math.min(all.size(), from + notesAtOnce));
+      long beganNanos = link.seams().nanoTime();
+      work.accept(round);
+      from += round.size();
+      if (link.seams().nanoTime() - beganNanos > SILENCE_MAX.toNanos() / 2) {
+        notesAtOnce = Math.max(1, notesAtOnce / 2);
+      } else if (from < all.size()) {
+        notesAtOnce = Math.min(NOTES_AT_ONCE, 2 * notesAtOnce);
+      }
     }
   }
 
@@ -221,18 +283,19 @@ final class Standby {
     keepAhead();
     List<Integer> unknown =
         IntStream.rangeClosed(1, state.getStaged() - last.size()).boxed().toList();
-    for (List<Integer> round : Lists.partition(unknown, NOTES_AT_ONCE)) {
-      write(
-          link.await(Futures.all(round.stream().map(writer::note).toList())).stream()
-              .map(note -> parse(Rows.parser(), note.orElseThrow(Standby::lost)))
-              .toList());
-    }
+    inRounds(
+        unknown,
+        round ->
+            write(
+                awaitLong(Futures.all(round.stream().map(writer::note).toList())).stream()
+                    .map(note -> parse(Rows.parser(), note.orElseThrow(Standby::lost)))
+                    .toList()));
     Lists.partition(last, NOTES_AT_ONCE).forEach(this::write);
     record(state.toBuilder().clearStaged().build());
   }
 
   private void write(List<Rows> contents) {
-    link.await(
+    awaitLong(
         writer.write(contents.stream().flatMap(rows -> rows.getRowsList().stream()).toList()));
   }
 }

@@ -38,6 +38,7 @@ abstract class TwoSites implements MirrorListener, LostWrites {
   final SimStandby commands = new SimStandby(east, shape(8));
   final SimCluster west = commands.cluster();
   final List<String> warnings = new ArrayList<>();
+  final List<String> news = new ArrayList<>();
   final List<String> lost = new ArrayList<>();
 
   final List<LostLine.Write> lines = new ArrayList<>();
@@ -77,6 +78,11 @@ abstract class TwoSites implements MirrorListener, LostWrites {
   public void reached(Cut cut, long changes) {
     cuts++;
     copied += changes;
+  }
+
+  @Override
+  public void tell(String line) {
+    news.add(line);
   }
 
   @Override
