@@ -12,6 +12,7 @@ import io.flotilla.internal.v1.JournalPart.Action;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -42,9 +43,13 @@ public final class SwitchOverCommand extends ClientCommand {
               pair.withUsers(),
               Optional.empty(),
               new Notices(shell()));
-      StandbyRun.toEnd("switch-over", "ctl switch-over", new SwitchOver(setting)::run);
-      notice(standby, Action.SWITCH_OVER)
-          .send(ByteString.EMPTY, "this cluster is the primary now", OptionalLong.empty());
+      AtomicBoolean hasSwitched = new AtomicBoolean();
+      StandbyRun.toEnd(
+          "switch-over", "ctl switch-over", () -> hasSwitched.set(new SwitchOver(setting).run()));
+      if (hasSwitched.get()) {
+        notice(standby, Action.SWITCH_OVER)
+            .send(ByteString.EMPTY, "this cluster is the primary now", OptionalLong.empty());
+      }
       return Exit.DONE;
     }
   }

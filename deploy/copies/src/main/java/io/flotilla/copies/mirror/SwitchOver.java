@@ -36,13 +36,29 @@ public final class SwitchOver {
     this.setting = setting;
   }
 
-  /** Fails with a {@link StandbyRefusal} or a {@link FlotillaException}, which says what to do. */
-  public void run() {
+  /**
+   * Returns false if the clusters had their new roles already. Fails with a {@link StandbyRefusal}
+   * or a {@link FlotillaException}, which says what to do.
+   */
+  public boolean run() {
     try {
-      promote(setting.source().look(), setting.target().look());
+      Site from = setting.source().look();
+      Site to = setting.target().look();
+      if (to.succeeds(from) && from.isStandbyOf(to)) {
+        setting
+            .listener()
+            .warn(
+                to.name()
+                    + " is the primary already, and "
+                    + from.name()
+                    + " its standby; to switch back, exchange --from and --endpoints");
+        return false;
+      }
+      promote(from, to);
       advice = "; the new primary takes writes, but the old one is not its standby yet";
       MirrorSetting back = setting.turned();
       turn(back, back.target().look(), back.source().look());
+      return true;
     } catch (FlotillaException failure) {
       throw new FlotillaException(failure.code(), failure.getMessage() + advice);
     } catch (StandbyRefusal refusal) {

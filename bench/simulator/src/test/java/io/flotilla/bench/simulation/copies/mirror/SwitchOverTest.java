@@ -57,6 +57,17 @@ final class SwitchOverTest extends TwoSites {
   }
 
   @Test
+  void aSwitchToThePrimaryWarnsThatNothingWasChanged() {
+    follow().kill();
+    await(commands.switchOver(east, west, this).end());
+    warnings.clear();
+
+    await(commands.switchOver(east, west, this).end());
+
+    assertThat(warnings).singleElement().asString().contains("is the primary already", "exchange");
+  }
+
+  @Test
   void aMirrorThatStartsAfterASwitchFindsTheDirection() {
     follow().kill();
     await(commands.switchOver(east, west, this).end());
