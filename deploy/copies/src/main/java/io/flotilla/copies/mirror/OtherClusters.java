@@ -1,6 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.CopySeams;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +15,21 @@ import java.util.function.Function;
  */
 public record OtherClusters(
     Optional<FlotillaClient> named, Function<List<String>, FlotillaClient> connect) {
-  /** Tries the named cluster first. */
+  /**
+   * Tries the named cluster first. A typo in its address must not cost the writes of the real one.
+   */
   Site find(CopySeams seams, String name, List<String> endpoints) {
-    return named
-        .map(client -> new Link(client, seams, "").look())
+    Optional<Site> found;
+    try {
+      found = named.map(client -> new Link(client, seams, "at --from: ").look());
+    } catch (FlotillaException failure) {
+      try {
+        return at(seams, name, endpoints);
+      } catch (RuntimeException alsoFailed) {
+        throw failure;
+      }
+    }
+    return found
         .filter(site -> site.name().equals(name))
         .orElseGet(() -> at(seams, name, endpoints));
   }

@@ -23,6 +23,19 @@ final class PromotionTest extends TwoSites {
   }
 
   @Test
+  void aWrongAddressOfThePrimaryCostsNoWrite() {
+    SimCluster nobody = new SimStandby(east, shape(2), "north-").cluster();
+    stop(nobody);
+    follow().kill();
+    put(east, "late", "east");
+
+    await(commands.naming(nobody, () -> promote(west, false)).end());
+
+    assertThat(rows(west)).containsExactly("late=east");
+    assertThat(isOpen(east)).isFalse();
+  }
+
+  @Test
   void aStaleStandbyCatchesUpAndOneSwitchLeadsBack() {
     SimStandby.Job<Void> mirror = follow();
     assertThat(await(commands.preview(west).end())).contains("lacks 0 writes");
