@@ -58,6 +58,12 @@ public final class ImportCommand extends DataCommand {
       description = "Lost writes: also write the keys that have changed.")
   private boolean overwritesConflicts;
 
+  @Option(
+      names = "--into-prefix",
+      paramLabel = "Q",
+      description = "Lost writes: write their values beside the live keys, with Q before each key.")
+  private Optional<String> into = Optional.empty();
+
   @Parameters(paramLabel = "FILE")
   private String name = "";
 
@@ -72,10 +78,14 @@ public final class ImportCommand extends DataCommand {
     if (skipsConflicts && overwritesConflicts) {
       throw CommandFailure.usage("give --skip-conflicts or --overwrite-conflicts, not both");
     }
+    if (into.filter(String::isEmpty).isPresent()) {
+      throw CommandFailure.usage("--into-prefix must not be empty");
+    }
     try (RereadableInput input = new RereadableInput(file, shell())) {
       Checked checked = check(file, input);
       if (checked.lost.isPresent()) {
-        return replay(client, file, input, checked.lost.get());
+        LostFile lost = checked.lost.get();
+        return replay(client, file, input, into.isPresent() ? lost.beside(prefix()) : lost);
       }
       checked.collections.requireLevel(client);
       try (InputStream in = input.again()) {
@@ -122,7 +132,7 @@ public final class ImportCommand extends DataCommand {
   }
 
   private Checked count(RecordReader records) throws IOException {
-    if (isLostWrites || skipsConflicts || overwritesConflicts) {
+    if (isLostWrites || skipsConflicts || overwritesConflicts || into.isPresent()) {
       throw CommandFailure.usage(
           "these options are for JSON lines of lost writes; if their first line is missing, give --lost-writes");
     }
@@ -184,13 +194,21 @@ public final class ImportCommand extends DataCommand {
       if (replay.needsPages()) {
         try (InputStream in = input.again()) {
           TextLines lines = options.lines(in);
-          LostFile.read(lines.nextNonBlank(), lines, isLostWrites, replay::addPage);
+          LostFile.read(
+              lines.nextNonBlank(),
+              lines,
+              isLostWrites,
+              page -> replay.addPage(LostFile.moved(page, prefix())));
         }
       }
       replay.write();
     }
     shell().say("%s", replay.summary());
     return Exit.DONE;
+  }
+
+  private ByteString prefix() {
+    return Arguments.bytes(into.orElse(""));
   }
 
   private void store(FlotillaClient client, InputFile file, RecordReader records, long total)

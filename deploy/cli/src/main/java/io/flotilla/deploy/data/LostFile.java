@@ -11,6 +11,7 @@ import io.flotilla.copies.line.LostLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,28 @@ record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
   private static LostLine.Write merged(LostLine.Write earlier, LostLine.Write later) {
     return new LostLine.Write(
         later.change(), later.time(), earlier.expect(), later.isConflict(), later.mayBeOlder());
+  }
+
+  /** The same values for keys that begin with {@code prefix}, and are expected to be absent. */
+  LostFile beside(ByteString prefix) {
+    Optional<LostLine.State> absent = Optional.of(new LostLine.State(Optional.empty()));
+    return new LostFile(
+        header,
+        writes.stream()
+            .filter(write -> write.change().isAlive(Instant.now()))
+            .map(
+                write ->
+                    new LostLine.Write(
+                        moved(write.change(), prefix), write.time(), absent, false, false))
+            .toList());
+  }
+
+  /** Puts {@code prefix} before the key. A page follows its head. */
+  static JsonLine.Change moved(JsonLine.Change change, ByteString prefix) {
+    return change.at(
+        PageKey.parse(change.key())
+            .map(page -> new PageKey(prefix.concat(page.head()), page.id(), page.number()).bytes())
+            .orElseGet(() -> prefix.concat(change.key())));
   }
 
   /** Ends the command if the file is about clusters whose data this one does not continue. */

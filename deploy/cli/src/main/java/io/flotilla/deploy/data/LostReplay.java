@@ -47,7 +47,8 @@ final class LostReplay {
 
   private static final int PAGES_AT_ONCE = 64;
 
-  private static final String CHOICES = "give --skip-conflicts or --overwrite-conflicts";
+  private static final String CHOICES =
+      "give --skip-conflicts or --overwrite-conflicts; to compare and merge them, write the lost values beside the live keys with a new --into-prefix";
 
   enum OnConflict {
     REFUSE,

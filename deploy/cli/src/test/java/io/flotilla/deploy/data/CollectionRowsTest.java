@@ -270,6 +270,21 @@ final class CollectionRowsTest {
   }
 
   @Test
+  void aLostCollectionCanBeReadBesideTheLiveOne() {
+    List<String> lost = run("export").succeeded().out().lines().toList();
+    redis("LPOP c/large");
+
+    imported(lost, "--lost-writes", "--into-prefix", "lost:").succeeded();
+
+    assertThat(redis("LLEN c/large")).isEqualTo(":199");
+    for (String key : List.of("c/large", "c/ranks", "c/small", "c/string")) {
+      assertThat(redis("RENAME lost:" + key + " " + key)).isEqualTo("+OK");
+    }
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+    assertThat(claims()).isEmpty();
+  }
+
+  @Test
   void exportsImportsBackupsAndRestoresCountKeysAndNoPages(@TempDir Path folder) {
     CommandResult export = run("export").succeeded();
     List<String> lines = export.out().lines().toList();

@@ -105,6 +105,21 @@ final class LostReplayTest {
   }
 
   @Test
+  void lostValuesCanBeWrittenBesideTheLiveKeys() throws IOException {
+    client.put("bob", "5").join();
+    client.put("own/bob", "1").join();
+
+    assertThat(run(HEADER + WRITES).err()).contains("--into-prefix");
+    assertThat(run(HEADER + WRITES, "--into-prefix", "own/").exit()).isOne();
+    run(HEADER + WRITES, "--into-prefix", "").refused("empty");
+    run(HEADER + WRITES, "--into-prefix", "lost/").succeeded();
+    run(HEADER + WRITES, "--into-prefix", "lost/").succeeded();
+
+    assertThat(rows())
+        .isEqualTo("ada=100 bob=5 cart=full lost/ada=70 lost/bob=130 lost/order=paid own/bob=1");
+  }
+
+  @Test
   void aKnownConflictIsNotCalledUnchangedAndAPreviewCountsItsLoss() throws IOException {
     String known = HEADER + "{'key':'ada','value':null,'conflict':true}\n";
 
