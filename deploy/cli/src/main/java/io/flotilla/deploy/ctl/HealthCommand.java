@@ -93,7 +93,8 @@ final class HealthCommand extends ListingCommand {
       // A switch-over between the two answers must not look like two primaries.
       own = answerOf(client.reservations().first());
     }
-    return new Checkup(reports, controller, own, ofOthers, await(ofPrimary), Instant.now());
+    return new Checkup(
+        reports, controller, own, ofOthers, await(ofPrimary), tls().isEnabled(), Instant.now());
   }
 
   private static boolean isOpen(ReservationResponse role) {

@@ -68,6 +68,7 @@ public final class Checkup implements JsonText {
       Optional<ReservationResponse> role,
       Map<String, ReservationResponse> ofOthers,
       NodeReports nodesOfPrimary,
+      boolean hasTls,
       Instant now) {
     this.reports = reports;
     this.health = new ClusterHealth(reports);
@@ -85,7 +86,7 @@ public final class Checkup implements JsonText {
         controller.flatMap(known -> PlacementText.leaderZones(known.status().getLeaderZonesList()));
     this.now = now;
     problems.addAll(health.remedies());
-    SiteCheck siteCheck = new SiteCheck(reports, reserved, ofOthers, nodesOfPrimary);
+    SiteCheck siteCheck = new SiteCheck(reports, reserved, ofOthers, nodesOfPrimary, hasTls);
     siteCheck.ofRole().ifPresent(problems::add);
     sites.forEach(site -> siteCheck.of(site, health).ifPresent(problems::add));
     reports.byNode().values().forEach(this::checkSpace);

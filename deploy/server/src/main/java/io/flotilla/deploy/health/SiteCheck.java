@@ -10,6 +10,8 @@ import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteRecord.Lapse;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,14 +23,19 @@ import java.util.stream.Collectors;
  * @param reserved empty if the cluster takes all writes, or does not say
  * @param ofOthers the roles of the other clusters that have answered, by their ids
  * @param nodesOfPrimary what the nodes of a standby's primary have answered
+ * @param hasTls whether a command needs a login of its own for the cluster at {@code --from}
  */
 record SiteCheck(
     NodeReports reports,
     Optional<ReservedStatus> reserved,
     Map<String, ReservationResponse> ofOthers,
-    NodeReports nodesOfPrimary) {
+    NodeReports nodesOfPrimary,
+    boolean hasTls) {
   /** A remedy names this many nodes of this cluster. */
   private static final int ENDPOINTS_MAX = 3;
+
+  /** The default deadline of a call that waits for the standby to reach a cut. */
+  private static final Duration CUT_TIME_MAX = Duration.ofSeconds(10);
 
   private static final String MEND_MIRROR = "read the output of flotilla mirror, or start it";
 
@@ -57,7 +64,7 @@ record SiteCheck(
               Urgency.CRITICAL,
               site.line(),
               "keep applications away from it, and run what demotes it when it answers: flotilla mirror"
-                  + pair(site.endpoints(), here())
+                  + withLogin(site.endpoints(), here())
                   + forget));
     }
     if (site.note().getLapse() == Lapse.PROMOTED) {
@@ -138,7 +145,7 @@ record SiteCheck(
         "a change of roles is not finished: " + role.line(),
         finishOrUndo(here(), successor)
             + "; if the successor takes writes already: flotilla mirror"
-            + pair(successor, here()));
+            + withLogin(successor, here()));
   }
 
   private Optional<Problem> ofStandby(ReservedStatus role) {
@@ -192,7 +199,7 @@ record SiteCheck(
 
   /** This command may reach less of the primary than the mirror does, so only lag is a warning. */
   private Optional<Problem> ofLag(ReservedStatus role, String primary, boolean hasAnswered) {
-    Urgency urgency = role.isBehind() ? Urgency.WARNING : Urgency.NOTE;
+    Urgency urgency = role.isBehind() || isWithinACut(role) ? Urgency.WARNING : Urgency.NOTE;
     if (new ClusterHealth(nodesOfPrimary).hasLostGroup()) {
       return Optional.of(
           new Problem(
@@ -208,22 +215,42 @@ record SiteCheck(
               "the primary at " + primary + " does not answer, or refuses this login",
               "if it serves, " + MEND_MIRROR + "; if it is lost: flotilla ctl promote --dry-run"));
     }
+    if (isWithinACut(role)) {
+      return Optional.of(
+          new Problem(
+              urgency,
+              role.line()
+                  + "; its exports, views and backups fail until the rest of that cut is applied",
+              MEND_MIRROR));
+    }
     return role.isBehind()
         ? Optional.of(new Problem(urgency, role.line(), MEND_MIRROR))
         : Optional.empty();
   }
 
-  private static String wayBack(String successor, String old) {
+  private static boolean isWithinACut(ReservedStatus role) {
+    return role.standby()
+        .filter(state -> state.getStaged() > 0)
+        .filter(
+            state -> Instant.ofEpochMilli(state.getCutMs()).plus(CUT_TIME_MAX).isBefore(role.now()))
+        .isPresent();
+  }
+
+  private String wayBack(String successor, String old) {
     return "flotilla mirror"
-        + pair(successor, old)
+        + withLogin(successor, old)
         + "; it needs --lost-writes FILE if the old primary has writes that its successor lacks";
   }
 
-  private static String finishOrUndo(String primary, String standby) {
+  private String finishOrUndo(String primary, String standby) {
     return "finish it: flotilla ctl switch-over"
-        + pair(primary, standby)
+        + withLogin(primary, standby)
         + "; or undo it: flotilla ctl promote --if-demoted --endpoints "
         + primary;
+  }
+
+  private String withLogin(String from, String to) {
+    return pair(from, to) + (hasTls ? " --from-ca FILE --from-cert FILE --from-key FILE" : "");
   }
 
   private static String pair(String from, String to) {

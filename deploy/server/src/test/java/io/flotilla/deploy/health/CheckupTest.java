@@ -39,6 +39,7 @@ final class CheckupTest {
   private final Map<String, ReservationResponse> ofOthers = new TreeMap<>();
   private final Map<String, NodeHealth> nodesOfPrimary = new TreeMap<>();
   private int level = 5;
+  private boolean hasTls;
 
   CheckupTest() {
     node.getTopologyBuilder().putNodes(1, "n1");
@@ -249,7 +250,25 @@ final class CheckupTest {
         .singleElement()
         .asString()
         .contains("flotilla mirror --from west:1 --endpoints n1", "--lost-writes FILE")
-        .doesNotContain("not finished", "switch-over", "promote");
+        .doesNotContain("not finished", "switch-over", "promote", "--from-ca");
+    hasTls = true;
+    assertThat(checkup().problems().get(0).remedy()).contains("--endpoints n1 --from-ca FILE");
+  }
+
+  @Test
+  void aStandbyThatStaysWithinACutIsNotOk() {
+    ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 0));
+    StandbyState.Builder state = StandbyState.newBuilder().setPrimary("west").setStaged(1);
+    role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
+    role.setMemo(memo(state.setCutMs(role.getMomentMs())));
+    assertThat(checkup().problems()).isEmpty();
+
+    role.setMomentMs(ago(Duration.ofSeconds(15)));
+    role.setMemo(memo(state.setCutMs(role.getMomentMs())));
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("WARNING", "exports", "flotilla mirror");
   }
 
   @Test
@@ -265,7 +284,8 @@ final class CheckupTest {
   @Test
   void silenceDoesNotPassForHealth() {
     assertThat(
-            new Checkup(reports(), Optional.empty(), Optional.empty(), ofOthers, reports(), NOW)
+            new Checkup(
+                    reports(), Optional.empty(), Optional.empty(), ofOthers, reports(), hasTls, NOW)
                 .status())
         .isEqualTo(Status.DEGRADED);
   }
@@ -281,6 +301,7 @@ final class CheckupTest {
         Optional.of(role.build()),
         ofOthers,
         new NodeReports(nodesOfPrimary),
+        hasTls,
         NOW);
   }
 
