@@ -20,7 +20,7 @@ final class ExpiredRecords {
   private static final long BYTES_MAX = 128 << 20;
 
   /** What the JVM needs for a key beside its bytes. */
-  private static final int ENTRY_BYTES = 128;
+  private static final long ENTRY_BYTES = 128;
 
   /** The keys whose last record had expired when the file was checked. */
   private final Set<ByteString> keys = new HashSet<>();
