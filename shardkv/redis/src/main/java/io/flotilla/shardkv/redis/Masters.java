@@ -8,7 +8,7 @@ public interface Masters {
   /** Whether this node is now the shard's master. Other nodes may have their home slots in it. */
   boolean hasShard(int shard);
 
-  /** The slots for which clients are now sent to this node. */
+  /** The slots whose keys the client expects from this node now. */
   BitSet slots();
 
   /** Chooses the shards of a scan that begins at this node, and passes them on in a later task. */

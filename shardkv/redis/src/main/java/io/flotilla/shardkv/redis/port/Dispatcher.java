@@ -67,11 +67,11 @@ final class Dispatcher {
     this.onResumed = onResumed;
     this.onQuit = onQuit;
     this.login = new Login(stream, face.logins());
-    this.data = face.data().open(face.topology().map(Masters.class::cast), stream.memory());
+    this.redirections = face.topology().map(Redirections::new);
+    this.data = face.data().open(redirections.map(Masters.class::cast), stream.memory());
     this.connection = new ConnectionCommands(face, login, id);
     this.subscriptions = new Subscriptions(face, login, connection, replies, onQuit);
     face.traffic().listed.add(connection);
-    this.redirections = face.topology().map(Redirections::new);
     isWaiting = true;
     login.reset(
         () -> {

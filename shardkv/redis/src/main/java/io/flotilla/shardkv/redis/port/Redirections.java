@@ -2,16 +2,22 @@ package io.flotilla.shardkv.redis.port;
 
 import io.flotilla.internal.v1.RedisNode;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Masters;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Chooses the nodes to which one connection may be sent. phpredis reads the slots only once, and
  * crashes at a redirection to a node that had none then. So a client that has not introduced
- * itself, as phpredis does not, is sent only to the nodes that were alive when it connected. Owned
- * by the loop.
+ * itself, as phpredis does not, is sent only to the nodes that were alive when it connected.
+ *
+ * <p>Such a client never learns of the other nodes, and so leaves them out of KEYS and SCAN. The
+ * first live node that it knows lists their keys instead. DBSIZE does not count them, because the
+ * client may have learned of them on another connection. Owned by the loop.
  */
-final class Redirections {
+final class Redirections implements Masters {
   private static final List<String> GREETINGS = List.of("client", "cluster", "hello", "info");
 
   private final Topology topology;
@@ -37,6 +43,47 @@ final class Redirections {
 
   /** The node to which the client should turn. Without one, this node serves the slot. */
   Optional<RedisNode> target(int slot) {
-    return topology.redirect(slot).filter(node -> isIntroduced || known.contains(node.getNode()));
+    return topology.redirect(slot).filter(node -> knows(node.getNode()));
+  }
+
+  private boolean knows(int node) {
+    return isIntroduced || known.contains(node);
+  }
+
+  /** Whether this node lists the keys of a master that the client does not know. */
+  private boolean standsInFor(int master) {
+    return !knows(master)
+        && topology.nodes().stream()
+            .map(RedisNode::getNode)
+            .filter(this::knows)
+            .findFirst()
+            .equals(Optional.of(topology.self().getNode()));
+  }
+
+  @Override
+  public boolean hasShard(int shard) {
+    return topology.hasShard(shard);
+  }
+
+  @Override
+  public BitSet slots() {
+    return topology.slotsOf(master -> master == topology.self().getNode() || standsInFor(master));
+  }
+
+  @Override
+  public void beginScan(Consumer<Share> then) {
+    topology.beginScan(own -> then.accept(new Widened(own, topology.shardsOf(this::standsInFor))));
+  }
+
+  private record Widened(Share own, BitSet further) implements Share {
+    @Override
+    public boolean covers(int shard) {
+      return own.covers(shard) || further.get(shard);
+    }
+
+    @Override
+    public void renew() {
+      own.renew();
+    }
   }
 }

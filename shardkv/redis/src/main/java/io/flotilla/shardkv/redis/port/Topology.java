@@ -15,7 +15,7 @@ import io.flotilla.internal.v1.RedisNode;
 import io.flotilla.internal.v1.RedisNodeRequest;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.Seams;
-import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.Masters.Share;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.ArrayList;
@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * Knows which node a cluster client should ask for a slot. The shard map has neither leaders nor
@@ -39,7 +40,7 @@ import java.util.function.Consumer;
  * <p>Libraries remember only masters that have slots, and ask only those when one dies. So each
  * node is the master of one <i>home slot</i>, whoever leads its group. Owned by the loop.
  */
-final class Topology implements Masters {
+final class Topology {
   private static final long SURVEY_NANOS_MAX = 500_000_000;
 
   /** A client asks again at once after a failure, and should soon learn of a new leader. */
@@ -121,8 +122,7 @@ final class Topology implements Masters {
   }
 
   /** A survey that is under way may be older than the client's scan of the previous master. */
-  @Override
-  public void beginScan(Consumer<Share> then) {
+  void beginScan(Consumer<Share> then) {
     beginning.add(then);
     if (beginning.size() == 1) {
       loop.execute(
@@ -229,17 +229,24 @@ final class Topology implements Masters {
     return Math.floorMod(-node.getNode(), KeySlot.SLOTS);
   }
 
-  @Override
-  public boolean hasShard(int shard) {
+  boolean hasShard(int shard) {
     return shard < shards().size()
         && masterOf(shards().get(shard).owner()).getNode() == self.getNode();
   }
 
-  @Override
-  public BitSet slots() {
+  BitSet shardsOf(IntPredicate isChosenMaster) {
+    List<Integer> masters = masters();
+    BitSet shards = new BitSet();
+    for (int shard = 0; shard < masters.size(); shard++) {
+      shards.set(shard, isChosenMaster.test(masters.get(shard)));
+    }
+    return shards;
+  }
+
+  BitSet slotsOf(IntPredicate isChosenMaster) {
     BitSet slots = new BitSet();
     for (Range range : ranges(masters())) {
-      slots.set(range.first, range.last + 1, range.master.getNode() == self.getNode());
+      slots.set(range.first, range.last + 1, isChosenMaster.test(range.master.getNode()));
     }
     return slots;
   }

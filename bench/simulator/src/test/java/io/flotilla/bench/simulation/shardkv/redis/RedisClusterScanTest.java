@@ -7,6 +7,7 @@ import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +72,27 @@ final class RedisClusterScanTest {
   }
 
   @Test
+  void aClientThatIsNeverSentToAReturnedNodeStillListsItsKeys() {
+    redis.scene.node(1).crash(false);
+    redis.scene.pass(300 * MILLI);
+    List<RedisLink> silent = List.of(redis.connectToCluster(2), redis.connectToCluster(3));
+    silent.forEach(link -> redis.ask(link, "PING"));
+    redis.scene.pass(1_000 * MILLI);
+    redis.scene.restart(1);
+    redis.scene.pass(601_000 * MILLI);
+    lead(1, 1);
+    lead(2, 3);
+
+    assertThat(keys(silent)).containsExactlyInAnyOrderElementsOf(KEYS);
+    silent.forEach(link -> scan(link, "0"));
+    assertThat(found).containsExactlyInAnyOrderElementsOf(KEYS);
+
+    redis.ask(silent.get(0), "CLUSTER SLOTS");
+    assertThat(keys(List.of(redis.connectToCluster(1), silent.get(0), silent.get(1))))
+        .containsExactlyInAnyOrderElementsOf(KEYS);
+  }
+
+  @Test
   void aCursorThatTheNodeDoesNotKnowScansEverything() {
     String cursor = page(redis.connectToCluster(2), "0");
 
@@ -108,8 +130,18 @@ final class RedisClusterScanTest {
         .toList();
   }
 
+  private List<String> keys(List<RedisLink> links) {
+    return links.stream()
+        .flatMap(link -> Pattern.compile("k\\d+").matcher(redis.ask(link, "KEYS *")).results())
+        .map(MatchResult::group)
+        .toList();
+  }
+
   private void scan(int node, String from) {
-    RedisLink link = redis.connectToCluster(node);
+    scan(redis.connectToCluster(node), from);
+  }
+
+  private void scan(RedisLink link, String from) {
     String cursor = from;
     do {
       cursor = page(link, cursor);
