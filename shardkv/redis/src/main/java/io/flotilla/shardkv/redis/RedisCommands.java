@@ -97,7 +97,7 @@ public final class RedisCommands {
       words(
           """
           client|getname client|id client|list client|reply client|setinfo client|setname
-          cluster|info cluster|keyslot
+          cluster|info cluster|keyslot cluster|replicas cluster|slaves
           cluster|myid cluster|nodes cluster|shards cluster|slots command|count command|getkeys
           command|info command|list config|get function|flush memory|usage object|encoding
           script|exists script|flush script|kill script|load pubsub|channels pubsub|numpat

@@ -24,10 +24,11 @@ final class ClusterCommands {
       case "nodes/2" -> nodes(topology);
       case "info/2" -> info(topology);
       case "myid/2" -> Reply.of(id(topology.self()));
+      case "replicas/3", "slaves/3" -> replicas(topology, request);
       case "keyslot/3" -> Reply.of(KeySlot.slot(request.word(2)));
       default ->
           ConnectionCommands.unknownSubcommand(
-              request, "CLUSTER SLOTS, SHARDS, NODES, INFO, MYID and KEYSLOT");
+              request, "CLUSTER SLOTS, SHARDS, NODES, REPLICAS, INFO, MYID and KEYSLOT");
     };
   }
 
@@ -102,8 +103,13 @@ final class ClusterCommands {
     return new Reply.Verbatim(lines.toString());
   }
 
-  private static Reply info(Topology topology) {
+  private static Reply replicas(Topology topology, Request request) {
+    return topology.nodes().stream().map(ClusterCommands::id).anyMatch(request.text(2)::equals)
+        ? Reply.array()
+        : Reply.error("Unknown node " + ConnectionCommands.quoted(request, 2));
+  }
 
+  private static Reply info(Topology topology) {
     return new Reply.Verbatim(
         ServerCommands.lines(
             "cluster_state:ok",

@@ -298,7 +298,7 @@ final class ConnectionCommands {
         : Optional.empty();
   }
 
-  private static String quoted(Request request, int index) {
+  static String quoted(Request request, int index) {
     String text = request.text(index);
     return text.substring(0, Math.min(text.length(), QUOTED_CHARS_MAX));
   }

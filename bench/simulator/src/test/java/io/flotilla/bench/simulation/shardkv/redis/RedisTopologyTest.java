@@ -42,6 +42,15 @@ final class RedisTopologyTest {
   }
 
   @Test
+  void noMasterHasReplicas() {
+    String id = redis.ask(redis.connectToCluster(2), "CLUSTER MYID");
+    RedisLink link = redis.connectToCluster(1);
+    assertThat(redis.ask(link, "CLUSTER REPLICAS " + id + "; CLUSTER SLAVES " + id))
+        .isEqualTo("[]; []");
+    assertThat(redis.ask(link, "CLUSTER REPLICAS 7")).isEqualTo("ERR Unknown node 7");
+  }
+
+  @Test
   void aNodeServesAndListsTheKeysOfItsHomeSlot() {
     String key = "{" + tagOf(HOME_OF_3) + "}k";
     assertThat(redis.ask(redis.connectToCluster(1), "GET " + key))
