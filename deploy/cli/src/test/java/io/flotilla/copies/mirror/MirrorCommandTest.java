@@ -68,7 +68,9 @@ final class MirrorCommandTest {
       run(standby, "put d 4").succeeded();
       awaitKey(primary, "d", running);
       String back = "ctl switch-over --from " + standby.endpoints().get(0) + login;
-      run(primary, back + " --from-ca " + files(standby).ca()).succeeded();
+      run(standby, "ctl demote").succeeded();
+      assertThat(run(primary, back + " --from-ca " + files(standby).ca()).succeeded().err())
+          .contains("writes were paused since an earlier demotion");
       run(primary, "put e 5").succeeded();
       awaitKey(standby, "e", running);
 

@@ -162,14 +162,11 @@ public final class SwitchOver {
       throw failure;
     }
     double seconds = (setting.seams().nanoTime() - began) / 1e9;
-    setting
-        .listener()
-        .tell(
-            String.format(
-                Locale.ROOT,
-                "%s is the primary; writes paused for %.1f s",
-                standby.site.name(),
-                seconds));
+    String pause =
+        from.role() == ClusterRole.PRIMARY
+            ? String.format(Locale.ROOT, "writes paused for %.1f s", seconds)
+            : "writes were paused since an earlier demotion";
+    setting.listener().tell(standby.site.name() + " is the primary; " + pause);
   }
 
   /** Opens the primary again, unless somebody else has demoted it or is at work now. */
