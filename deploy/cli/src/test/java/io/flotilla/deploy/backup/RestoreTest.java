@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.SavedBackup;
@@ -19,6 +20,7 @@ import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -91,6 +93,54 @@ final class RestoreTest {
       target.run("ctl", "restore", backup).succeeded();
       assertThat(target.run("export").out()).isEqualTo(old.run("export").out());
       target.run("put", "k", "v").succeeded();
+    }
+  }
+
+  @Test
+  void interruptedRestoreToTheLatestCutIsNamedWhenTheArchiveHasGrown() throws Exception {
+    String series = temp.resolve("series").toString();
+    Place place = new Place(new DirectoryStorage(Path.of(series)), Encoding.PLAIN);
+    old.run("ctl", "backup", "--into", series).succeeded();
+    // The first restore needs only the backup, and the second one the archive too.
+    for (String name : new String[] {"first", "second"}) {
+      try (SingleNode target = new SingleNode(temp.resolve(name));
+          FlotillaClient client = FlotillaClient.connect(target.endpoint())) {
+        Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(), true);
+        Restore restore = new Restore(client, new ShellSeams(Shell.real()), options);
+        restore.observe(
+            keys -> {
+              if (keys.isPresent()) {
+                throw new IllegalStateException("killed");
+              }
+            });
+        assertThatThrownBy(() -> restore.to(Moment.LATEST, place)).hasMessage("killed");
+        String before = old.run("export").out();
+        old.run("put", name, "later").succeeded();
+        archiveOnePiece(series, place);
+
+        String refusal = target.run("ctl", "restore", series, "--to", "latest").err();
+
+        assertThat(refusal).contains("repeat that one with --to ");
+        String time = refusal.replaceAll("(?s).*--to (\\S+Z).*", "$1");
+        target.run("ctl", "restore", series, "--to", time).succeeded();
+        assertThat(target.run("export").out()).isEqualTo(before);
+      }
+    }
+  }
+
+  private void archiveOnePiece(String series, Place place) throws Exception {
+    long last = Replay.lastPiece(place);
+    Instant end = Instant.now().plusSeconds(120);
+    Thread archiver = new Thread(() -> old.run("archive", series, "--interval", "200ms"));
+    archiver.start();
+    try {
+      while (Replay.lastPiece(place) == last) {
+        assertThat(Instant.now()).isBefore(end);
+        Thread.sleep(50);
+      }
+    } finally {
+      archiver.interrupt();
+      archiver.join();
     }
   }
 

@@ -18,12 +18,16 @@ import io.flotilla.v1.UserList;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A whole cluster. It is reserved while it loads, which keeps other writers out and raises its
  * versions. A cluster that cannot be reserved gets ordinary puts.
  */
 final class ClusterDestination implements Destination {
+  /** A backup's id, and what {@link #nameOf} adds to it. */
+  private static final Pattern NAME_WITH_TIME = Pattern.compile("[0-9a-f]{64}([-0-9T:.]+Z)");
 
   private final FlotillaClient client;
   private final CopySeams seams;
@@ -175,9 +179,21 @@ final class ClusterDestination implements Destination {
     }
     if (!StoredParts.isNamed(standing, name)) {
       throw CopyFailure.refused(
-          "the cluster holds a part of another restore; repeat that one, use a new cluster, or mix"
-              + " the two with --overwrite");
+          "the cluster holds a part of another restore; repeat that one%s, use a new cluster, or"
+              + " mix the two with --overwrite",
+          timeOfEarlier(standing).map(time -> " with --to " + time).orElse(""));
     }
+  }
+
+  /**
+   * The cut that the unfinished restore went to, which {@code --to latest} may have left behind.
+   */
+  private Optional<String> timeOfEarlier(Standing standing) {
+    if (StoredParts.isNamed(standing, ByteString.copyFromUtf8(backup.id()))) {
+      return backup.cut().map(cut -> cut.time().toString());
+    }
+    Matcher earlier = NAME_WITH_TIME.matcher(standing.memo().toStringUtf8());
+    return earlier.lookingAt() ? Optional.of(earlier.group(1)) : Optional.empty();
   }
 
   /** The backup's own cluster continues its versions, and must not lose its writers. */
