@@ -62,6 +62,11 @@ final class LiveDeadlines {
         expired.isCollection());
   }
 
+  /** Whether the record's put makes its live key expire sooner. */
+  boolean isShortenedBy(JsonLine.Change record) {
+    return record.expiresAt() != 0 && record.expiresAt() < deadlines.getOrDefault(record.key(), 0L);
+  }
+
   private void hold(KeyValue row) {
     if (row.getExpiresAtMs() != 0 && bytes <= LastChanges.BYTES_MAX) {
       bytes += row.getKey().size() + LastChanges.ENTRY_BYTES;

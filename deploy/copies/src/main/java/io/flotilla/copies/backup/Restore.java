@@ -54,6 +54,7 @@ public final class Restore {
   private final Options options;
   private final LiveWriter writer;
   private final AtomicLong expired = new AtomicLong();
+  private final AtomicLong shortened = new AtomicLong();
 
   /** The records that were left out, so that their live keys stay. */
   private final AtomicLong spared = new AtomicLong();
@@ -321,6 +322,11 @@ public final class Restore {
     if (expired.get() > 0) {
       seams.warn(expired + " of these records have expired, so they count as absent keys");
     }
+    if (shortened.get() > 0) {
+      seams.warn(
+          shortened
+              + " of these records have an earlier deadline than their live keys, and so undo renewals");
+    }
     return earlier + records.count();
   }
 
@@ -390,6 +396,9 @@ public final class Restore {
         spared.incrementAndGet();
         return;
       }
+    }
+    if (live.isShortenedBy(change)) {
+      shortened.incrementAndGet();
     }
     batches.add(change);
   }

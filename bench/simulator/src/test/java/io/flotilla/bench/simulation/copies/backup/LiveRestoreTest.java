@@ -127,6 +127,23 @@ final class LiveRestoreTest {
   }
 
   @Test
+  void restoreWarnsOfTheRenewalsThatItUndoes() {
+    PutOptions brief = PutOptions.ttl(Duration.ofMinutes(5));
+    for (String key : List.of("p/renewed", "p/untouched")) {
+      scene.await(scene.client.put(copyFromUtf8(key), copyFromUtf8("saved"), brief));
+    }
+    scene.backUp();
+    scene.await(
+        scene.client.put(
+            copyFromUtf8("p/renewed"), copyFromUtf8("later"), PutOptions.ttl(Duration.ofHours(1))));
+
+    SimProcess restore = restore(Restore.Mode.REPLACE, Restore.Sequel.NONE);
+
+    assertThat(restore.printed())
+        .anyMatch(line -> line.startsWith("1 of these records have an earlier deadline"));
+  }
+
+  @Test
   void copyBesideTheLiveKeysBorrowsNoDeadline() {
     ByteString key = copyFromUtf8("p/sliding");
     scene.await(scene.client.put(key, copyFromUtf8("later"), PutOptions.ttl(Duration.ofHours(1))));
@@ -305,13 +322,16 @@ final class LiveRestoreTest {
     return restore.failure().orElseThrow().toString();
   }
 
-  private void restore(Restore.Mode mode, Restore.Sequel sequel) {
+  private SimProcess restore(Restore.Mode mode, Restore.Sequel sequel) {
     ByteString into = copyFromUtf8(mode == Restore.Mode.BESIDE ? "q/" : "p/");
     Restore.Options options = new Restore.Options(mode, copyFromUtf8("p/"), into, Set.of(), false);
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options)
-                .run(BackupSeries.choose(series), sequel));
+    SimProcess restore =
+        scene.start(
+            (job, series) ->
+                new Restore(job.client(), job.seams(), options)
+                    .run(BackupSeries.choose(series), sequel));
+    scene.finish(restore);
+    return restore;
   }
 
   private long version(String key) {
