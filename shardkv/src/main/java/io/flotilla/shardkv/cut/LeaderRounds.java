@@ -32,6 +32,12 @@ final class LeaderRounds {
   /** A drain applies, resolves and forgets decisions, and then waits for the next round. */
   private static final int LIMIT_ROUND_TRIPS = 8;
 
+  /**
+   * A pause counts from the first write that it makes wait, because between distant leaders most of
+   * it holds nobody. This much always counts, so that cuts without writers leave room for moves.
+   */
+  private static final long CHARGED_NANOS_MIN = 50_000_000;
+
   private static final double SECOND_NANOS = 1e9;
 
   private final EventLoop loop;
@@ -122,7 +128,7 @@ final class LeaderRounds {
 
   private void paused(long nanos, long waitedNanos) {
     meter.observe("flotilla_cut_pause_seconds", waitedNanos / SECOND_NANOS);
-    rest.afterPause(loop.nanoTime(), nanos);
+    rest.afterPause(loop.nanoTime(), Math.min(nanos, Math.max(waitedNanos, CHARGED_NANOS_MIN)));
   }
 
   private long restNanos() {

@@ -185,7 +185,9 @@ final class Participation {
       return;
     }
     Optional<Cause> cause = obstacle(member);
-    if (cause.isEmpty() || !member.group.isLedHere()) {
+    // A hold also stops the mirror, so it cannot finish its interval.
+    boolean isFinal = round == Round.HOLD && cause.equals(Optional.of(Cause.MIXED));
+    if (cause.isEmpty() || isFinal || !member.group.isLedHere()) {
       unready.remove(gid);
       report(gid, member, cause);
       if (unready.isEmpty()) {
