@@ -27,6 +27,9 @@ final class Application implements Activity {
   /** So many steps follow the repair, because few succeed during some faults. */
   private static final int CALM_STEPS = 50;
 
+  /** A step makes about eight calls in a row, and between zones each takes up to 150 ms. */
+  private static final int DISTANT_CALM_STEPS = 20;
+
   private final RandomGenerator random;
   private Optional<SimProcess> process = Optional.empty();
   private boolean isCalm;
@@ -79,7 +82,8 @@ final class Application implements Activity {
   private void work(Run run, SimProcess program, BlockingStore<String, String> all) {
     int generation = 1;
     ApplicationCalls calls = callsOn(run, all, generation);
-    for (int calmSteps = 0; calmSteps < CALM_STEPS; calmSteps += isCalm ? 1 : 0) {
+    int steps = run.has(Feature.ZONES) ? DISTANT_CALM_STEPS : CALM_STEPS;
+    for (int calmSteps = 0; calmSteps < steps; calmSteps += isCalm ? 1 : 0) {
       if (!isCalm) {
         program.pause(Duration.ofMillis(random.nextInt(THINK_MILLIS_MAX)));
       }

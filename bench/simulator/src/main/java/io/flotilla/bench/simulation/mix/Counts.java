@@ -50,7 +50,7 @@ final class Counts implements Activity {
   public void prepare(Run run) {
     FlotillaClient client = run.cluster.client("counter", Duration.ofSeconds(3));
     stores = List.of(client, new PlainStore(run.cluster, "plain counter", rpc -> rpc));
-    Coordination lasting = client.coordination().withTtl(Duration.ofMinutes(10));
+    Coordination lasting = Run.patient(client).coordination().withTtl(Duration.ofMinutes(10));
     while (run.load.isAtLatestLevel() && locks.size() < LOCKS) {
       locks.add(run.await(lasting.lock("counted" + locks.size())));
     }

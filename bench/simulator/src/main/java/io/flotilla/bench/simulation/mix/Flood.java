@@ -39,8 +39,8 @@ final class Flood implements Activity {
   public void prepare(Run run) {
     clients.add(run.cluster.client("flooder", Duration.ofSeconds(3)));
     clients.add(run.cluster.client("modest", Duration.ofSeconds(3)));
-    run.await(flooder().put(LARGE, "x".repeat(LARGE_BYTES)));
-    run.await(modest().put(SMALL, "x"));
+    run.await(Run.patient(flooder()).put(LARGE, "x".repeat(LARGE_BYTES)));
+    run.await(Run.patient(modest()).put(SMALL, "x"));
   }
 
   @Override
@@ -79,8 +79,8 @@ final class Flood implements Activity {
   /** The flooder's gets keep the node busy, so that it paces the pages. */
   @Override
   public void afterVerdict(Run run) {
-    awaitModest(run, modest().scan(Range.prefix(SMALL)));
-    run.await(flooder().get(SMALL));
+    awaitModest(run, Run.patient(modest()).scan(Range.prefix(SMALL)));
+    run.await(Run.patient(flooder()).get(SMALL));
     pages = 0;
     flood(run, PAGES, 0);
     for (int i = 1; i <= 10; i++) {

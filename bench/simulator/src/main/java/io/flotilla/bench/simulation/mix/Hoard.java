@@ -57,7 +57,8 @@ final class Hoard {
    * quota.
    */
   void prepare() {
-    IntStream.range(0, KEYS).forEach(number -> run.await(client.put(key(number), value())));
+    FlotillaClient patient = Run.patient(client);
+    IntStream.range(0, KEYS).forEach(number -> run.await(patient.put(key(number), value())));
     UserQuota.Builder quota =
         UserQuota.newBuilder().setBytes(1 + random.nextInt(KEYS * VALUE_BYTES_MAX / 2));
     quota.setRequestsPerSecond(random.nextBoolean() ? 0 : random.nextInt(20, 200));

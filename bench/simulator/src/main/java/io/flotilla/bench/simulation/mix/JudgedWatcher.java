@@ -30,6 +30,9 @@ public final class JudgedWatcher {
   private static final long PAUSE_NANOS_MAX = 2_000_000_000L;
   private static final int RESUMED_OF = 40;
 
+  /** Without a limit, its own pauses would add up to minutes in a run with thousands of changes. */
+  private static final int PAUSES_MAX = 20;
+
   private final Simulation simulation;
   private final String clusterId;
   private final Truth truth;
@@ -49,6 +52,7 @@ public final class JudgedWatcher {
   private boolean isOver;
   private long delivered;
   private long gaps;
+  private int pauses;
 
   public JudgedWatcher(
       SimCluster cluster, Truth truth, AppliedChanges applied, WatchSpec spec, String name) {
@@ -158,7 +162,8 @@ public final class JudgedWatcher {
           for (int i = 0; i < changes.size(); i++) {
             check(changes.get(i));
             boolean hasPosition = !isPlain() || !spec.isPrefix() || i == changes.size() - 1;
-            if (hasPosition && random.nextInt(RESUMED_OF) == 0) {
+            if (hasPosition && pauses < PAUSES_MAX && random.nextInt(RESUMED_OF) == 0) {
+              pauses++;
               watch.close();
               resumeLater(after(changes.get(i)));
               return;

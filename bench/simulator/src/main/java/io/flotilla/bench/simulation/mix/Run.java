@@ -11,7 +11,9 @@ import io.flotilla.bench.simulation.model.ClockDoubts;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.Recorder;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.sim.Simulation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,7 @@ public final class Run {
   static final long WAIT_NANOS_MAX = 60_000_000_000L;
 
   private static final long LOOK_NANOS = 200_000_000L;
+  private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(10);
 
   final Simulation simulation;
   final SimCluster cluster;
@@ -107,6 +110,14 @@ public final class Run {
     await("an admin call ends", call::isDone);
     Check.that(!call.isCompletedExceptionally(), "liveness: an admin call failed: %s", call);
     return call.join();
+  }
+
+  /**
+   * The same client with the default deadline, for a call that must succeed. A short deadline suits
+   * the faults, but each port that is silent to frames delays the first call to its node by 2 s.
+   */
+  static FlotillaClient patient(FlotillaClient client) {
+    return client.withDeadline(DEFAULT_DEADLINE);
   }
 
   /** Turns placement on, and waits until it has no step left. */

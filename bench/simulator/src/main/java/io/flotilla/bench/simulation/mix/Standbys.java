@@ -57,6 +57,10 @@ final class Standbys implements Activity {
         new SimStandby(
             run.cluster, ClusterConfig.smallest().with(NODES, GROUPS).withShards(shards));
     pair.carryUsers();
+    if (run.has(Feature.ZONES)) {
+      // The rest after a cut and the next attempt take about 3 s between distant leaders.
+      pair.useDefaultDeadline();
+    }
     SimCluster second = pair.cluster();
     Users.add(run, second, "standby-admin", List.of(Users.ADMIN));
     Users.admit(run.cluster, gate);

@@ -305,8 +305,13 @@ final class Execution {
   /** Returns the sum; empty if there is none. */
   private Optional<Long> add(ByteString key, long delta, Expiry ifNew) {
     Value old = current(key).orElse(new Value(ByteString.copyFromUtf8("0"), ifNew));
+    String text = old.bytes().toStringUtf8();
+    // An append to 0 leaves a text such as 010, which is no number.
+    if (!text.matches("0|-?[1-9][0-9]*")) {
+      return Optional.empty();
+    }
     try {
-      long sum = Math.addExact(Long.parseLong(old.bytes().toStringUtf8()), delta);
+      long sum = Math.addExact(Long.parseLong(text), delta);
       writes.put(
           key, Optional.of(new Value(ByteString.copyFromUtf8(Long.toString(sum)), old.expiry())));
       return Optional.of(sum);

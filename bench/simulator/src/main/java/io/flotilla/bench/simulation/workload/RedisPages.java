@@ -6,6 +6,9 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.request.Requests;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -32,8 +35,12 @@ final class RedisPages {
     return heads.stream().anyMatch(head -> firstPage(head).getRowsCount() > 0);
   }
 
-  /** Throws unless the sweeper removes them all. */
-  void awaitNone() {
+  /**
+   * Throws unless the sweeper removes them all after {@code delete}. A command whose caller has
+   * given up may still run later, and create its key again.
+   */
+  void awaitNone(Runnable delete) {
+    delete.run();
     long end = cluster.simulation().now() + WAIT_NANOS_MAX;
     for (ByteString head : heads) {
       while (!isEmpty(firstPage(head))) {
@@ -42,6 +49,10 @@ final class RedisPages {
             "redis: pages of the deleted %s stay",
             head.toStringUtf8());
         cluster.simulation().runFor(PAUSE_NANOS);
+        if (await(get(head).exceptionally(failure -> GetResponse.getDefaultInstance()))
+            .getFound()) {
+          delete.run();
+        }
       }
     }
   }
@@ -59,16 +70,23 @@ final class RedisPages {
             .setLimit(1)
             .addShards(KeySlot.shard(head, cluster.config().shards()));
     // A group that lacks the shard finds nothing, but only a get makes the library look elsewhere.
-    CompletableFuture<ScanResponse> page =
-        library
-            .get(head)
+    return await(
+        get(head)
             .thenCompose(
                 any ->
                     library.call(
                         head, () -> Operation.newBuilder().setScan(scan), Outcome::getScan))
-            .exceptionally(failure -> ScanResponse.getDefaultInstance());
+            .exceptionally(failure -> ScanResponse.getDefaultInstance()));
+  }
+
+  /** The library's own get refuses a collection. */
+  private CompletableFuture<GetResponse> get(ByteString head) {
+    return library.call(head, () -> Requests.get(head, ReadLevel.LINEARIZABLE), Outcome::getGet);
+  }
+
+  private <T> T await(CompletableFuture<T> read) {
     Check.that(
-        cluster.simulation().runUntil(page::isDone, WAIT_NANOS_MAX), "liveness: a scan hangs");
-    return page.join();
+        cluster.simulation().runUntil(read::isDone, WAIT_NANOS_MAX), "liveness: a read hangs");
+    return read.join();
   }
 }

@@ -122,7 +122,7 @@ public final class RedisWorkload {
             Stream.of(RedisSteps.PLACES.get(0)),
             IntStream.range(0, RedisScan.KEYS).mapToObj(number -> RedisScan.PREFIX + number))
         .forEach(key -> rows.put(ByteString.copyFromUtf8(key), ByteString.EMPTY));
-    return library.putAll(rows);
+    return cluster.operator().putAll(rows);
   }
 
   /** Starts commands for {@code nanos}. */
@@ -178,9 +178,8 @@ public final class RedisWorkload {
     collections.judge();
     RedisPages pages = new RedisPages(cluster, library, collections.keys());
     reach("redis collection with pages", pages.exist());
-    last.awaitAnswers(
-        List.of(new Exchange(List.of(RedisSteps.request("DEL", collections.keys())), any -> {})));
-    pages.awaitNone();
+    Exchange all = new Exchange(List.of(RedisSteps.request("DEL", collections.keys())), any -> {});
+    pages.awaitNone(() -> last.awaitAnswers(List.of(all)));
   }
 
   /** How often each situation has occurred. */

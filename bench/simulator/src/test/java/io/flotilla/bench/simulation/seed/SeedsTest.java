@@ -69,9 +69,12 @@ final class SeedsTest {
     runSeedsOfCommit(SAMPLE, SEEDS_OF_COMMIT - SAMPLE);
   }
 
-  /** It switches over between distant zones with the tightest window of Raft. */
+  /**
+   * The first switches over between distant zones with the tightest window of Raft. The second
+   * increments 010, the third meets two silent ports, and the fourth watches thousands of changes.
+   */
   @ParameterizedTest
-  @ValueSource(longs = {3_158_737_231L})
+  @ValueSource(longs = {3_158_737_231L, 8_600_028, 8_601_218, 8_601_434})
   void seedsWithRareCombinationsHold(long seed) {
     assumeFalse(areSeedsChosen());
 
