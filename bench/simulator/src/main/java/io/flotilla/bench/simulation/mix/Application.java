@@ -59,7 +59,7 @@ final class Application implements Activity {
             failure -> {
               throw failure instanceof AssertionError broken
                   ? broken
-                  : new AssertionError("a client got an unexpected failure", failure);
+                  : new AssertionError("a client got an unexpected failure: " + failure, failure);
             });
   }
 

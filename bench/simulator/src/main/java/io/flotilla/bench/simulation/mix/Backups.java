@@ -8,6 +8,7 @@ import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.model.Moment;
 import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.bench.simulation.workload.ViewLoss;
 import io.flotilla.client.BackupView;
 import io.flotilla.client.ChangePage;
 import io.flotilla.client.FlotillaClient;
@@ -125,8 +126,18 @@ final class Backups implements Activity {
   @Override
   public void finish(Run run) {
     run.cluster.awaitLatestLevel();
-    try (View view = run.await(run.cluster.client("last view", LAST_DEADLINE).view())) {
-      run.await(scan(view));
+    FlotillaClient client = run.cluster.client("last view", LAST_DEADLINE);
+    run.awaitSlowly("a view is read", () -> readsView(run, client));
+  }
+
+  private boolean readsView(Run run, FlotillaClient client) {
+    ViewLoss loss = new ViewLoss(run.cluster);
+    try (View view = run.await(client.view())) {
+      Optional<Throwable> failure =
+          run.await(scan(view).handle((any, it) -> Optional.ofNullable(it)));
+      Check.that(
+          failure.map(loss::explains).orElse(true), "liveness: a view has failed: %s", failure);
+      return failure.isEmpty();
     }
   }
 

@@ -78,7 +78,8 @@ public final class Recorder {
   /** Throws the failure saved by {@link #broken}, if any. */
   public void check() {
     if (problem.isPresent()) {
-      throw new AssertionError("a client got an unexpected failure", problem.get());
+      throw new AssertionError(
+          "a client got an unexpected failure: " + problem.get(), problem.get());
     }
   }
 

@@ -140,7 +140,10 @@ public final class TransactionWorkload {
     cluster.awaitLatestLevel();
     TransactionClient last = addClient("txn-last", Duration.ofSeconds(20), rpc -> rpc);
     for (int round = 0; round < CALM_ROUNDS; round++) {
-      last.record(calls.view(last.store()), TransactionWorkload::requireAnswer);
+      ViewLoss loss = new ViewLoss(cluster);
+      last.record(
+          calls.view(last.store()),
+          failure -> requireAnswer(failure.filter(it -> !loss.explains(it))));
       for (int caller = 0; caller < callers; caller++) {
         last.record(
             calls.any(last.store(), last.store()::transact), TransactionWorkload::requireAnswer);

@@ -25,6 +25,7 @@
  * RedisWorkers                                   clients that wait for jobs with blocking pops
  * PagedRows                                      the rows of collections, without the Redis port
  * Mover                                          moves shards and replicas all the time
+ * ViewLoss                                       when a view may end without a fault
  * ReadsAtFreeze                                  a frozen shard answers no read
  * </pre>
  */
