@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.fault.HostMishaps;
 import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
@@ -81,6 +82,10 @@ final class RedisClients implements Activity {
 
   @Override
   public void finish(Run run) {
+    // The groups may be settled before a wiped node has joined again and opened its port.
+    run.await(
+        "all nodes have started",
+        () -> run.cluster.nodes().stream().allMatch(ClusterNode::isStarted));
     run.cluster.awaitLatestLevel();
     workers.orElseThrow().finish();
     load.orElseThrow().finish(run.exclusions.clients());
