@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
@@ -70,6 +71,7 @@ public final class ClusterNode {
   private boolean ordersPipelines;
   private Optional<RedisRole> redis = Optional.empty();
 
+  private RaftConfig raft;
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
   private BiFunction<Rpc, EventLoop, Rpc> rpcWrapper = (rpc, loop) -> rpc;
   private UnaryOperator<RpcServer> serverWrapper = UnaryOperator.identity();
@@ -90,6 +92,7 @@ public final class ClusterNode {
     this.tap = tap;
     this.simulation = simulation;
     this.config = config;
+    this.raft = config.raft();
     this.id = id;
     this.process = simulation.node(site + "node" + id);
     this.clock = new NodeClock(simulation);
@@ -225,6 +228,11 @@ public final class ClusterNode {
   public void configureMore(UnaryOperator<NodeConfig> change) {
     UnaryOperator<NodeConfig> earlier = settings;
     settings = config -> change.apply(earlier.apply(config));
+  }
+
+  /** Gives its groups other limits from the next start on. */
+  public void useRaft(RaftConfig other) {
+    raft = other;
   }
 
   /** Wraps its calls to other nodes from the next start on. The wrapper also gets its loop. */
@@ -363,7 +371,7 @@ public final class ClusterNode {
             site + "node" + id + ":7300",
             controllers,
             id <= config.controllers(),
-            config.raft(),
+            raft,
             config.wal());
     // The settings may advertise another address than the one on which the node listens.
     NodeConfig nodeConfig = settings.apply(listening);

@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.mix;
 
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.raft.RaftConfig;
 import java.util.random.RandomGenerator;
@@ -26,6 +27,27 @@ record TightLimits(RandomGenerator random) implements Activity {
             (long) KIB << random.nextInt(8),
             2 << random.nextInt(8),
             old.leases()));
+  }
+
+  /**
+   * A group passes one window of entries and of reads in a round trip. Between zones, a tight one
+   * carries less than the clients send, and then no deadline can hold. So the nodes stop at the end
+   * of the faults, and the repair starts them with the usual windows.
+   */
+  @Override
+  public void start(Run run, long nanos) {
+    if (run.has(Feature.ZONES)) {
+      run.simulation.at(nanos - 1, "the usual windows", () -> loosen(run));
+    }
+  }
+
+  private static void loosen(Run run) {
+    RaftConfig tight = run.cluster.config().raft();
+    for (ClusterNode node : run.cluster.nodes()) {
+      node.useRaft(
+          ClusterConfig.raft(tight.checkpointLogBytes(), tight.tailBytes(), tight.leases()));
+      node.process().crash(false);
+    }
   }
 
   @Override

@@ -2,12 +2,10 @@ package io.flotilla.bench.simulation.mix;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.LeaderZones;
-import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.fault.ZoneLeaders;
 import io.flotilla.bench.simulation.model.ReferenceModel;
-import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
 import java.util.ArrayList;
@@ -27,9 +25,6 @@ final class Zones implements Activity {
   private static final long SECOND = 1_000 * MILLI;
   private static final long ROUND_TRIP_MILLIS_MAX = 150;
 
-  /** The clients of two sites write about two entries to a group in the longest round trip. */
-  private static final int WINDOW_ENTRIES_MIN = 8;
-
   private final RandomGenerator random;
   private final List<String> names;
   private LeaderZones beforeFaults = LeaderZones.NONE;
@@ -37,29 +32,6 @@ final class Zones implements Activity {
   Zones(RandomGenerator random) {
     this.random = random;
     this.names = random.nextInt(6) == 0 ? List.of("a", "b") : List.of("a", "b", "c");
-  }
-
-  /**
-   * A group commits one window of entries in a round trip. {@link TightLimits} can draw a window
-   * that carries less than the clients write, and then no deadline can hold.
-   */
-  @Override
-  public ClusterConfig configure(ClusterConfig config) {
-    RaftConfig old = config.raft();
-    return config.with(
-        new RaftConfig(
-            old.heartbeatNanos(),
-            old.electionMinNanos(),
-            old.electionMaxNanos(),
-            Math.max(old.maxEntriesPerMessage(), WINDOW_ENTRIES_MIN / old.maxInflightMessages()),
-            old.maxBytesPerMessage(),
-            old.maxInflightMessages(),
-            old.maxInflightBytes(),
-            old.maxUnappliedBytes(),
-            old.tailBytes(),
-            old.checkpointLogBytes(),
-            old.maxWaitingReads(),
-            old.leases()));
   }
 
   @Override
