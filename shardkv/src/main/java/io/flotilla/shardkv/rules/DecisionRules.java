@@ -139,7 +139,7 @@ final class DecisionRules {
         decide.votes() == Branch.THEN ? parts.unmet(part) : Optional.of(Unmet.ELSEWHERE);
     Branch branch = Branch.OTHERWISE;
     // SAFETY then-needs-all-compares: those of the participants, and those here
-    if (decide.votes() == Branch.THEN && unmet.isEmpty()) {
+    if (unmet.isEmpty()) {
       branch = Branch.THEN;
     }
     Optional<Answer.Kind> obstacle =

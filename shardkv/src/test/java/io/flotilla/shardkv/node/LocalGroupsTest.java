@@ -187,6 +187,24 @@ class LocalGroupsTest {
   }
 
   @Test
+  void aRemovalThatHasBegunIsFinishedWithoutAMap() {
+    boolean isCut = true;
+    for (int change = 1; isCut; change++) {
+      map(FIRST);
+      write();
+      node.process().disk().crashBefore(change, true);
+      map();
+      isCut = !node.process().disk().isCrashPending();
+      node.process().disk().crashBefore(Long.MAX_VALUE / 2, true);
+      node.powerLossAndRestart();
+      settle();
+      assertThat(node.process().disk().files().stream().anyMatch(it -> it.startsWith("groups/")))
+          .as("whether files are left after a crash before change %d", change)
+          .isEqualTo(hosted().contains(FIRST));
+    }
+  }
+
+  @Test
   void groupWithUnreadableMembersWaitsForTheMapWithoutBlockingOthers() {
     map(FIRST, OTHER);
     write();

@@ -129,8 +129,8 @@ final class Standby {
 
   /** Keeps new versions far above the primary's, so that a switch-over needs no floor. */
   private void keepAhead() {
-    // SAFETY standbys-stay-ahead: a version that was read at the primary must name no other value
     if (lowestCounter < state.getHighestVersion() + Epochs.CHANGES / 2) {
+      // SAFETY standbys-stay-ahead: a version from the primary must name no other value
       raise(state.getHighestVersion() + Epochs.CHANGES);
     }
   }

@@ -72,6 +72,19 @@ class PagedCommitTest {
   }
 
   @Test
+  void aCollectionThatReplacesAnotherLeavesNoneOfItsPages() {
+    for (int i = 0; i < 100; i++) {
+      port.call("SADD", "source", i + ".".repeat(200));
+    }
+    port.call("SUNIONSTORE", "k", "source");
+    int pages = port.pageCount();
+
+    assertThat(text(port.call("SUNIONSTORE", "k", "source"))).isEqualTo(":100");
+
+    assertThat(port.pageCount()).isEqualTo(pages).isGreaterThan(4);
+  }
+
+  @Test
   void aReplyOfTooManyBytesIsRefusedBeforeItsLeavesAreRead() {
     for (int i = 0; i < 3; i++) {
       push(100, 120_000);

@@ -223,6 +223,21 @@ final class WayBackTest extends TwoSites {
   }
 
   @Test
+  void withoutTheSuccessorsHistoryOnlyANewKeyIsKnownToHaveBeenAbsent() {
+    put(east, "deleted", "old");
+    follow().kill();
+    List.of("deleted", "new").forEach(key -> put(east, key, "east"));
+    promoteWithout(east, west);
+    leaveAGap(west);
+    await(west.operator().delete("deleted"));
+
+    mirrorAndUndo(west, east);
+    awaitCuts();
+
+    assertThat(review()).containsExactlyInAnyOrder("deleted=east", "new=east was absent");
+  }
+
+  @Test
   void aPrimaryThatWentBackLeavesOnlyWhatItHasWrittenSinceInDoubt() {
     SimStandby.Job<Void> mirror = follow();
     List.of("{a}lost", "{a}again", "{b}later").forEach(key -> put(east, key, "1"));

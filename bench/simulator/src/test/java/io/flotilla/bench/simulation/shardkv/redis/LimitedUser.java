@@ -11,6 +11,7 @@ final class LimitedUser implements Access {
   boolean isRevoked;
   boolean isFull;
   int charged;
+  int number = 1;
 
   @Override
   public String name() {
@@ -19,7 +20,7 @@ final class LimitedUser implements Access {
 
   @Override
   public int number() {
-    return 1;
+    return number;
   }
 
   @Override

@@ -123,6 +123,18 @@ class RedisBlockingTest {
   }
 
   @Test
+  void waiterForAnAbsentKeyDoesNotPoll() {
+    String metric = "flotilla_shard_operations_total";
+    long before = redis.simulation.meter().counted(metric);
+
+    Blocked waiter = block("BLPOP k 0");
+
+    assertThat(redis.simulation.meter().counted(metric) - before).isLessThan(10);
+    ask("RPUSH k a");
+    assertThat(waiter.reply()).isEqualTo("[k a]");
+  }
+
+  @Test
   void pushServesTheOldestWaitersAndLetsTheOthersRest() {
     List<Blocked> oldest = List.of(block("BLPOP k 0"), block("BLPOP k x 0"), block("BLPOP k 0"));
     List<RedisLink> crowd = crowd(1_000, number -> "BLPOP k own" + number + " 0");

@@ -1,12 +1,14 @@
 package io.flotilla.bench.simulation.shardkv.redis;
 
 import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
+import static io.flotilla.bench.simulation.scene.RedisScene.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.scene.RedisScene.Caller;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.Collections;
@@ -370,6 +372,40 @@ class RedisScriptsTest {
 
     assertThat(ask(String.join("; ", Collections.nCopies(30, script)))).endsWith("29; 30");
     assertThat(redis.entries() - before).isGreaterThanOrEqualTo(30);
+  }
+
+  @Test
+  void undeclaredKeysCountForTheRateOfTheirOwnUser() {
+    LimitedUser modest = new LimitedUser();
+    LimitedUser other = new LimitedUser();
+    other.number = 2;
+
+    takeTurns(other, modest);
+
+    assertThat(modest.charged).isZero();
+    assertThat(other.charged).isGreaterThanOrEqualTo(20);
+  }
+
+  /** A user's older connection may not have learned yet that its grants have changed. */
+  @Test
+  void undeclaredKeysNeedTheRightsOfTheirOwnConnection() {
+    takeTurns(new PrefixUser(Access.Role.WRITE, "q:"), new PrefixUser(Access.Role.WRITE, ""));
+
+    assertThat(ask("GET other")).isEqualTo("nil");
+  }
+
+  /**
+   * Both run scripts on the keys of one structure, which share their commits. The first script
+   * commits alone, so the next commit begins with one that has only declared keys.
+   */
+  private void takeTurns(Access withOtherKey, Access without) {
+    String end = "return redis.call('incr', KEYS[1])` 6 q:a q:b q:c q:d q:e q:f";
+    List<Caller> pair =
+        List.of(
+            new Caller(request("EVAL `redis.call('incr', 'other') " + end), withOtherKey),
+            new Caller(request("EVAL `" + end), without));
+    List<Caller> all = Collections.nCopies(20, pair).stream().flatMap(List::stream).toList();
+    redis.executeAtOnce(all, 0, CallerMemory.UNLIMITED);
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Slow disks and links under automatic placement, on three nodes with four groups. */
 @Tag("slow")
-final class SlowNodeTest {
+final class SlowNodePlacementTest {
   private static final long MILLI = 1_000_000L;
   private static final DiskTiming SLOW_DISK = new DiskTiming(0, 0, 600 * MILLI, 600 * MILLI, 0);
   private static final ByteString KEY = ByteString.copyFromUtf8("key");

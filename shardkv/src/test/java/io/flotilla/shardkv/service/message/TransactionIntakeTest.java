@@ -1,0 +1,37 @@
+package io.flotilla.shardkv.service.message;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.client.SumBounds;
+import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.v1.DecideRequest;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Write;
+import org.junit.jupiter.api.Test;
+
+/** What the increments of a transaction become in the log. */
+final class TransactionIntakeTest {
+  private static final ByteString KEY = ByteString.copyFromUtf8("key");
+
+  /** A node of the release before could not decode a compare of a sum. */
+  @Test
+  void onlyAnIncrementWithBoundsBecomesACompare() {
+    assertThat(partOf(Transaction.increment(KEY, 1), FeatureLevel.FIFTH).compares()).isEmpty();
+    assertThat(
+            partOf(Transaction.increment(KEY, 1, SumBounds.atMost(9)), FeatureLevel.SIXTH)
+                .compares())
+        .singleElement()
+        .isInstanceOf(Part.SumWithin.class);
+  }
+
+  private static Part partOf(Write write, int level) {
+    DecideRequest.Builder decide =
+        DecideRequest.newBuilder().setPart(Transaction.always().then(write).request());
+    Operation operation = Operation.newBuilder().setShardCount(1).setDecide(decide).build();
+    return TransactionIntake.part(operation, Now.UNKNOWN, level);
+  }
+}
