@@ -59,8 +59,9 @@ final class Conflicts {
         changed.has(write.key()) || (!isUntouched && start.isPresent() && row.isPresent());
     LostLine.State state =
         new LostLine.State(row.map(KeyValue::getValue).filter(any -> isUntouched));
+    boolean showsTheCut = isUntouched || wasAbsent;
     // SAFETY conflicts-expect-nothing: a replay would overwrite the write of the successor
-    boolean isKnown = !isConflict && (isUntouched || wasAbsent);
+    boolean isKnown = !isConflict && showsTheCut;
     return new LostLine.Write(
         write,
         Optional.of(time),

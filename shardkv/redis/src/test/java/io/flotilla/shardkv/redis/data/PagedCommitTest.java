@@ -72,16 +72,16 @@ class PagedCommitTest {
   }
 
   @Test
-  void aCollectionThatReplacesAnotherLeavesNoneOfItsPages() {
+  void aCommandThatReadsAndReplacesACollectionLeavesNoneOfItsPages() {
     for (int i = 0; i < 100; i++) {
       port.call("SADD", "source", i + ".".repeat(200));
     }
     port.call("SUNIONSTORE", "k", "source");
-    int pages = port.pageCount();
+    int rows = port.stored.size();
 
-    assertThat(text(port.call("SUNIONSTORE", "k", "source"))).isEqualTo(":100");
+    assertThat(text(port.call("SUNIONSTORE", "k", "k", "source"))).isEqualTo(":100");
 
-    assertThat(port.pageCount()).isEqualTo(pages).isGreaterThan(4);
+    assertThat(port.stored.size()).isEqualTo(rows).isGreaterThan(6);
   }
 
   @Test

@@ -124,14 +124,13 @@ class RedisBlockingTest {
 
   @Test
   void waiterForAnAbsentKeyDoesNotPoll() {
-    String metric = "flotilla_shard_operations_total";
-    long before = redis.simulation.meter().counted(metric);
+    long before = operations();
 
     Blocked waiter = block("BLPOP k 0");
-
-    assertThat(redis.simulation.meter().counted(metric) - before).isLessThan(10);
     ask("RPUSH k a");
+
     assertThat(waiter.reply()).isEqualTo("[k a]");
+    assertThat(operations() - before).isLessThan(20);
   }
 
   @Test

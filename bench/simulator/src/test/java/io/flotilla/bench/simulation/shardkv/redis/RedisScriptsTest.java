@@ -394,16 +394,13 @@ class RedisScriptsTest {
     assertThat(ask("GET other")).isEqualTo("nil");
   }
 
-  /**
-   * Both run scripts on the keys of one structure, which share their commits. The first script
-   * commits alone, so the next commit begins with one that has only declared keys.
-   */
+  /** Scripts on the keys of one structure share a commit, whose first has only declared keys. */
   private void takeTurns(Access withOtherKey, Access without) {
     String end = "return redis.call('incr', KEYS[1])` 6 q:a q:b q:c q:d q:e q:f";
     List<Caller> pair =
         List.of(
-            new Caller(request("EVAL `redis.call('incr', 'other') " + end), withOtherKey),
-            new Caller(request("EVAL `" + end), without));
+            new Caller(request("EVAL `" + end), without),
+            new Caller(request("EVAL `redis.call('incr', 'other') " + end), withOtherKey));
     List<Caller> all = Collections.nCopies(20, pair).stream().flatMap(List::stream).toList();
     redis.executeAtOnce(all, 0, CallerMemory.UNLIMITED);
   }
