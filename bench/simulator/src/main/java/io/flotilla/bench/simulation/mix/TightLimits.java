@@ -29,29 +29,29 @@ record TightLimits(RandomGenerator random) implements Activity {
             old.leases()));
   }
 
-  /**
-   * A group passes one window of entries and of reads in a round trip. Between zones, a tight one
-   * carries less than the clients send, and then no deadline can hold. So the nodes stop at the end
-   * of the faults, and the repair starts them with the usual windows.
-   */
   @Override
-  public void start(Run run, long nanos) {
-    if (run.has(Feature.ZONES)) {
-      run.simulation.at(nanos - 1, "the usual windows", () -> loosen(run));
-    }
+  public void judge(Run run, ReferenceModel model) {
+    run.reached("call under tight limits", run.recorder.answered());
   }
 
-  private static void loosen(Run run) {
+  /**
+   * A group passes one window of entries and of reads in a round trip. Between zones, a tight one
+   * carries less than the later episodes send, and then none of their deadlines can hold. So the
+   * nodes restart with the usual windows. Before the verdict, that would hide a node that is stuck.
+   */
+  @Override
+  public void afterVerdict(Run run) {
+    if (!run.has(Feature.ZONES)) {
+      return;
+    }
     RaftConfig tight = run.cluster.config().raft();
     for (ClusterNode node : run.cluster.nodes()) {
       node.useRaft(
           ClusterConfig.raft(tight.checkpointLogBytes(), tight.tailBytes(), tight.leases()));
       node.process().crash(false);
+      node.restart();
     }
-  }
-
-  @Override
-  public void judge(Run run, ReferenceModel model) {
-    run.reached("call under tight limits", run.recorder.answered());
+    run.liveness.awaitService();
+    run.liveness.await(Run.WAIT_NANOS_MAX);
   }
 }
