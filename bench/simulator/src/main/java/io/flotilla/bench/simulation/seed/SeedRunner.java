@@ -165,6 +165,7 @@ public final class SeedRunner {
       failed++;
       out.println(result.failure().get().text());
       out.println("replay: " + result.replay());
+      out.flush();
     }
   }
 }
