@@ -158,7 +158,7 @@ public final class Truth implements Judge {
       return;
     }
     if (replica.view.isDamaged()) {
-      takeFreezes(group, replica);
+      takePhases(group, replica);
     } else {
       group.applied = replica.applied();
       group.expireBefore = replica.view.expireBefore();
@@ -167,14 +167,19 @@ public final class Truth implements Judge {
   }
 
   /**
-   * A machine that has stopped at damage may hold half of a command. But no command changes a
-   * frozen shard, and its destination may hear of the freeze before an intact replica applies it.
+   * A machine that has stopped at damage may hold half of a command. But it has answered the
+   * commands before that one, so a move may go on before an intact replica applies them. An export
+   * is left out, because its rows are judged, and the half command may have changed them.
    */
-  private void takeFreezes(Group group, ObservedReplica damaged) {
+  private void takePhases(Group group, ObservedReplica damaged) {
     List<ShardState> shards = new ArrayList<>(group.shards);
-    for (int shard = 0; shard < shards.size(); shard++) {
-      ShardState state = damaged.view.shards().get(shard);
-      if (shards.get(shard).phase() == Phase.EXPORTING && state.phase() == Phase.FROZEN) {
+    List<ShardState> found = damaged.view.shards();
+    for (int shard = 0; shard < found.size(); shard++) {
+      if (shard == shards.size()) {
+        shards.add(ShardState.UNKNOWN);
+      }
+      ShardState state = found.get(shard);
+      if (state.phase() != shards.get(shard).phase() && state.phase() != Phase.EXPORTING) {
         shards.set(shard, state);
       }
     }

@@ -5,6 +5,7 @@ import static io.flotilla.bench.simulation.judge.RaftJudgesTest.holds;
 import static io.flotilla.bench.simulation.judge.Stage.GROUP;
 import static io.flotilla.bench.simulation.judge.Stage.OTHER;
 import static io.flotilla.bench.simulation.judge.Stage.shard;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.judge.Stage.Actor;
@@ -16,6 +17,8 @@ import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.store.row.Namespace;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Shows the judges of running moves invalid and valid states. */
 final class RunningMoveJudgesTest {
@@ -98,6 +101,25 @@ final class RunningMoveJudgesTest {
 
     holds(() -> is(source, shard(Phase.SERVING, 3, 3, 0, 1)));
     broken("undisturbed", () -> is(source, shard(Phase.FROZEN, 3, 3, MOVE, 1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EXPORTING, FROZEN", "STAGING, READY", "READY, SERVING", "FROZEN, ABSENT"})
+  void aStepThatIsAppliedJustBeforeDamageCounts(Phase before, Phase after) {
+    is(source, shard(before, 2, 1, MOVE, 0));
+    is(source.damaged(), shard(after, 2, 1, MOVE, 0));
+
+    assertThat(truth.group(GROUP).shard(0).phase()).isEqualTo(after);
+  }
+
+  @Test
+  void aWriteThatDamageMayHaveCutShortDoesNotCount() {
+    ShardState whole = shard(Phase.SERVING, 1, 1, 0, 3);
+    is(source, whole);
+    is(source.damaged(), shard(Phase.SERVING, 1, 1, 0, 4));
+    is(source, shard(Phase.EXPORTING, 2, 1, MOVE, 4));
+
+    assertThat(truth.group(GROUP).shard(0)).isEqualTo(whole);
   }
 
   private void is(Actor replica, ShardState state) {

@@ -34,6 +34,7 @@ final class Stage {
     private final List<Entry> log = new ArrayList<>();
     private long chain;
     private long expireBefore;
+    private boolean isDamaged;
     private List<ShardState> shards = List.of();
     private LogPosition snapshot = LogPosition.ZERO;
     private List<Namespace> namespaces = List.of();
@@ -75,6 +76,11 @@ final class Stage {
 
     Actor keeping(Namespace... newNamespaces) {
       namespaces = List.of(newNamespaces);
+      return this;
+    }
+
+    Actor damaged() {
+      isDamaged = true;
       return this;
     }
 
@@ -144,6 +150,11 @@ final class Stage {
     @Override
     public long chain() {
       return chain;
+    }
+
+    @Override
+    public boolean isDamaged() {
+      return isDamaged;
     }
 
     @Override
