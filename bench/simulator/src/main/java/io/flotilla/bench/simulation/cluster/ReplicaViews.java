@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /** The two kinds of replicas a node of a simulated cluster has. */
@@ -39,8 +40,10 @@ public final class ReplicaViews {
     }
 
     @Override
-    public boolean isDamaged() {
-      return machine.isDamaged();
+    public OptionalLong damagedAfter() {
+      return machine.isDamaged()
+          ? OptionalLong.of(machine.applied().index())
+          : OptionalLong.empty();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /** A view of a live replica's internal state. Calls may copy data. */
@@ -17,9 +18,12 @@ public interface ReplicaView {
   /** A hash over all applied effects; 0 for the controller's group. */
   long chain();
 
-  /** Whether its machine has stopped at damage. Its host counts entries until the next task. */
-  default boolean isDamaged() {
-    return false;
+  /**
+   * If its machine has stopped at damage, the index of the last entry that it has applied whole.
+   * Its host counts further entries until the next task.
+   */
+  default OptionalLong damagedAfter() {
+    return OptionalLong.empty();
   }
 
   /** The state of each shard known to the group; empty for the controller's group. */

@@ -39,7 +39,7 @@ final class StateMachineSafety implements Judge {
         term,
         replica.applied(),
         first);
-    if (!replica.isController() && !replica.view.isDamaged()) {
+    if (!replica.isController() && replica.view.damagedAfter().isEmpty()) {
       long chain = replica.view.chain();
       Check.that(
           first(chains, replica, chain) == chain,

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -154,11 +155,12 @@ public final class Truth implements Judge {
       return;
     }
     Group group = group(replica.group);
-    if (replica.applied() <= group.applied) {
+    OptionalLong damagedAfter = replica.view.damagedAfter();
+    if (damagedAfter.orElse(replica.applied()) <= group.applied) {
       return;
     }
-    if (replica.view.isDamaged()) {
-      takePhases(group, replica);
+    if (damagedAfter.isPresent()) {
+      takePhases(group, replica, damagedAfter.getAsLong());
     } else {
       group.applied = replica.applied();
       group.expireBefore = replica.view.expireBefore();
@@ -171,7 +173,7 @@ public final class Truth implements Judge {
    * commands before that one, so a move may go on before an intact replica applies them. An export
    * is left out, because its rows are judged, and the half command may have changed them.
    */
-  private void takePhases(Group group, ObservedReplica damaged) {
+  private void takePhases(Group group, ObservedReplica damaged, long lastWhole) {
     List<ShardState> shards = new ArrayList<>(group.shards);
     List<ShardState> found = damaged.view.shards();
     for (int shard = 0; shard < found.size(); shard++) {
@@ -184,7 +186,8 @@ public final class Truth implements Judge {
       }
     }
     if (!shards.equals(group.shards)) {
-      group.applied = damaged.applied() - 1;
+      // An intact replica fills in the rest when it has come as far, the half command included.
+      group.applied = Math.min(lastWhole, damaged.applied() - 1);
       take(group, damaged.view, shards);
     }
   }

@@ -107,7 +107,7 @@ final class RunningMoveJudgesTest {
   @CsvSource({"EXPORTING, FROZEN", "STAGING, READY", "READY, SERVING", "FROZEN, ABSENT"})
   void aStepThatIsAppliedJustBeforeDamageCounts(Phase before, Phase after) {
     is(source, shard(before, 2, 1, MOVE, 0));
-    is(source.damaged(), shard(after, 2, 1, MOVE, 0));
+    is(source.stoppedAfter(2), shard(after, 2, 1, MOVE, 0));
 
     assertThat(truth.group(GROUP).shard(0).phase()).isEqualTo(after);
   }
@@ -116,10 +116,19 @@ final class RunningMoveJudgesTest {
   void aWriteThatDamageMayHaveCutShortDoesNotCount() {
     ShardState whole = shard(Phase.SERVING, 1, 1, 0, 3);
     is(source, whole);
-    is(source.damaged(), shard(Phase.SERVING, 1, 1, 0, 4));
+    is(source.stoppedAfter(2), shard(Phase.SERVING, 1, 1, 0, 4));
     is(source, shard(Phase.EXPORTING, 2, 1, MOVE, 4));
 
     assertThat(truth.group(GROUP).shard(0)).isEqualTo(whole);
+  }
+
+  @Test
+  void aReplicaThatMeetsDamageWhileItCatchesUpTakesNothingBack() {
+    is(source, shard(Phase.SERVING, 1, 1, 0, 0));
+    is(source, shard(Phase.ABSENT, 2, 0, MOVE, 0));
+    is(new Actor(2, GROUP).stoppedAfter(1), shard(Phase.SERVING, 1, 1, 0, 0));
+
+    assertThat(truth.group(GROUP).shard(0).phase()).isEqualTo(Phase.ABSENT);
   }
 
   private void is(Actor replica, ShardState state) {

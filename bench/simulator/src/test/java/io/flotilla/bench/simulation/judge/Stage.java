@@ -18,6 +18,7 @@ import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -34,7 +35,7 @@ final class Stage {
     private final List<Entry> log = new ArrayList<>();
     private long chain;
     private long expireBefore;
-    private boolean isDamaged;
+    private OptionalLong damagedAfter = OptionalLong.empty();
     private List<ShardState> shards = List.of();
     private LogPosition snapshot = LogPosition.ZERO;
     private List<Namespace> namespaces = List.of();
@@ -79,8 +80,8 @@ final class Stage {
       return this;
     }
 
-    Actor damaged() {
-      isDamaged = true;
+    Actor stoppedAfter(long index) {
+      damagedAfter = OptionalLong.of(index);
       return this;
     }
 
@@ -153,8 +154,8 @@ final class Stage {
     }
 
     @Override
-    public boolean isDamaged() {
-      return isDamaged;
+    public OptionalLong damagedAfter() {
+      return damagedAfter;
     }
 
     @Override
