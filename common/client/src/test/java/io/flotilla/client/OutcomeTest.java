@@ -3,6 +3,7 @@ package io.flotilla.client;
 import static io.flotilla.client.FakeCluster.SECOND;
 import static io.flotilla.client.FakeCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException.Code;
@@ -65,6 +66,19 @@ final class OutcomeTest {
     assertThat(codeOf(append())).isEqualTo(Code.SESSION_EXPIRED);
     refuse(Refusal.Code.INVALID_ARGUMENT);
     assertThat(codeOf(append())).isEqualTo(Code.INVALID_ARGUMENT);
+  }
+
+  @Test
+  void aTimeoutNamesWhyTheLeaderWasUnavailable() {
+    cluster.script =
+        (node, operation) ->
+            Optional.of(
+                refusal(
+                    cluster.received.size() == 1
+                        ? Refusal.Code.UNAVAILABLE
+                        : Refusal.Code.NOT_LEADER));
+
+    assertThatThrownBy(append()::join).hasMessageMatching(".*; node \\d+ said: scripted");
   }
 
   @Test

@@ -375,7 +375,8 @@ public final class Calls {
     }
     return "no answer from a leader of group "
         + group.get().gid()
-        + streams.failuresOf(group.get());
+        + streams.failuresOf(group.get())
+        + call.whyUnavailable();
   }
 
   private void park(PendingCall call, long now) {

@@ -95,6 +95,7 @@ public final class PendingCall extends DueHeap.Entry {
   private Code lastRefusal = Code.UNAVAILABLE;
   private String limit = "";
   private String awaited = "";
+  private String unavailable = "";
   private long noticeNanos;
   private long reserveNanos;
   private int shard = UNPLACED;
@@ -285,6 +286,16 @@ public final class PendingCall extends DueHeap.Entry {
   void refused(Code code) {
     lastRefusal = code;
     limit = "";
+  }
+
+  /** A node has refused an attempt with UNAVAILABLE. It may be the only one that knows why. */
+  void refusedAsUnavailable(int node, String why) {
+    unavailable = "; node " + node + " said: " + why;
+  }
+
+  /** The last such refusal, as the end of a message; empty without one. */
+  String whyUnavailable() {
+    return unavailable;
   }
 
   /** A node has refused an attempt with BUSY, and named the {@code limit} that it reached. */

@@ -108,6 +108,7 @@ final class Refusals {
         calls.retryLater(call);
       }
       case UNAVAILABLE -> {
+        call.refusedAsUnavailable(attempt.node(), refusal.getMessage());
         // The node may have no map yet, while the other replicas can serve.
         router.unreachable(attempt.route.gid(), attempt.route.node().node());
         watch.refresh();
