@@ -45,6 +45,7 @@ public final class UserSync {
   private long controllerHeardNanos;
   private long nextRoundNanos;
   private boolean isWitnessed;
+  private boolean wasBusy;
 
   /** The version in the file; -1 without a file. */
   private long stored = -1;
@@ -114,7 +115,6 @@ public final class UserSync {
       loop.schedule(TIMEOUT_NANOS, users::assumeNoUsers);
     }
     tick();
-    loop.every(POLL_NANOS, this::tick);
   }
 
   private void tick() {
@@ -126,6 +126,10 @@ public final class UserSync {
     node.seams().meter().gauge("flotilla_users_stale", users.checkCurrent().isPresent() ? 1 : 0);
     node.seams().meter().gauge("flotilla_users_known", users.table().list().getUsersCount());
     users.quotas().export(node.seams().meter());
+    // Polls that arrive in the same order each time would leave the same nodes without an answer.
+    long shiftNanos = wasBusy ? node.seams().random().nextLong(POLL_NANOS) : 0;
+    wasBusy = false;
+    loop.schedule(POLL_NANOS + shiftNanos, this::tick);
   }
 
   private boolean isUnconfirmed() {
@@ -162,7 +166,7 @@ public final class UserSync {
           confirmed(response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked);
           users.quotas().take(response);
         },
-        failure -> {});
+        failure -> wasBusy |= failure.code() == RpcFailure.Code.BUSY);
   }
 
   private void confirmed(UserTable latest, long asked) {

@@ -11,12 +11,14 @@ import io.flotilla.base.rpc.Origin;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.internal.v1.SeatReportRequest;
+import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.sim.SimNode;
@@ -88,6 +90,26 @@ final class ReplicatedUsersTest {
     var unused = scene.operator().admin().changeUser(removal("ada"));
     scene.pass(SECOND / 2);
     assertThat(verdicts("ada")).containsOnly("UNAUTHENTICATED");
+  }
+
+  @Test
+  void nodesThatPollAtTheSameTimeAreAllHeardByAControllerWithOneWaitingRead() {
+    ClusterConfig usual = ClusterConfig.smallest().with(NODES, NODES - 2);
+    scene = new Scene(new Simulation(1), usual.with(withOneWaitingRead(usual.raft())));
+    List<String> zones = List.of("a", "b", "c");
+    scene.cluster().spreadOver(zones);
+    for (int zone = 0; zone < zones.size(); zone++) {
+      String next = zones.get((zone + 1) % zones.size());
+      scene.simulation().network().zones().separate(zones.get(zone), next, SECOND / 50);
+    }
+    begin();
+    add("root");
+    add("ada");
+    scene.cluster().nodes().forEach(node -> restart(node.id()));
+    scene.pass(10 * SECOND);
+
+    assertThat(scene.await(scene.operator().admin().changeUser(removal("ada"))).getWarningsList())
+        .isEmpty();
   }
 
   @Test
@@ -240,6 +262,10 @@ final class ReplicatedUsersTest {
 
   private void begin(long seed) {
     scene = new Scene(new Simulation(seed), NODES);
+    begin();
+  }
+
+  private void begin() {
     for (ClusterNode node : scene.cluster().nodes()) {
       node.checkUsers(CONFIG);
       restart(node.id());
@@ -247,6 +273,22 @@ final class ReplicatedUsersTest {
     scene.begin();
     scene.pass(6 * SECOND);
     judge();
+  }
+
+  private static RaftConfig withOneWaitingRead(RaftConfig usual) {
+    return new RaftConfig(
+        usual.heartbeatNanos(),
+        usual.electionMinNanos(),
+        usual.electionMaxNanos(),
+        usual.maxEntriesPerMessage(),
+        usual.maxBytesPerMessage(),
+        usual.maxInflightMessages(),
+        usual.maxInflightBytes(),
+        usual.maxUnappliedBytes(),
+        usual.tailBytes(),
+        usual.checkpointLogBytes(),
+        1,
+        usual.leases());
   }
 
   private void judge() {
