@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * one by one.
  */
 record Placement(RandomGenerator random) implements Activity {
+  static final int REPLICAS = 3;
+
   private static final long SECOND = 1_000_000_000L;
 
   /** A cluster with 6,000 calls in a minute is busy, and a node that crashes forgets its part. */
@@ -115,7 +117,8 @@ record Placement(RandomGenerator random) implements Activity {
     return run.cluster
         .operator()
         .admin()
-        .setPlacement(SetPlacementRequest.newBuilder().setEnabled(isOn).setReplicas(3).build());
+        .setPlacement(
+            SetPlacementRequest.newBuilder().setEnabled(isOn).setReplicas(REPLICAS).build());
   }
 
   @Override

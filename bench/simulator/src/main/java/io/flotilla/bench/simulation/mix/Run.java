@@ -12,6 +12,7 @@ import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.Recorder;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -122,10 +123,26 @@ public final class Run {
 
   /** Turns placement on, and waits until it has no step left. */
   public void placeUntilBalanced() {
+    undrainIfTooFewAreLeft();
     await(Placement.enable(this, true));
     awaitSlowly(
         "placement comes to rest",
         () -> await(cluster.operator().admin().placement()).getBalanced());
+  }
+
+  /** Faults can keep the mover from undoing its drains, and replicas then have nowhere to go. */
+  private void undrainIfTooFewAreLeft() {
+    ControllerState state = truth.controller().orElseThrow();
+    Set<Integer> drained = state.replacements().drained();
+    long left =
+        state.nodes().keySet().stream()
+            .filter(node -> !drained.contains(node))
+            .map(state::processOf)
+            .distinct()
+            .count();
+    if (left < Placement.REPLICAS) {
+      List.copyOf(drained).forEach(node -> await(cluster.operator().admin().undrain(node)));
+    }
   }
 
   /**
