@@ -10,6 +10,9 @@ import java.util.random.RandomGenerator;
 record TightLimits(RandomGenerator random) implements Activity {
   private static final int KIB = 1 << 10;
 
+  /** Between zones, a group with fewer entries in flight carries less than its clients send. */
+  private static final int DISTANT_ENTRIES_MIN = 8;
+
   @Override
   public ClusterConfig configure(ClusterConfig config) {
     RaftConfig old = config.raft();
@@ -29,6 +32,19 @@ record TightLimits(RandomGenerator random) implements Activity {
             old.leases()));
   }
 
+  /**
+   * In a group that is overloaded, a new replica with the longest link falls behind for ever. So
+   * its nodes stop at the end of the faults, and the repair starts them with the usual windows.
+   */
+  @Override
+  public void start(Run run, long nanos) {
+    RaftConfig tight = run.cluster.config().raft();
+    if (run.has(Feature.ZONES)
+        && tight.maxEntriesPerMessage() * tight.maxInflightMessages() < DISTANT_ENTRIES_MIN) {
+      run.simulation.at(nanos - 1, "the usual windows", () -> stopAndLoosen(run));
+    }
+  }
+
   @Override
   public void judge(Run run, ReferenceModel model) {
     run.reached("call under tight limits", run.recorder.answered());
@@ -41,17 +57,20 @@ record TightLimits(RandomGenerator random) implements Activity {
    */
   @Override
   public void afterVerdict(Run run) {
-    if (!run.has(Feature.ZONES)) {
-      return;
+    if (run.has(Feature.ZONES)) {
+      stopAndLoosen(run);
+      run.cluster.nodes().forEach(ClusterNode::restart);
+      run.liveness.awaitService();
+      run.liveness.await(Run.WAIT_NANOS_MAX);
     }
+  }
+
+  private static void stopAndLoosen(Run run) {
     RaftConfig tight = run.cluster.config().raft();
     for (ClusterNode node : run.cluster.nodes()) {
       node.useRaft(
           ClusterConfig.raft(tight.checkpointLogBytes(), tight.tailBytes(), tight.leases()));
       node.process().crash(false);
-      node.restart();
     }
-    run.liveness.awaitService();
-    run.liveness.await(Run.WAIT_NANOS_MAX);
   }
 }
