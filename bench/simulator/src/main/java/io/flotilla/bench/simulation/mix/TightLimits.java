@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 /** Small windows and queues of Raft, and a log tail from nothing to more than a run writes. */
 record TightLimits(RandomGenerator random) implements Activity {
   private static final int KIB = 1 << 10;
+  private static final int PROBE_ROUNDS = 3;
 
   /** Between zones, a group with fewer entries in flight carries less than its clients send. */
   private static final int DISTANT_ENTRIES_MIN = 8;
@@ -62,6 +63,8 @@ record TightLimits(RandomGenerator random) implements Activity {
       run.cluster.nodes().forEach(ClusterNode::restart);
       run.liveness.awaitService();
       run.liveness.await(Run.WAIT_NANOS_MAX);
+      // A link that gets slow before its first probes have returned would count as distance.
+      run.simulation.runFor(PROBE_ROUNDS * run.cluster.config().raft().electionMaxNanos());
     }
   }
 
