@@ -18,6 +18,9 @@ final class PollEras {
   /** The era that the caller takes each shard to be in, after the marks so far. */
   private final int[] told;
 
+  /** The last version of each shard whose era this node has noted; 0 before the first. */
+  private final long[] reached;
+
   private final List<EraMark> marks = new ArrayList<>();
   private final BitSet unchecked = new BitSet();
   private Optional<PollResponse> refusal = Optional.empty();
@@ -25,6 +28,7 @@ final class PollEras {
   PollEras(PollRequest request) {
     this.request = request;
     this.told = new int[request.getErasCount()];
+    this.reached = new long[told.length];
     for (int i = 0; i < told.length; i++) {
       told[i] = request.getEras(i);
       unchecked.set(i, told[i] != 0);
@@ -56,7 +60,11 @@ final class PollEras {
 
   /** Notes the era of a version that the response reaches. A client of 0.4.0 asks for none. */
   void reach(int index, long version, int era) {
-    if (told.length > 0 && told[index] != era) {
+    if (told.length == 0) {
+      return;
+    }
+    reached[index] = version;
+    if (told[index] != era) {
       told[index] = era;
       marks.add(
           EraMark.newBuilder()
@@ -64,6 +72,16 @@ final class PollEras {
               .setVersion(version)
               .setEra(era)
               .build());
+    }
+  }
+
+  /**
+   * Notes that the era of a response's position is not known here. If the poll has skipped to it,
+   * the caller must forget its old era, or the next node would refuse it as another history.
+   */
+  void reachUnknown(int index, long version) {
+    if (told.length > 0 && version > Math.max(reached[index], request.getPositions(index))) {
+      reach(index, version, 0);
     }
   }
 

@@ -197,6 +197,8 @@ final class Polls {
       OptionalInt era = eraAt(poll, i, response.getPositions(i));
       if (era.isPresent()) {
         poll.eras.reach(i, response.getPositions(i), era.getAsInt());
+      } else {
+        poll.eras.reachUnknown(i, poll.positions[i]);
       }
     }
     response.setHasSuccessor(
