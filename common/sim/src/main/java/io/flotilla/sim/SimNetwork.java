@@ -33,6 +33,7 @@ public final class SimNetwork {
   private final List<ThinLink> thinLinks = new ArrayList<>();
   private NetworkTiming timing = NetworkTiming.RACK;
   private long callJitterNanosMax;
+  private long longDelaysEndNanos;
 
   SimNetwork(Simulation simulation) {
     this.simulation = simulation;
@@ -201,7 +202,14 @@ public final class SimNetwork {
 
   private long longDelay(long nanosMax) {
     simulation.meter().count("flotilla_sim_long_delays_total", 1);
-    return random.nextLong(nanosMax);
+    long nanos = random.nextLong(nanosMax);
+    longDelaysEndNanos = Math.max(longDelaysEndNanos, simulation.now() + nanos);
+    return nanos;
+  }
+
+  /** The time until all long delays have ended. Healing the network does not shorten them. */
+  public long longDelayNanosLeft() {
+    return Math.max(0, longDelaysEndNanos - simulation.now());
   }
 
   long callJitterNanos() {

@@ -246,6 +246,12 @@ public final class SeedRun {
 
   /** Leaders would return by placement or, without it, to their home nodes. */
   private void judgeSlowNode() {
+    // An operator's delayed request would rightly transfer a group even to a slow node.
+    long delayNanos = simulation.network().longDelayNanosLeft();
+    if (delayNanos > 0) {
+      simulation.runFor(delayNanos + SECOND);
+      run.liveness.await(HEAL_NANOS_MAX);
+    }
     RandomGenerator random = simulation.random("slow part");
     Part part = random.nextBoolean() ? Part.DISK : Part.LINK;
     boolean isPlaced = random.nextBoolean();
