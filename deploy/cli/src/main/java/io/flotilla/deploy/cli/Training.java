@@ -33,6 +33,8 @@ public final class Training {
             "--concurrency=256",
             "--warmup=0",
             "--allow-errors",
+            // Cold nodes can lose elections, and one failed put would end a preload.
+            "--no-preload",
             "--protocol=" + protocol,
             "--seconds=" + seconds,
             "--endpoints=" + String.join(",", cluster.endpoints()));
