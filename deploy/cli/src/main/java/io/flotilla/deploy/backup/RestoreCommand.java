@@ -18,6 +18,7 @@ import io.flotilla.deploy.command.JournalNotice;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.internal.v1.JournalPart.Action;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,12 +80,20 @@ public final class RestoreCommand extends ClientCommand {
       if (moment.isPresent() && isDryRun) {
         shell().say("that is for the cut at %s", restore.to(moment.get(), place).time());
       } else if (moment.isPresent()) {
-        shell().out().println(restore.to(moment.get(), place).time());
+        Instant cut = restore.to(moment.get(), place).time();
+        shell().say("the restored keys are as they were at the cut of %s", cut);
+        shell().out().println(cut);
       } else {
         restoreNewest(place, restore);
       }
     } catch (IOException failure) {
       throw Failures.ofReader(failure);
+    }
+    if (selection.leavesNewerKeys()) {
+      shell()
+          .warn(
+              "restored keys lack their later changes, while other keys keep theirs; if your"
+                  + " transactions write both, check that they agree");
     }
     return Exit.DONE;
   }

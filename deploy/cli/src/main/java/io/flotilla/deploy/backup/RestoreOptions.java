@@ -103,6 +103,11 @@ final class RestoreOptions {
     return overwrites || (into.isEmpty() && mode() != Restore.Mode.CLUSTER);
   }
 
+  /** Whether restored keys take their old places beside keys that stay as they are. */
+  boolean leavesNewerKeys() {
+    return into.isEmpty() && (isOnlyMissing || overwrites || prefix.isPresent());
+  }
+
   private void checkAdding() {
     if (replacesAll || acceptsEmpty || force || (isOnlyMissing && overwrites)) {
       throw CommandFailure.usage(

@@ -63,8 +63,9 @@ class PointInTimeTest {
       withKey("ctl", "restore", SERIES, "--to", "2001-01-01 10:00Z").refused("before the archive");
       result("ctl", "restore", SERIES, "--to", "latest", "--encryption-key", directory + "/wrong")
           .refused("wrong key");
-      assertThat(withKey("ctl", "restore", SERIES, "--to", "latest").succeeded().out())
-          .isEqualToIgnoringNewLines(bad.toString());
+      CommandResult latest = withKey("ctl", "restore", SERIES, "--to", "latest").succeeded();
+      assertThat(latest.out()).isEqualToIgnoringNewLines(bad.toString());
+      assertThat(latest.err()).contains("as they were at the cut of " + bad);
       assertThat(run("scan", "--to", "c")).isEqualTo("a/2\tgood\na/3\tbad\nb/1\tbad\n");
 
       for (int i = 0; i < 3; i++) {

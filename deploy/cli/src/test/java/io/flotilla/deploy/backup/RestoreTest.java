@@ -218,6 +218,18 @@ final class RestoreTest {
   }
 
   @Test
+  void aRestoreThatCanLeaveHalfOfATransactionWarns() {
+    String warning = "warning: restored keys lack their later changes";
+    for (String flag : new String[] {"--only-missing", "--prefix=a/", "--overwrite"}) {
+      assertThat(old.run("ctl", "restore", backup, flag, "--dry-run").err()).contains(warning);
+      assertThat(old.run("ctl", "restore", backup, flag).succeeded().err()).contains(warning);
+    }
+    for (String flag : new String[] {"--into-prefix=old/", "--replace-all"}) {
+      assertThat(old.run("ctl", "restore", backup, flag).succeeded().err()).doesNotContain(warning);
+    }
+  }
+
+  @Test
   void onlyMissingAddsWhatIsGoneAndTouchesNothingElse() {
     old.run("delete-many", "a/1", "b/1").succeeded();
     old.run("put-many", "a/2", "new", "a/3", "new").succeeded();
