@@ -67,9 +67,13 @@ final class ZoneCalls {
         LARGE_KEYS, OUTSTANDING, row -> client.put(large(row), Driver.value(LARGE_BYTES, row)));
   }
 
+  void burst(Target client, Call call) {
+    Driver.fill(lab.sized(WARM_CALLS), OUTSTANDING, any -> call.apply(client, unused()));
+  }
+
   /** The median time of one call after another. A burst first makes connections and sessions. */
   double seconds(Target client, Call call) throws Exception {
-    Driver.fill(lab.sized(WARM_CALLS), OUTSTANDING, any -> call.apply(client, unused()));
+    burst(client, call);
     List<Double> times = new ArrayList<>();
     for (int i = 0; i < (lab.options.isSmoke ? SMOKE_SAMPLES : SAMPLES); i++) {
       times.add(Driver.secondsOf(() -> call.apply(client, unused()).get(1, TimeUnit.MINUTES)));

@@ -52,6 +52,9 @@ final class ZonesPart {
     this.calls = new ZoneCalls(lab, cluster.map());
     this.near = clientIn(LEADERS, cluster.config.withZone(LEADERS));
     calls.fill(near);
+    // A cold node can lose elections in its first bursts, and a distant leader costs a round trip.
+    calls.kinds().values().forEach(call -> calls.burst(near, call));
+    cluster.awaitBalance();
   }
 
   static void measure(Lab lab, Section section) throws Exception {
@@ -62,10 +65,6 @@ final class ZonesPart {
 
   private static Copies copyWithoutDelay(Lab lab) throws Exception {
     ZonesPart plain = new ZonesPart(lab, "zones without delay", Duration.ZERO);
-    // Both clusters make the same calls first, so that they are equally warm for their copies.
-    for (ZoneCalls.Call call : plain.calls.kinds().values()) {
-      plain.calls.seconds(plain.near, call);
-    }
     Copies undelayed = plain.copy();
     plain.site.clear();
     return undelayed;
