@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034
 # What `prepare` makes. Read from the root of the checkout.
 
-# The commit "Release 0.5.0". Each release with a new middle number moves it on.
+# The commit "Release 0.5.0". Each new feature level moves it on.
 # The variable names another commit for one run.
 previous_release=${PREVIOUS_RELEASE:-a01cba696c83ec4bd29c308a3a5f50ff85fb3048}
 
