@@ -33,7 +33,7 @@ public final class Training {
             "--concurrency=256",
             "--warmup=0",
             "--allow-errors",
-            // Cold nodes can lose elections, and one failed put would end a preload.
+            // Cold nodes can lose elections, and a preload gives up after three attempts.
             "--no-preload",
             "--protocol=" + protocol,
             "--seconds=" + seconds,
