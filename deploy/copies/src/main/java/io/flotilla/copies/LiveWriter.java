@@ -56,6 +56,7 @@ public final class LiveWriter {
   private final LongSupplier clock;
   private final boolean isOnlyMissing;
   private final AtomicLong renewedNanos;
+  private final AtomicLong deleted = new AtomicLong();
   private final BusyRepeats repeats = new BusyRepeats();
 
   /** By its key, whether a claim was taken. It is not if the live key is to stay. */
@@ -88,6 +89,11 @@ public final class LiveWriter {
 
   public long salt() {
     return salt;
+  }
+
+  /** How many of the deletes among the written changes have found their key. */
+  public long deleted() {
+    return deleted.get();
   }
 
   /** The lifetime that a put gives to the key of {@code record}. */
@@ -158,7 +164,10 @@ public final class LiveWriter {
           .thenApply(PutResult::stored);
     }
     if (change.value().isEmpty()) {
-      return client.delete(change.key()).thenApply(any -> true);
+      return client
+          .delete(change.key())
+          .thenAccept(existed -> deleted.addAndGet(existed ? 1 : 0))
+          .thenApply(any -> true);
     }
     return change.expiresAt() == 0
         ? client.put(change.key(), change.value().get()).thenApply(any -> true)

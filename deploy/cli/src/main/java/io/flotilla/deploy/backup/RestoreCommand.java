@@ -73,8 +73,7 @@ public final class RestoreCommand extends ClientCommand {
       restore.preview(this::print);
     } else {
       JournalNotice notice = notice(client, Action.RESTORE);
-      String detail = "from " + place + to.map(time -> " to " + time).orElse("");
-      restore.observe(keys -> notice.send(options.into(), detail, keys));
+      restore.observe(keys -> notice.send(options.into(), detail(place, restore), keys));
     }
     try {
       if (moment.isPresent() && isDryRun) {
@@ -96,6 +95,10 @@ public final class RestoreCommand extends ClientCommand {
                   + " transactions write both, check that they agree");
     }
     return Exit.DONE;
+  }
+
+  private static String detail(Place place, Restore restore) {
+    return "from " + place + restore.reached().map(cut -> " to " + cut.time()).orElse("");
   }
 
   private void print(Preview.Effect effect, ByteString touched) {

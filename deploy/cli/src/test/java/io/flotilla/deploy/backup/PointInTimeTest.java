@@ -66,6 +66,7 @@ class PointInTimeTest {
       CommandResult latest = withKey("ctl", "restore", SERIES, "--to", "latest").succeeded();
       assertThat(latest.out()).isEqualToIgnoringNewLines(bad.toString());
       assertThat(latest.err()).contains("as they were at the cut of " + bad);
+      assertThat(run("ctl", "events")).contains("to " + bad);
       assertThat(run("scan", "--to", "c")).isEqualTo("a/2\tgood\na/3\tbad\nb/1\tbad\n");
 
       for (int i = 0; i < 3; i++) {
@@ -73,6 +74,8 @@ class PointInTimeTest {
         withKey("ctl", "backup", "--into", SERIES + "-kept", "--keep", "1").succeeded();
       }
       run("delete", "b/count");
+      withKey("ctl", "restore", SERIES + "-kept", "--prefix", "b/", "--to", "2999-01-01 10:00Z")
+          .refused("there is no archive");
       withKey("ctl", "restore", SERIES + "-kept", "--prefix", "b/").succeeded();
       assertThat(run("scan", "--prefix", "b/")).isEqualTo("b/1\tbad\nb/count\t3\n");
 

@@ -151,12 +151,13 @@ public final class Replay {
     if (nextBackup.isPresent()) {
       requireNear(nextBackup.get(), /* isUnbroken= */ false);
     } else if (!isToLatest() && !isNear()) {
-      throw refusal(
+      // The advice names a time, because a restarted archiver moves "latest" past a mistake.
+      throw CopyFailure.badInput(
+          "%s: %s is after %s; --to %s goes as far as possible",
           series,
-          time
-              + " is after the archive, which ends at "
-              + reached.time()
-              + "; --to latest goes there");
+          time,
+          last == 0 ? "the newest backup, and there is no archive" : "the end of the archive",
+          reached.time());
     }
   }
 

@@ -49,7 +49,7 @@ final class Batches {
     }
   }
 
-  /** Returns when all changes are stored, and says how many were of keys and not of pages. */
+  /** Returns when all changes are stored, and says how many were neither deletes nor pages. */
   long finish() {
     if (!next.isEmpty()) {
       send();
@@ -65,7 +65,11 @@ final class Batches {
     sentBytes = nextBytes;
     sent = destination.write(next.values());
     sentRows = next.size();
-    sentKeys = next.values().stream().mapToInt(JsonLine.Change::keys).sum();
+    sentKeys =
+        next.values().stream()
+            .filter(change -> change.value().isPresent())
+            .mapToInt(JsonLine.Change::keys)
+            .sum();
     next = new LinkedHashMap<>();
     nextBytes = 0;
   }

@@ -55,6 +55,11 @@ final class LastChanges implements Restore.Sequel {
   }
 
   @Override
+  public boolean mayRepeatKeys() {
+    return isFull();
+  }
+
+  @Override
   public boolean replaces(ByteString key) {
     return left.contains(key);
   }

@@ -56,12 +56,13 @@ public final class Restore {
   private final AtomicLong expired = new AtomicLong();
   private final AtomicLong shortened = new AtomicLong();
 
-  /** The records that were left out, so that their live keys stay. */
-  private final AtomicLong spared = new AtomicLong();
+  /** Whether a record or a change has the prefix, even if it was left out or is a delete. */
+  private volatile boolean isPrefixKnown;
 
   private final LiveDeadlines live = new LiveDeadlines();
   private Optional<BiConsumer<Preview.Effect, ByteString>> preview = Optional.empty();
   private Consumer<OptionalLong> recorder = keys -> {};
+  private Optional<Cut> reached = Optional.empty();
 
   /** What happens to the keys of the cluster. In all modes but the first, it keeps serving. */
   public enum Mode {
@@ -110,6 +111,11 @@ public final class Restore {
     default boolean replaces(ByteString key) {
       return false;
     }
+
+    /** Whether a restore may write an older state of a key before its last one. */
+    default boolean mayRepeatKeys() {
+      return true;
+    }
   }
 
   public Restore(FlotillaClient client, CopySeams seams, Options options) {
@@ -135,9 +141,15 @@ public final class Restore {
     Replay replay =
         Replay.to(
             moment, series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
+    reached = Optional.of(replay.reached());
     replay.doubt().ifPresent(seams::warn);
     run(Objects.requireNonNull(backups.get(replay.base())), replay::write, Optional.of(replay));
     return replay.reached();
+  }
+
+  /** The cut that {@link #to} has chosen. It is known before the first write. */
+  public Optional<Cut> reached() {
+    return reached;
   }
 
   /** Restores {@code backup}, followed by {@code sequel}. */
@@ -182,16 +194,16 @@ public final class Restore {
         live.read(client, seams, options.into(), real.keepsLeases());
       }
       long records = load(backup, changes, destination);
-      if (records + spared.get() == 0) {
+      if (!isPrefixKnown) {
         refuseEmpty(backup);
       }
       // The users of a whole cluster come last, and may lock this command out.
       if (options.mode() == Mode.CLUSTER) {
-        recorder.accept(OptionalLong.of(records));
+        recorder.accept(OptionalLong.of(records + writer.deleted()));
         destination.end();
       } else {
         destination.end();
-        recorder.accept(OptionalLong.of(destination.touched(records)));
+        recorder.accept(OptionalLong.of(destination.touched(records) + writer.deleted()));
       }
     } catch (FlotillaException | IOException failure) {
       if (preview.isPresent()) {
@@ -216,7 +228,7 @@ public final class Restore {
     if (preview.isPresent() || options.mode() == Mode.ONLY_MISSING) {
       return new LastChanges(sequel, options.prefix());
     }
-    if (!real.replacesLiveKeys()) {
+    if (options.mode() == Mode.CLUSTER && !real.replacesLiveKeys()) {
       return sequel;
     }
     LastChanges last = LastChanges.asFarAsFits(sequel, options.prefix());
@@ -287,7 +299,7 @@ public final class Restore {
     sequel.write(refusing);
   }
 
-  /** Returns how many records and changes were written, without pages. */
+  /** Returns how many records were written, without pages and deletes. */
   private long load(SavedBackup backup, Sequel sequel, Destination destination) throws IOException {
     Optional<StoredParts> stored = destination.parts();
     long earlier = stored.map(StoredParts::records).orElse(0L);
@@ -316,9 +328,12 @@ public final class Restore {
           records.jobDone();
         });
     // An archived change may have to remove what an earlier one, or the backup, has written.
-    write(sequel, key -> false, false, destination, records);
+    long archived = write(sequel, key -> false, false, destination, records);
     boolean writesAll = preview.isEmpty() && options.mode() != Mode.ONLY_MISSING;
     records.end(writesAll ? "restored" : "compared", records.count());
+    if (archived > 0 && sequel.mayRepeatKeys()) {
+      seams.say("the archive gave %d of these records, so a key may count several times", archived);
+    }
     if (expired.get() > 0) {
       seams.warn(expired + " of these records have expired, so they count as absent keys");
     }
@@ -326,6 +341,9 @@ public final class Restore {
       seams.warn(
           shortened
               + " of these records have an earlier deadline than their live keys, and so undo renewals");
+    }
+    if (writer.deleted() > 0) {
+      seams.say("the archive's deletes removed %s", Plural.of(writer.deleted(), "key"));
     }
     return earlier + records.count();
   }
@@ -383,9 +401,11 @@ public final class Restore {
   }
 
   private void add(JsonLine.Change saved, boolean skipsExpired, Batches batches) {
+    if (!isPrefixKnown && saved.keys() > 0) {
+      isPrefixKnown = true;
+    }
     // SAFETY leased-keys-survive-a-restore: their owner would go on renewing a lease without them
     if (live.isLeased(saved.key())) {
-      spared.incrementAndGet();
       return;
     }
     JsonLine.Change change = hasExpired(saved) ? live.renewed(saved) : saved;
@@ -393,7 +413,6 @@ public final class Restore {
       expired.addAndGet(change.keys());
       // Its put would delete a live key that has been made permanent since.
       if (skipsExpired) {
-        spared.incrementAndGet();
         return;
       }
     }

@@ -89,7 +89,8 @@ class ArchiveTest {
     assertThat(replay.highestEpoch()).isEqualTo(6);
     assertThat(cluster.restore(cluster.now.plusSeconds(70)).reached().time())
         .isEqualTo(cluster.now);
-    assertRefused(cluster.now.plusSeconds(71), Kind.BAD_INPUT, "which ends at " + cluster.now);
+    assertRefused(
+        cluster.now.plusSeconds(71), Kind.BAD_INPUT, "the end of the archive; --to " + cluster.now);
     assertRefused(
         Instant.EPOCH, Kind.BAD_INPUT, "which begins at " + cluster.backups.get(0).time());
   }

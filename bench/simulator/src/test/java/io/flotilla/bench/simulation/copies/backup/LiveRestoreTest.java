@@ -18,6 +18,7 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Purpose;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +94,44 @@ final class LiveRestoreTest {
 
     assertThat(get("p/changed")).contains("later");
     assertThat(version("p/changed")).isEqualTo(before + 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REPLACE, p/, p/, 4", "CLUSTER, '', '', 3", "BESIDE, p/, q/, 2"})
+  void restoreToATimeCountsEachKeyThatItWritesOrRemovesOnce(
+      Restore.Mode mode, String prefix, String into, long touched) {
+    Set<Risk> risks = mode == Restore.Mode.CLUSTER ? Set.of(Risk.OVERWRITE) : Set.of();
+    Restore.Options options =
+        new Restore.Options(mode, copyFromUtf8(prefix), copyFromUtf8(into), risks, false);
+    scene.put("p/recreated", "later");
+    Restore.Sequel changes =
+        sink -> {
+          sink.write(change("p/changed", "last"));
+          for (String key : List.of("p/recreated", "p/gone")) {
+            sink.write(new JsonLine.Change(copyFromUtf8(key), Optional.empty()));
+          }
+        };
+    List<Long> counts = new ArrayList<>();
+
+    scene.run(
+        (job, series) -> {
+          Restore restore = new Restore(job.client(), job.seams(), options);
+          restore.observe(keys -> keys.ifPresent(counts::add));
+          restore.run(BackupSeries.choose(series), changes);
+        });
+
+    assertThat(counts).containsExactly(touched);
+  }
+
+  @Test
+  void restoreIntoANewClusterSaysThatItsCountIncludesOlderStates() {
+    SimProcess restore =
+        scene.start(
+            whole(otherCluster(), Set.of(), sink -> sink.write(change("p/changed", "last"))));
+    scene.finish(restore);
+
+    assertThat(restore.printed())
+        .contains("the archive gave 1 of these records, so a key may count several times");
   }
 
   @Test
