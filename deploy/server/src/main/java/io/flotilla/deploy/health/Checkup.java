@@ -218,12 +218,12 @@ public final class Checkup implements JsonText {
       add(
           Urgency.NOTE,
           "no archiver has reported, so a restore cannot go to a time",
-          "flotilla archive DIR");
+          "flotilla archive DIR --wait");
     } else if (isOlder(archive().get(), ARCHIVE_LAG_MAX)) {
       add(
           isOlder(archive().get(), ARCHIVE_GIVEN_UP) ? Urgency.NOTE : Urgency.WARNING,
           "the archive is " + age(archive().get()) + " behind",
-          "read the archiver's log, or start it: flotilla archive DIR");
+          "read the archiver's log, or start it: flotilla archive DIR --wait");
     }
   }
 

@@ -89,7 +89,10 @@ final class CheckupTest {
     assertThat(checkup().problems())
         .map(problem -> problem.remedy().replaceFirst(".*flotilla ", ""))
         .containsExactly(
-            "ctl backup --into DIR", "archive DIR", "ctl placement enable", "ctl upgrade finish");
+            "ctl backup --into DIR",
+            "archive DIR --wait",
+            "ctl placement enable",
+            "ctl upgrade finish");
   }
 
   @Test
