@@ -121,7 +121,8 @@ final class TransactionStepsTest {
     assertThat(world.text(A)).isEqualTo("x");
     assertThat(scan).isNotDone();
     release();
-    scene.await(scan);
+    scene.pass(SECOND);
+    assertThat(scan).isCompleted();
   }
 
   private void intercept(Operation operation, Consumer<Operation> send) {
