@@ -145,10 +145,24 @@ final class SwitchOverTest extends TwoSites {
   }
 
   @Test
+  void aSwitchThatAnotherCommandHasFencedLeavesThePrimaryClosed() {
+    follow().kill();
+    SimStandby.Job<Void> slow = switchUntilDemoted();
+    slow.machine().pause(SECOND);
+    Reservations reservations = west.operator().reservations();
+    await(await(reservations.nextBrief(await(reservations.look()))).reserve(Purpose.STANDBY, 0));
+
+    assertThatThrownBy(() -> await(slow.end())).hasMessageContaining("RESERVED");
+
+    assertThat(isOpen(east)).isFalse();
+  }
+
+  @Test
   void aDemotedClusterStaysClosedBesideItsPromotedSuccessor() {
     follow().kill();
     await(promote(west, false).end());
 
+    assertRefused(commands.preview(east), "has been promoted");
     assertRefused(promote(east, true), "has been promoted");
 
     assertThat(isOpen(east)).isFalse();
