@@ -28,6 +28,7 @@ public final class Script {
    * @param name stands before the line number in error messages
    * @param source has one char for each byte
    * @throws LuaError if the source is not valid Lua
+   * @throws LimitExceeded if it nests too deeply
    */
   public static Script compile(String name, String source) {
     Parser parser = new Parser(name, source);

@@ -1,5 +1,7 @@
 package io.flotilla.lua.syntax;
 
+import io.flotilla.lua.runtime.LimitExceeded;
+
 /**
  * Bounds the recursion of the parser, and measures the height of the tree. These differ, because
  * the parser reads {@code a + b + c} and {@code a.b.c} in a loop, while each operator puts a node
@@ -52,7 +54,7 @@ final class Nesting {
   private void check(boolean isWithinBound) {
     // SAFETY lua-syntax-is-shallow: nested parentheses would overflow the thread's stack
     if (!isWithinBound) {
-      throw lexer.error("chunk has too many syntax levels");
+      throw new LimitExceeded(lexer.error("chunk has too many syntax levels").getMessage());
     }
   }
 }

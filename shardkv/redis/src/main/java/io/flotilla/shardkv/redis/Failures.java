@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
 
@@ -27,6 +28,9 @@ public final class Failures {
       case BUSY, SESSION_EXPIRED -> reply("TRYAGAIN", message);
       case NO_SPACE -> reply("OOM", message);
       case RESERVED -> reply("READONLY", message);
+      // The port checks all else before it sends a transaction.
+      case INVALID_ARGUMENT -> Refusal.BYTES.error(asBytes(message));
+      case UNSUPPORTED -> Refusal.OTHER.error(asBytes(message));
       default -> reply("ERR", message);
     };
   }
@@ -45,9 +49,10 @@ public final class Failures {
   }
 
   private static Reply reply(String code, String message) {
-    return new Reply.Failure(
-        code
-            + " "
-            + new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+    return new Reply.Failure(code + " " + asBytes(message));
+  }
+
+  private static String asBytes(String message) {
+    return new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 }

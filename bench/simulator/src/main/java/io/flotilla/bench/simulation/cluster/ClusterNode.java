@@ -22,6 +22,7 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.node.TimeCheck;
+import io.flotilla.shardkv.redis.data.WorkLimit;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.sim.DiskImage;
@@ -299,6 +300,11 @@ public final class ClusterNode {
   /** Chooses the size of its Redis pages and the pause of their sweeper, from the next start on. */
   public void useRedisPages(int bytes, long sweepPauseNanos) {
     redisPort.usePages(bytes, sweepPauseNanos);
+  }
+
+  /** Chooses how much a Redis command may do, from the next start on. */
+  public void limitRedisWork(WorkLimit limit) {
+    redisPort.limitWork(limit);
   }
 
   /** Its setting {@code redis.ordered-pipelines}. */

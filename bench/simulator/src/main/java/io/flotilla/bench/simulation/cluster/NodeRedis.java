@@ -10,6 +10,7 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.data.PageCache;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
+import io.flotilla.shardkv.redis.data.WorkLimit;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.redis.sweep.Sweeper;
@@ -33,6 +34,7 @@ final class NodeRedis {
   private final Map<String, EventLoop> scriptLanes = new TreeMap<>();
   private int pageBytes = PagedMap.PAGE_BYTES;
   private long sweepPauseNanos = Sweeper.PAUSE_NANOS;
+  private WorkLimit workLimit = WorkLimit.USUAL;
 
   NodeRedis(Simulation simulation, SimNode process, String site, int id) {
     this.simulation = simulation;
@@ -44,6 +46,10 @@ final class NodeRedis {
   void usePages(int bytes, long pauseNanos) {
     pageBytes = bytes;
     sweepPauseNanos = pauseNanos;
+  }
+
+  void limitWork(WorkLimit limit) {
+    workLimit = limit;
   }
 
   /** The roles of a node with this port. */
@@ -63,7 +69,8 @@ final class NodeRedis {
                 ordersPipelines,
                 /* mayFlushAll= */ true,
                 new ScriptLanes(this::openScriptLane),
-                new PageCache(pageBytes)),
+                new PageCache(pageBytes),
+                workLimit),
             "simulated",
             warning -> simulation.meter().count("redis warnings", 1));
     SimNetwork ports = simulation.network();

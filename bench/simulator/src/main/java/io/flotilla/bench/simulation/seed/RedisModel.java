@@ -8,7 +8,9 @@ import java.util.stream.IntStream;
 
 /** Redis on one map, for well-formed commands. It shares no code with the port. */
 final class RedisModel {
-  private static final Reply ERROR = Reply.error("of any kind");
+  /** A predicted error is the beginning of the real one, so this stands for any. */
+  private static final Reply ERROR = Reply.error("");
+
   private static final long NEVER = Long.MAX_VALUE;
 
   private record Value(String text, long deadline) {}

@@ -1,9 +1,13 @@
 package io.flotilla.bench.simulation.seed;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.seed.RedisRefusals.Refused;
+import io.flotilla.bench.simulation.workload.PagedRows;
 import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.shardkv.redis.data.WorkLimit;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.sim.Simulation;
@@ -43,6 +47,9 @@ final class RedisPipelines {
           "EXPIRE key seconds when|PEXPIRE key millis|EXPIREAT key time|PEXPIREAT key moment when|PEXPIREAT key 1|EXPIRE key -5|PERSIST key|GETEX key lifetime|GETEX key PERSIST|SETEX key seconds 9|PSETEX key millis value|PTTL key",
           "RENAME key key|RENAMENX key key|COPY key key|COPY key key REPLACE|SET key 2 lifetime");
 
+  private static final Reply QUEUED = new Reply.Status("QUEUED");
+
+  private final boolean hasTinyLimit;
   private final Scene scene;
   private final RandomGenerator random;
   private final long startMillis;
@@ -51,21 +58,27 @@ final class RedisPipelines {
   private final List<Reply> predicted = new ArrayList<>();
   private long deadlines;
 
-  private RedisPipelines(long seed) {
+  private RedisPipelines(long seed, boolean hasTinyLimit) {
+    this.hasTinyLimit = hasTinyLimit;
     this.scene = new Scene(new Simulation(seed), ClusterConfig.smallest().with(3, 0));
     this.random = scene.simulation().random("redis pipelines");
     this.startMillis = scene.cluster().trueMillis();
     this.model = new RedisModel(startMillis);
   }
 
-  /** Throws unless each reply is the predicted one. */
-  static void judge(long seed) {
-    new RedisPipelines(seed).play();
+  /**
+   * Throws unless each reply is the predicted one.
+   *
+   * @param hasTinyLimit whether it also sends the {@link RedisRefusals}, which must leave no trace
+   */
+  static void judge(long seed, boolean hasTinyLimit) {
+    new RedisPipelines(seed, hasTinyLimit).play();
   }
 
   private void play() {
     for (ClusterNode node : scene.cluster().nodes()) {
       node.serveRedis(node.id() != 3);
+      node.limitRedisWork(hasTinyLimit ? RedisRefusals.TINY_LIMIT : WorkLimit.USUAL);
       node.process().crash(false);
       node.restart();
     }
@@ -75,12 +88,18 @@ final class RedisPipelines {
         IntStream.rangeClosed(1, 3)
             .mapToObj(node -> new RedisLink(scene.simulation(), "redis" + node, node, false))
             .toList();
+    if (hasTinyLimit) {
+      prepareRefusals(links.get(0));
+    }
     for (int round = 0; round < ROUNDS; round++) {
       RedisLink link = pick(links);
       if (random.nextInt(4) == 0) {
         watch(link, pick(links));
       } else {
         pipeline();
+      }
+      if (hasTinyLimit) {
+        refuse(round);
       }
       if (random.nextBoolean()) {
         // The port takes some shortcuts only if no other command follows.
@@ -94,7 +113,8 @@ final class RedisPipelines {
       add(Stream.concat(Stream.of("MGET"), KEYS.stream()).toList());
       flush(link);
       if (random.nextInt(15) == 0) {
-        add(List.of("DBSIZE"), Reply.of(KEYS.stream().filter(model::has).count()));
+        long others = hasTinyLimit ? RedisRefusals.KEYS : 0;
+        add(List.of("DBSIZE"), Reply.of(others + KEYS.stream().filter(model::has).count()));
         flush(link);
       }
     }
@@ -114,6 +134,43 @@ final class RedisPipelines {
     }
   }
 
+  private void prepareRefusals(RedisLink link) {
+    ByteString broken = ByteString.copyFromUtf8(RedisRefusals.BROKEN);
+    scene.await(scene.operator().transact(PagedRows.writing(broken, 0)));
+    ask(link, RedisRefusals.preparation());
+  }
+
+  /** Each scene meets each refusal, between random commands that the model does not execute. */
+  private void refuse(int round) {
+    int turn = round / 4;
+    switch (round % 4) {
+      case 0 -> refuseExec(inTurn(RedisRefusals.COMMANDS, turn), /* isQueued= */ true);
+      case 1 -> refuseExec(inTurn(RedisRefusals.SCRIPTS, turn), /* isQueued= */ true);
+      case 2 -> refuseExec(inTurn(RedisRefusals.UNQUEUED, turn), /* isQueued= */ false);
+      default -> {
+        Refused refused = inTurn(RedisRefusals.COMMANDS, turn);
+        List<List<String>> commands = new ArrayList<>(commands());
+        commands.add(random.nextInt(commands.size() + 1), refused.words());
+        if (random.nextBoolean()) {
+          add(scriptOf(commands), refused.error());
+        } else {
+          refuseExec(new Refused(scriptOf(commands), refused.error()), /* isQueued= */ true);
+        }
+      }
+    }
+  }
+
+  private void refuseExec(Refused refused, boolean isQueued) {
+    queue();
+    add(refused.words(), isQueued ? QUEUED : refused.error());
+    commands().forEach(command -> add(command, QUEUED));
+    add(List.of("EXEC"), isQueued ? refused.error() : new Reply.Failure("EXECABORT"));
+  }
+
+  private static Refused inTurn(List<Refused> all, int turn) {
+    return all.get(turn % all.size());
+  }
+
   private void discard() {
     queue();
     add(List.of("DISCARD"), Reply.OK);
@@ -126,7 +183,7 @@ final class RedisPipelines {
   private List<List<String>> queue() {
     List<List<String>> commands = commands();
     add(List.of("MULTI"), Reply.OK);
-    commands.forEach(command -> add(command, new Reply.Status("QUEUED")));
+    commands.forEach(command -> add(command, QUEUED));
     return commands;
   }
 
@@ -136,14 +193,16 @@ final class RedisPipelines {
 
   private void script() {
     List<List<String>> commands = commands();
+    add(scriptOf(commands), executed(commands));
+  }
+
+  private static List<String> scriptOf(List<List<String>> commands) {
     String source =
         commands.stream()
             .map(words -> "redis.pcall('" + String.join("','", words) + "')")
             .collect(Collectors.joining(",", "return {", "}"));
     List<String> keys = KEYS.stream().filter(key -> source.contains("'" + key + "'")).toList();
-    add(
-        Stream.concat(Stream.of("EVAL", source, "" + keys.size()), keys.stream()).toList(),
-        executed(commands));
+    return Stream.concat(Stream.of("EVAL", source, "" + keys.size()), keys.stream()).toList();
   }
 
   /** Watches present and absent keys. Some key is then written, and perhaps deleted again. */
@@ -184,11 +243,7 @@ final class RedisPipelines {
     if (requests.isEmpty()) {
       return;
     }
-    CompletableFuture<List<Reply>> answer = new CompletableFuture<>();
-    link.send(
-        requests.stream().map(words -> Request.of(words.toArray(String[]::new))).toList(),
-        answer::complete);
-    List<Reply> replies = scene.await(answer);
+    List<Reply> replies = ask(link, requests);
     for (int i = 0; i < replies.size(); i++) {
       Check.that(
           matches(predicted.get(i), replies.get(i)),
@@ -200,6 +255,14 @@ final class RedisPipelines {
     }
     requests.clear();
     predicted.clear();
+  }
+
+  private List<Reply> ask(RedisLink link, List<List<String>> commands) {
+    CompletableFuture<List<Reply>> answer = new CompletableFuture<>();
+    link.send(
+        commands.stream().map(words -> Request.of(words.toArray(String[]::new))).toList(),
+        answer::complete);
+    return scene.await(answer);
   }
 
   private static boolean matches(Reply expected, Reply reply) {
@@ -216,8 +279,8 @@ final class RedisPipelines {
           || time.value() < -(1L << 53)
           || Math.abs(time.value() - found.value()) < SLACK_MILLIS;
     }
-    return expected instanceof Reply.Failure
-        ? reply instanceof Reply.Failure failure && failure.line().startsWith("ERR ")
+    return expected instanceof Reply.Failure beginning
+        ? reply instanceof Reply.Failure failure && failure.line().startsWith(beginning.line())
         : expected.equals(reply);
   }
 

@@ -17,9 +17,13 @@ final class SideScenes {
         SmallStore.judge(seed);
         run.reached("side scene of a store", 1);
       }
-      case 4, 12 -> {
-        RedisPipelines.judge(seed);
+      case 4 -> {
+        RedisPipelines.judge(seed, /* hasTinyLimit= */ false);
         run.reached("side scene of Redis", 1);
+      }
+      case 12 -> {
+        RedisPipelines.judge(seed, /* hasTinyLimit= */ true);
+        run.reached("side scene of Redis with refusals", 1);
       }
       case 6 -> {
         RaftMishaps.judge(seed);

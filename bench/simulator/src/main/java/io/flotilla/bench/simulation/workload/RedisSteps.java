@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.sim.history.serial.Effect;
@@ -57,7 +58,7 @@ final class RedisSteps {
     return switch (random.nextInt(16)) {
       case 0, 1, 2 -> append(hot);
       case 3, 4 -> read("GET", List.of(hot));
-      case 5 -> transaction(List.of(hot), List.of(hot));
+      case 5 -> random.nextInt(4) == 0 ? refused(hot) : transaction(List.of(hot), List.of(hot));
       case 6 -> read("MGET", lists(3));
       case 7 -> transaction(lists(random.nextInt(3)), lists(random.nextInt(3)));
       case 8, 9 -> increment();
@@ -131,6 +132,17 @@ final class RedisSteps {
                 effect.appends().stream().map(RedisSteps::append))),
         effect,
         reply -> Optional.of(effect.reading(reads(read, reply))));
+  }
+
+  /** Its append must not stay, also if it shares a commit with other commands or runs elsewhere. */
+  private Step refused(String key) {
+    Request tooLong = Request.of("SETRANGE", key, "" + KeyLimits.VALUE_BYTES_MAX, "x");
+    return new Step(
+        multi(Stream.of(append(appends(List.of(key)).appends().get(0)), tooLong)),
+        NOTHING,
+        reply -> {
+          throw new AssertionError("redis: an EXEC with a refused command answers " + reply);
+        });
   }
 
   /** Overwrites the first of the lists that were read with a longer one, if none has changed. */

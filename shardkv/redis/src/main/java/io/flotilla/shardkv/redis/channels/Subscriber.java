@@ -12,6 +12,7 @@ import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.data.Glob;
 import io.flotilla.shardkv.redis.data.Publish;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -110,7 +111,8 @@ public final class Subscriber {
     given.stream().filter(name -> !namesOf(kind).contains(name)).forEach(added::add);
     if (namesOf(kind).size() + added.size()
         > (kind == Kind.PATTERN ? PATTERNS_MAX : CHANNELS_MAX)) {
-      throw new CommandError(
+      throw CommandError.of(
+          Refusal.OTHER,
           "a connection has at most "
               + CHANNELS_MAX
               + " channels and "
@@ -128,7 +130,8 @@ public final class Subscriber {
       wildcards += topics.of(kind).containsKey(name) ? 0 : glob.map(Topics::wildcardsOf).orElse(0);
     }
     if (wildcards > Topics.WILDCARDS_MAX) {
-      throw new CommandError(
+      throw CommandError.of(
+          Refusal.OTHER,
           "the patterns of a node have at most "
               + Topics.WILDCARDS_MAX
               + " characters after their first wildcards");

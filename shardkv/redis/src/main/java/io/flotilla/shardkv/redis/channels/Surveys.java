@@ -10,6 +10,7 @@ import io.flotilla.internal.v1.ChannelQuery;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.data.Glob;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ final class Surveys {
   private static final int NAME_BYTES = 16;
   private static final long WORK_MAX = 4 << 20;
   private static final Reply TOO_MANY =
-      Reply.error("PUBSUB takes and finds at most " + BYTES_MAX + " bytes of names at a node");
+      Refusal.BYTES.error(
+          "PUBSUB takes and finds at most " + BYTES_MAX + " bytes of names at a node");
 
   private final Topics topics;
   private final Members members;

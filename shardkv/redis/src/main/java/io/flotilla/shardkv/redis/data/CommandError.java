@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.data;
 
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 
 /** Ends a command with an error reply. A command throws it before its first write. */
@@ -7,9 +8,11 @@ public final class CommandError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient Reply reply;
-  private final boolean isOfPort;
+  private final boolean endsAll;
 
   /**
+   * An error that Redis gives too.
+   *
    * @param message without the code {@code ERR}
    */
   public CommandError(String message) {
@@ -17,21 +20,22 @@ public final class CommandError extends RuntimeException {
   }
 
   public CommandError(Reply reply) {
-    this("", reply, false);
+    this("", reply, Reply.isRefusal(reply));
   }
 
-  private CommandError(String message, Reply reply, boolean isOfPort) {
+  private CommandError(String message, Reply reply, boolean endsAll) {
     super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     this.reply = reply;
-    this.isOfPort = isOfPort;
+    this.endsAll = endsAll;
   }
 
-  /** A refusal of something that Redis would do, so that no script is written to expect it. */
-  public static CommandError ofPort(String message) {
-    return new CommandError(message, Reply.error(message), true);
+  /** An error that Redis would not have given. */
+  public static CommandError of(Refusal refusal, String message) {
+    return new CommandError(refusal.error(message));
   }
 
-  static CommandError ofPort(Reply reply) {
+  /** Ends a script that lacks a right, or something that its commit has yet to provide. */
+  static CommandError endingScript(Reply reply) {
     return new CommandError("", reply, true);
   }
 
@@ -48,8 +52,9 @@ public final class CommandError extends RuntimeException {
     return new CommandError("wrong number of arguments for '" + command + "' command");
   }
 
-  boolean isOfPort() {
-    return isOfPort;
+  /** Whether it ends the whole EXEC or script, instead of becoming the reply of one command. */
+  boolean endsAll() {
+    return endsAll;
   }
 
   public Reply reply() {

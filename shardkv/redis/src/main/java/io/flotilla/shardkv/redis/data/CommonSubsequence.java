@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
@@ -46,8 +47,8 @@ final class CommonSubsequence {
     ByteString right = rows.valueOrEmpty(request.word(2));
     long cells = (long) left.size() * right.size();
     if (cells > CELLS_MAX) {
-      throw CommandError.ofPort(
-          "LCS takes two values whose lengths multiply to at most " + CELLS_MAX);
+      throw CommandError.of(
+          Refusal.WORK, "LCS takes two values whose lengths multiply to at most " + CELLS_MAX);
     }
     rows.charge(CELL_WORK * (cells + left.size() + right.size()));
     ByteString common = ByteString.EMPTY;

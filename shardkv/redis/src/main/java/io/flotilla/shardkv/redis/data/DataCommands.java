@@ -34,9 +34,13 @@ public final class DataCommands {
    * @param pages serves both faces of the port. Only tests choose its size of pages.
    */
   public record Options(
-      boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes, PageCache pages) {
+      boolean isOrdered,
+      boolean mayFlushAll,
+      ScriptLanes lanes,
+      PageCache pages,
+      WorkLimit workLimit) {
     public Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes) {
-      this(isOrdered, mayFlushAll, lanes, new PageCache(PagedMap.PAGE_BYTES));
+      this(isOrdered, mayFlushAll, lanes, new PageCache(PagedMap.PAGE_BYTES), WorkLimit.USUAL);
     }
   }
 
@@ -74,6 +78,7 @@ public final class DataCommands {
             random,
             options.lanes(),
             options.pages(),
+            options.workLimit(),
             hotKeys,
             onMissing);
     this.queues = new KeyQueues(store);

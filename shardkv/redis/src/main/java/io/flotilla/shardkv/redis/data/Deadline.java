@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.LeaseId;
@@ -45,7 +46,8 @@ record Deadline(Expiry expiry, OptionalLong at, OptionalLong left) {
       }
       long millis = number * unitMillis;
       if (isRelative && millis > ExpiryLimits.TTL_MILLIS_MAX) {
-        throw CommandError.ofPort(invalid(command).getMessage() + ": a TTL is at most 10 years");
+        throw CommandError.of(
+            Refusal.OTHER, invalid(command).getMessage() + ": a TTL is at most 10 years");
       }
       // Programs give the greatest number for "never", and the store's last time serves as well.
       return isRelative

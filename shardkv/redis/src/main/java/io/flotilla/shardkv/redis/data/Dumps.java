@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.dump.DumpFormat;
 import io.flotilla.shardkv.redis.dump.Dumped;
 import io.flotilla.shardkv.redis.pages.Kind;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.types.Contents;
@@ -24,7 +25,7 @@ final class Dumps {
       rows.charge(BYTE_WORK * rows.valueOrEmpty(key).size());
       return Strings.bulk(rows.value(key).map(DumpFormat::encode));
     } else if (kind.get() == Kind.STREAM) {
-      throw CommandError.ofPort("DUMP does not take a stream; read it with XRANGE");
+      throw CommandError.of(Refusal.OTHER, "DUMP does not take a stream; read it with XRANGE");
     }
     OpenCollection collection = rows.open(key, kind.get());
     rows.charge(BYTE_WORK * collection.map().bytes());
@@ -67,7 +68,8 @@ final class Dumps {
   /** The usual refusal would speak of a transaction, which the user of MIGRATE has not made. */
   private static void charge(Rows rows, long units) {
     if (!rows.allows(rows.work() + units)) {
-      throw CommandError.ofPort(
+      throw CommandError.of(
+          Refusal.WORK,
           "the value holds too much for one RESTORE; copy it in parts, with its scan or in ranges");
     }
     rows.charge(units);

@@ -10,6 +10,7 @@ import io.flotilla.lua.runtime.LimitExceeded;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.RedisCommands;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Execution;
@@ -24,9 +25,9 @@ import java.util.TreeSet;
  * The rule of EVAL and its forms: a script that calls the other rules on the same rows. The port
  * has already replaced the name in an EVALSHA with the source. Pure.
  *
- * <p>An error of the script is a reply, and leaves its writes as in Redis. A {@link CommandError}
- * from this class cannot be caught by the script, and undoes them. So ends a script wherever Redis
- * would have gone on.
+ * <p>An error of the script is a reply, and leaves its writes as in Redis. Wherever the port ends a
+ * script that Redis would have run on, a {@link CommandError} undoes its writes. The script cannot
+ * catch that error, and an EXEC around it ends too.
  *
  * <p>A script that needs a row which was not read goes on with a stand-in. That run only shows
  * which rows to read for the next, so that a loop over many keys needs few runs.
@@ -103,39 +104,42 @@ final class Eval {
       if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
         String advice = new RowWrites(rows).adviceOnSize();
         throw exceeded(
+            Refusal.BYTES,
             "the script wrote more than " + TransactionLimits.BYTES_MAX + " bytes" + advice);
       }
       return published.isEmpty() ? reply : new Reply.Publishing(published, Optional.of(reply));
     } catch (LimitExceeded limit) {
-      throw exceeded(String.valueOf(limit.getMessage()));
+      throw exceeded(Refusal.WORK, String.valueOf(limit.getMessage()));
     } catch (LeftOut library) {
-      throw withoutEffect(String.valueOf(library.getMessage()));
+      throw withoutEffect(Refusal.OTHER, String.valueOf(library.getMessage()));
     } catch (CommandError ended) {
       throw ended;
     } catch (RuntimeException | StackOverflowError defect) {
       // The run has touched no state of the node, so a defect in it need not stop the node.
-      throw new CommandError("the interpreter has failed, without effect: " + defect);
+      throw CommandError.of(Refusal.OTHER, "the interpreter has failed, without effect: " + defect);
     } finally {
       trial.spend(execution.steps());
     }
   }
 
-  private CommandError exceeded(String limit) {
+  private CommandError exceeded(Refusal refusal, String limit) {
     trial.exceed();
-    return new CommandError(limit + "; it has had no effect");
+    return CommandError.of(refusal, limit + "; it has had no effect");
   }
 
-  private static CommandError withoutEffect(String cause) {
-    return new CommandError(cause + "; the script has had no effect");
+  private static CommandError withoutEffect(Refusal refusal, String cause) {
+    return CommandError.of(refusal, cause + "; the script has had no effect");
   }
 
   private Reply run() {
     // Compiling is always charged, so that the outcome does not depend on what is cached.
     execution.charge(START_STEPS + request.word(1).size() / SOURCE_BYTES_PER_STEP);
     Program program =
-        trial.program(request.word(1)).orElseThrow(() -> exceeded("the script is not compiled"));
+        trial
+            .program(request.word(1))
+            .orElseThrow(() -> exceeded(Refusal.WORK, "the script is not compiled"));
     if (!(program instanceof Program.Compiled compiled)) {
-      return ((Program.Invalid) program).error();
+      throw new CommandError(((Program.Invalid) program).error());
     }
     if (isReadOnly && compiled.hasFlags() && !compiled.isReadOnly()) {
       return Reply.error("Can not execute a script with write flag using *_ro command.");
@@ -174,7 +178,8 @@ final class Eval {
   private Reply publish(Request call) {
     publishedBytes += Publish.check(call);
     if (publishedBytes > TransactionLimits.BYTES_MAX) {
-      throw withoutEffect("a script publishes at most " + TransactionLimits.BYTES_MAX + " bytes");
+      throw withoutEffect(
+          Refusal.BYTES, "a script publishes at most " + TransactionLimits.BYTES_MAX + " bytes");
     }
     ByteString key = Command.channelKey(call);
     if (!rows.lacksRows() && !rows.lacksPages() && !declared.contains(key)) {
@@ -206,7 +211,7 @@ final class Eval {
       return ONLY_READS;
     }
     trial.miss(name);
-    throw withoutEffect("Flotilla's scripts have no '" + name + "'");
+    throw withoutEffect(Refusal.MISSING, "Flotilla's scripts have no '" + name + "'");
   }
 
   private static Optional<Command> find(String name, List<Command> commands) {
@@ -228,20 +233,9 @@ final class Eval {
       }
     }
     long workBefore = rows.work();
-    Reply reply = execute(rule, call);
+    Reply reply = rule.applyAsStep(call, rows);
     execution.charge((rows.work() - workBefore) / WORK_PER_STEP);
     return reply;
-  }
-
-  private Reply execute(Rule rule, Request call) {
-    try {
-      return rows.run(rule.function(), call);
-    } catch (CommandError error) {
-      if (error.isOfPort()) {
-        throw error;
-      }
-      return error.reply();
-    }
   }
 
   private void reach(ByteString key, Access.Role role) {

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -31,7 +32,8 @@ public final class Glob {
     }
     prefix = literal.toByteString();
     if (prefix.size() > KeyLimits.KEY_BYTES_MAX || pattern.size() - at > REST_BYTES_MAX) {
-      throw new CommandError(
+      throw CommandError.of(
+          Refusal.BYTES,
           "a pattern has at most "
               + KeyLimits.KEY_BYTES_MAX
               + " bytes before its first wildcard, and "

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.pages.Kind;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.function.Predicate;
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
 /** The commands that find, remove, move and copy whole keys. Pure. */
 final class Keys {
   static final Reply INVALID =
-      Reply.error(
+      Refusal.OTHER.error(
           "a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes, and is not that of a page");
 
   private Keys() {}
@@ -65,7 +66,8 @@ final class Keys {
   /** Serves MEMORY USAGE. Rows are on disk, so it counts only the bytes of the key and value. */
   static Reply memory(Request request, Rows rows) {
     if (!request.keyword(1).equals("usage") || request.size() < 3) {
-      throw new CommandError("unknown subcommand or missing key. This port has MEMORY USAGE.");
+      throw CommandError.of(
+          Refusal.MISSING, "unknown subcommand or missing key. This port has MEMORY USAGE.");
     } else if (request.size() > 3
         && (request.size() != 5 || !request.keyword(3).equals("samples"))) {
       throw CommandError.syntax();
@@ -82,7 +84,7 @@ final class Keys {
   /** Serves OBJECT ENCODING, with the name that Redis has for large values of the type. */
   static Reply object(Request request, Rows rows) {
     if (!request.keyword(1).equals("encoding")) {
-      throw new CommandError("unknown subcommand. This port has OBJECT ENCODING.");
+      throw CommandError.of(Refusal.MISSING, "unknown subcommand. This port has OBJECT ENCODING.");
     } else if (request.size() != 3) {
       throw CommandError.arity("object|encoding");
     }
@@ -104,7 +106,8 @@ final class Keys {
         rows.version(request.word(1))
             .orElseThrow(
                 () ->
-                    new CommandError(
+                    CommandError.of(
+                        Refusal.OTHER,
                         "a key that MULTI or a script has written has no version before that ends")));
   }
 
@@ -146,7 +149,7 @@ final class Keys {
   private static void requireOwn(long database, Request request) {
     if (database != request.database()) {
       throw Databases.exists(database)
-          ? CommandError.ofPort("COPY stays within one database; use DUMP and RESTORE")
+          ? CommandError.of(Refusal.OTHER, "COPY stays within one database; use DUMP and RESTORE")
           : new CommandError(Databases.OUT_OF_RANGE);
     }
   }

@@ -11,6 +11,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.KeyValue;
@@ -121,7 +122,8 @@ final class Keyspace {
                 end.accept(Failures.of(CallerMemory.FULL));
               } else if (held.bytes() > KEYS_BYTES_MAX) {
                 end.accept(
-                    Reply.error("the keys take over " + KEYS_BYTES_MAX + " bytes; use SCAN"));
+                    Refusal.BYTES.error(
+                        "the keys take over " + KEYS_BYTES_MAX + " bytes; use SCAN"));
               } else {
                 end.accept(new Reply.Array(found));
               }
@@ -177,7 +179,8 @@ final class Keyspace {
     }
     // SAFETY redis-flushes-are-guarded: clearing a cache would delete the keys of all applications
     if (prefix.isEmpty() && !mayFlushAll) {
-      throw new CommandError(
+      throw CommandError.of(
+          Refusal.FLUSH,
           "this would delete every key of the store, and redis.flush-all is false;"
               + " keep a cache in one of the databases 1 to 15, and use FLUSHDB there");
     }

@@ -21,6 +21,7 @@ final class KnownPages {
   private static final int GUESSES_MAX = 128;
 
   final PageCache cache;
+  final WorkLimit workLimit;
   final int level;
 
   /** The source of stamps, ids and the choices of commands. No two attempts may share it. */
@@ -30,8 +31,9 @@ final class KnownPages {
   private final Set<Name> damaged = new LinkedHashSet<>();
   private int rounds;
 
-  KnownPages(PageCache cache, int level, long seed) {
+  KnownPages(PageCache cache, WorkLimit workLimit, int level, long seed) {
     this.cache = cache;
+    this.workLimit = workLimit;
     this.level = level;
     this.seed = seed;
   }

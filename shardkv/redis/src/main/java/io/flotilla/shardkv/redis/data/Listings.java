@@ -43,11 +43,11 @@ final class Listings {
   /** Answers the call of a script, or ends its run. Pure. */
   private static Reply call(Request request, Rows rows) {
     if (rows.lacksRows() || rows.lacksPages()) {
-      throw CommandError.ofPort("the script needs rows that were not read");
+      throw Trial.needs("rows that were not read");
     }
     Reply listed = rows.trial().orElseThrow().listing(request);
     if (!(listed instanceof Reply.Array array)) {
-      throw CommandError.ofPort(listed);
+      throw CommandError.endingScript(listed);
     } else if (request.keyword(0).equals("keys")) {
       return afterWrites(array, Glob.in(request.database(), request.word(1)), request, true, rows);
     }

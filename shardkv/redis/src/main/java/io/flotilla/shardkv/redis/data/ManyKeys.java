@@ -8,6 +8,7 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.GetResponse;
@@ -52,7 +53,7 @@ final class ManyKeys {
 
   void next() {
     if (held.bytes() > VALUE_BYTES_MAX) {
-      done.accept(Reply.error("MGET returns at most " + VALUE_BYTES_MAX + " bytes"));
+      done.accept(Refusal.BYTES.error("MGET returns at most " + VALUE_BYTES_MAX + " bytes"));
     } else if (position == request.size()) {
       done.accept(rule.needs() == Rule.Needs.HEAD ? Reply.of(found) : new Reply.Array(values));
     } else {

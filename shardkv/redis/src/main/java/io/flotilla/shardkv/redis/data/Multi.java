@@ -7,6 +7,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -73,7 +74,7 @@ final class Multi {
         keysMax < TransactionLimits.KEYS_MAX
             ? " below feature level 5; " + FeatureLevel.ADVICE
             : "";
-    return Reply.error(
+    return Refusal.KEYS.error(
         "an atomic command or a transaction has at most " + keysMax + " keys" + until);
   }
 
@@ -110,7 +111,8 @@ final class Multi {
     }
     if (bytes > BYTES_MAX) {
       spoil();
-      return Reply.error("the commands of a transaction have at most " + BYTES_MAX + " bytes");
+      return Refusal.BYTES.error(
+          "the commands of a transaction have at most " + BYTES_MAX + " bytes");
     }
     return QUEUED;
   }
@@ -168,12 +170,9 @@ final class Multi {
   private Reply run(Rows rows) {
     List<Reply> replies = new ArrayList<>(steps.size());
     for (Step step : steps) {
-      Reply reply = step.rule().apply(step.request(), rows);
+      Reply reply = step.rule().applyAsStep(step.request(), rows);
       rows.charge(STEP_WORK + ReplyWriter.bytesMax(reply));
       replies.add(reply);
-      if (rows.trial().filter(Trial::mustRunAgain).isPresent()) {
-        break;
-      }
     }
     return new Reply.Array(replies);
   }

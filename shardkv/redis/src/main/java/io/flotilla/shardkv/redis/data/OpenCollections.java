@@ -6,6 +6,7 @@ import io.flotilla.shardkv.redis.data.OpenCollection.Unsaved;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PageFault;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.LinkedHashMap;
@@ -15,9 +16,6 @@ import java.util.function.BiFunction;
 
 /** The collections that the running command of some {@link Rows} has opened. Pure. */
 final class OpenCollections {
-  /** The largest collection whose pages RENAME and COPY write again. */
-  private static final long COPIED_BYTES_MAX = 16 << 20;
-
   private final Rows rows;
   private final PageUse pages;
   private final Map<ByteString, OpenCollection> open = new LinkedHashMap<>();
@@ -40,13 +38,13 @@ final class OpenCollections {
       if (rows.lacksPages()) {
         // The run is dropped, but its next commands can still show which pages they need.
         return Reply.NIL;
-      } else if (fault instanceof PageFault) {
-        throw CommandError.ofPort(String.valueOf(fault.getMessage()));
+      } else if (fault instanceof PageFault ofPages) {
+        throw CommandError.of(ofPages.refusal(), String.valueOf(fault.getMessage()));
       } else if (open.isEmpty()) {
         throw fault;
       }
       // Whoever may write a key can give it elements that no command would have made.
-      throw CommandError.ofPort(PageFault.damaged().getMessage() + " (" + fault + ")");
+      throw CommandError.of(Refusal.DAMAGE, PageFault.damaged().getMessage() + " (" + fault + ")");
     } finally {
       open.clear();
     }
@@ -54,7 +52,8 @@ final class OpenCollections {
 
   private void requireWritable(OpenCollection collection) {
     if (rows.known().level < FeatureLevel.SIXTH) {
-      throw CommandError.ofPort("collections need feature level 6; " + FeatureLevel.ADVICE);
+      throw CommandError.of(
+          Refusal.OTHER, "collections need feature level 6; " + FeatureLevel.ADVICE);
     }
     // Only elements with very long common prefixes make a head that large.
     collection.entry().ifPresent(entry -> Rows.checkLength(entry.bytes()));
@@ -101,9 +100,10 @@ final class OpenCollections {
   Rows.Entry copyOf(ByteString key) {
     OpenCollection source = open(key, rows.kind(key).orElseThrow());
     long bytes = source.map().bytes() + source.second().bytes();
-    if (bytes > COPIED_BYTES_MAX) {
-      throw CommandError.ofPort(
-          "RENAME and COPY take a collection of at most " + COPIED_BYTES_MAX + " bytes");
+    long bytesMax = rows.known().workLimit.copiedBytes();
+    if (bytes > bytesMax) {
+      throw CommandError.of(
+          Refusal.BYTES, "RENAME and COPY take a collection of at most " + bytesMax + " bytes");
     }
     rows.charge(bytes);
     source.map().requireRead(0, source.map().size());

@@ -6,6 +6,7 @@ import io.flotilla.shardkv.redis.pages.Page;
 import io.flotilla.shardkv.redis.pages.PageFault;
 import io.flotilla.shardkv.redis.pages.PageRef;
 import io.flotilla.shardkv.redis.pages.PageSource;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -51,7 +52,8 @@ final class PageUse {
   }
 
   private static PageFault tooMuch() {
-    return PageFault.refusal(
+    return PageFault.of(
+        Refusal.WORK,
         "a command or transaction may read about 32 MiB or 250,000 elements of collections, and"
             + " change about 25,000; work in parts, such as ranges or scans");
   }

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -39,7 +40,8 @@ public final class Publish {
   /** Refuses a channel or pattern that is too long. */
   public static void checkName(ByteString name) {
     if (name.size() > NAME_BYTES_MAX) {
-      throw CommandError.ofPort("a channel or pattern has at most " + NAME_BYTES_MAX + " bytes");
+      throw CommandError.of(
+          Refusal.BYTES, "a channel or pattern has at most " + NAME_BYTES_MAX + " bytes");
     }
   }
 }

@@ -8,6 +8,7 @@ import io.flotilla.shardkv.redis.data.OpenCollection.Unsaved;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PageFault;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.Compare;
@@ -38,15 +39,6 @@ import java.util.stream.Stream;
  * earlier commands. It notes which rows the commands depend on. Pure.
  */
 public final class Rows {
-
-  /** The work after which no further command joins a commit. A unit takes a few nanoseconds. */
-  private static final long SHARED_WORK_MAX = 1 << 20;
-
-  /** The loop also runs the node's groups, so more work than this needs the slow lane. */
-  private static final long LOOP_WORK_MAX = 2 * SHARED_WORK_MAX;
-
-  /** The limit of one transaction in that lane. A byte of its replies counts as a unit too. */
-  private static final long WORK_MAX = 32 << 20;
 
   /**
    * What an existing key holds.
@@ -149,7 +141,8 @@ public final class Rows {
   /** Refuses a string that no row could hold. */
   public static void checkLength(long valueBytes) {
     if (valueBytes > KeyLimits.VALUE_BYTES_MAX) {
-      throw CommandError.ofPort(
+      throw CommandError.of(
+          Refusal.BYTES,
           "string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");
     }
   }
@@ -251,7 +244,7 @@ public final class Rows {
 
   /** Whether this run is dropped for lack of pages, and has room for some that it may not need. */
   public boolean mayReadAhead() {
-    return lacksPages() && pageBytes() < WORK_MAX / 2;
+    return lacksPages() && pageBytes() < known.workLimit.most() / 2;
   }
 
   /** 0 for an absent key. Empty after a write, which gets its version only when it commits. */
@@ -285,7 +278,7 @@ public final class Rows {
       // The new value is compared with the old one.
       charge(entry.value.size() / Long.BYTES);
       if (new RowWrites(this).leasedWrite(key, entry.value, entry).isEmpty()) {
-        throw CommandError.ofPort("the key has a lease, which this command cannot keep");
+        throw CommandError.of(Refusal.OTHER, "the key has a lease, which this command cannot keep");
       }
     }
     written.put(key, entry.deadline.hasAlwaysPassed() ? Optional.empty() : Optional.of(entry));
@@ -315,18 +308,19 @@ public final class Rows {
   public void charge(long units) {
     work += units;
     if (!allows(work)) {
-      throw CommandError.ofPort("the transaction computes or returns too much; split it");
+      throw CommandError.of(Refusal.WORK, "the transaction computes or returns too much; split it");
     }
   }
 
   /** Whether the run may reach so many units of work, or so many bytes of pages. */
   boolean allows(long total) {
-    if (total > LOOP_WORK_MAX && total <= WORK_MAX && trial.filter(Trial::isSlow).isEmpty()) {
+    WorkLimit limit = known.workLimit;
+    if (total > limit.onLoop() && total <= limit.most() && trial.filter(Trial::isSlow).isEmpty()) {
       needsSlowLane = true;
       trial.ifPresent(Trial::exceed);
       return false;
     }
-    return total <= WORK_MAX;
+    return total <= limit.most();
   }
 
   /** Whether a command was refused work that the slow lane allows. The run then means nothing. */
@@ -352,7 +346,7 @@ public final class Rows {
   }
 
   boolean hasWorkedEnough() {
-    return work > SHARED_WORK_MAX
+    return work > known.workLimit.shared()
         || pages.hasUsedEnough()
         || trial.filter(Trial::hasWorkedEnough).isPresent();
   }

@@ -32,4 +32,17 @@ public record Rule(
       return error.reply();
     }
   }
+
+  /** Runs the command inside an EXEC or a script, which goes on only after an error of Redis. */
+  Reply applyAsStep(Request request, Rows rows) {
+    try {
+      return rows.run(function, request);
+    } catch (CommandError error) {
+      // SAFETY redis-refusals-end-everything: a DEL would commit after its read was refused
+      if (error.endsAll()) {
+        throw error;
+      }
+      return error.reply();
+    }
+  }
 }

@@ -35,6 +35,7 @@ record Store(
     RandomGenerator random,
     ScriptLanes lanes,
     PageCache pages,
+    WorkLimit workLimit,
     HotKeys hotKeys,
     Consumer<String> onMissing) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
@@ -56,7 +57,7 @@ record Store(
   }
 
   KnownPages newAttempt() {
-    return new KnownPages(pages, level.getAsInt(), random.nextLong());
+    return new KnownPages(pages, workLimit, level.getAsInt(), random.nextLong());
   }
 
   long newDeadlineNanos() {
@@ -94,6 +95,7 @@ record Store(
         random,
         lanes,
         pages,
+        workLimit,
         hotKeys,
         onMissing);
   }

@@ -126,7 +126,7 @@ final class Trial {
     }
     Reply refusal = refusals.get(use);
     if (refusal != null) {
-      throw new CommandError(refusal);
+      throw CommandError.endingScript(refusal);
     }
     uses.add(use);
   }
@@ -138,7 +138,7 @@ final class Trial {
   /** Notes a key that a run on stand-ins has reached, or ends a run that has shown enough. */
   void guess(Use use, boolean isStored) {
     if (guesses.size() >= guessesMax || repeats >= REPEATS_MAX) {
-      throw new CommandError("the script needs rows that were not read");
+      throw needs("rows that were not read");
     }
     if (isStored || !guesses.add(use)) {
       repeats++;
@@ -162,8 +162,7 @@ final class Trial {
     if (known.isEmpty() && lackingListing.isEmpty()) {
       lackingListing = Optional.of(request);
     }
-    return known.orElseThrow(
-        () -> CommandError.ofPort("the script needs keys that were not listed"));
+    return known.orElseThrow(() -> needs("keys that were not listed"));
   }
 
   /** With one, the run means nothing. */
@@ -196,7 +195,7 @@ final class Trial {
   void requireAlone() {
     if (isShared) {
       mustBeAlone = true;
-      throw CommandError.ofPort("the script needs a commit of its own");
+      throw needs("a commit of its own");
     }
   }
 
@@ -204,9 +203,9 @@ final class Trial {
     return mustBeAlone;
   }
 
-  /** Whether this draft will be dropped, so that further commands would only waste time. */
-  boolean mustRunAgain() {
-    return mustBeAlone || lackingListing.isPresent() || (isExceeded && !isSlow());
+  /** Ends a run that will be repeated, so no client gets this error. */
+  static CommandError needs(String what) {
+    return CommandError.endingScript(Reply.error("the script needs " + what));
   }
 
   void exceed() {

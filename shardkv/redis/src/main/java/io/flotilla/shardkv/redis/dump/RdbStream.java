@@ -5,6 +5,7 @@ import static io.flotilla.shardkv.redis.dump.RdbReader.require;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.data.CommandError;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.types.EntryId;
 import io.flotilla.shardkv.redis.types.OpenStream;
 import java.util.ArrayDeque;
@@ -72,7 +73,7 @@ final class RdbStream {
 
   private static void requireNone(RdbReader in, String parts) {
     if (in.length() > 0) {
-      throw CommandError.ofPort("the stream has " + parts + ", which Flotilla lacks");
+      throw CommandError.of(Refusal.OTHER, "the stream has " + parts + ", which Flotilla lacks");
     }
   }
 

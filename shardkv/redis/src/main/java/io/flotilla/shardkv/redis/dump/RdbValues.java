@@ -7,6 +7,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.types.Scores;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,7 +82,8 @@ final class RdbValues {
       case HASH, HASH_ZIPLIST, HASH_LISTPACK -> Kind.HASH;
       case ZSET, ZSET_ZIPLIST, ZSET_LISTPACK -> Kind.ZSET;
       default ->
-          throw CommandError.ofPort(
+          throw CommandError.of(
+              Refusal.OTHER,
               "the payload has the type "
                   + type
                   + ", but RESTORE takes only strings, lists, sets, sorted sets, streams, and hashes"

@@ -1,7 +1,9 @@
 package io.flotilla.shardkv.redis.forward;
 
+import com.google.common.base.Enums;
 import io.flotilla.internal.v1.RedisValue;
 import io.flotilla.internal.v1.RedisValue.Kind;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -20,6 +22,7 @@ final class ReplyCodec {
       value.setKind(Kind.STATUS).setText(status.text());
     } else if (reply instanceof Reply.Failure failure) {
       value.setKind(Kind.FAILURE).setText(failure.line());
+      failure.refusal().map(Refusal::name).ifPresent(value::setRefusal);
     } else if (reply instanceof Reply.Nil nil) {
       value.setKind(nil.isArray() ? Kind.NIL_ARRAY : Kind.NIL);
     } else if (reply instanceof Reply.Verbatim verbatim) {
@@ -61,7 +64,9 @@ final class ReplyCodec {
       case NIL -> Reply.NIL;
       case NIL_ARRAY -> Reply.NIL_ARRAY;
       case STATUS -> new Reply.Status(value.getText());
-      case FAILURE -> new Reply.Failure(value.getText());
+      case FAILURE ->
+          new Reply.Failure(
+              value.getText(), Enums.getIfPresent(Refusal.class, value.getRefusal()).toJavaUtil());
       case INT -> Reply.of(value.getNumber());
       case BULK -> Reply.of(value.getData());
       case VERBATIM -> new Reply.Verbatim(value.getFormat(), value.getText());

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.pages;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.pages.Page.Entry;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -219,7 +220,8 @@ public final class PagedMap {
     List<Entry> entries = new ArrayList<>(elements.size());
     for (Element element : elements) {
       if (element.bytes() > ELEMENT_BYTES_MAX) {
-        throw PageFault.refusal(
+        throw PageFault.of(
+            Refusal.BYTES,
             "an element of a collection has at most " + ELEMENT_BYTES_MAX + " bytes");
       }
       source.charge(ELEMENT_WORK + element.bytes());

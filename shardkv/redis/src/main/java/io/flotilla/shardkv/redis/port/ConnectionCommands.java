@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -71,7 +72,7 @@ final class ConnectionCommands {
 
   /** The error for a subcommand that the port lacks, or that has the wrong arguments. */
   static Reply unknownSubcommand(Request request, String known) {
-    return Reply.error(
+    return Refusal.MISSING.error(
         "unknown subcommand or wrong number of arguments for '"
             + quoted(request, 1)
             + "'. This port has "
@@ -92,19 +93,34 @@ final class ConnectionCommands {
   }
 
   /**
-   * Queues a command inside MULTI. The commands after EXEC get their database before it is known
-   * whether EXEC commits, so a SELECT must not change it.
+   * Queues a command inside MULTI. It runs after the commit, so it is tried now, when a refusal can
+   * still stop the other commands.
    */
   Reply queue(Command command, Request request, DataConnection data) {
-    if (!command.name().equals("select")) {
-      return data.queue(request, () -> execute(command, request));
-    }
-    Reply reply = checkDatabase(request);
-    if (reply.equals(Reply.OK) && Integer.parseInt(request.text(1)) != database) {
+    Reply tried = tryOut(command, request);
+    if (Reply.isRefusal(tried)) {
       data.spoil();
-      return Reply.error("SELECT cannot change the database inside MULTI; send it before");
+      return tried;
     }
-    return data.queue(request, () -> reply);
+    // A later SELECT may have changed the database by then.
+    boolean isFinal = command.name().equals("select");
+    return data.queue(request, isFinal ? () -> tried : () -> execute(command, request));
+  }
+
+  /**
+   * Executes a command, and undoes what it has changed. The commands after EXEC get their database
+   * before it is known whether EXEC commits, so a SELECT must not change it.
+   */
+  private Reply tryOut(Command command, Request request) {
+    ByteString oldName = name;
+    int oldDatabase = database;
+    Reply reply = execute(command, request);
+    name = oldName;
+    if (database != oldDatabase) {
+      database = oldDatabase;
+      return Refusal.OTHER.error("SELECT cannot change the database inside MULTI; send it before");
+    }
+    return reply;
   }
 
   void reset(Consumer<Reply> done) {
@@ -267,7 +283,7 @@ final class ConnectionCommands {
 
   private Reply rename(ByteString newName) {
     if (newName.size() > NAME_BYTES_MAX) {
-      return Reply.error("a client name has at most " + NAME_BYTES_MAX + " bytes");
+      return Refusal.BYTES.error("a client name has at most " + NAME_BYTES_MAX + " bytes");
     }
     for (byte each : newName) {
       if (each < '!' || each > '~') {

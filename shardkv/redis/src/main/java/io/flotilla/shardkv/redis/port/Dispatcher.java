@@ -213,7 +213,10 @@ final class Dispatcher {
     if (command.name().equals("exec") && error instanceof Reply.Failure failure) {
       data.reset();
       String reason = failure.line().replaceFirst("^ERR ", "");
-      refuse(new Reply.Failure("EXECABORT Transaction discarded because of: " + reason), place);
+      refuse(
+          new Reply.Failure(
+              "EXECABORT Transaction discarded because of: " + reason, failure.refusal()),
+          place);
     } else {
       data.refused(command);
       place.answer(error, connection.protocol());
@@ -377,8 +380,12 @@ final class Dispatcher {
   }
 
   private void answerOrQueue(Request request, Reply reply, Place place) {
-    place.answer(
-        data.isQueuing() ? data.queue(request, () -> reply) : reply, connection.protocol());
+    // SAFETY redis-refused-scripts-fail-exec: the other commands would commit without the script
+    if (data.isQueuing() && !Reply.isRefusal(reply)) {
+      place.answer(data.queue(request, () -> reply), connection.protocol());
+    } else {
+      refuse(reply, place);
+    }
   }
 
   private void pass(Command command, Request request, Place place) {

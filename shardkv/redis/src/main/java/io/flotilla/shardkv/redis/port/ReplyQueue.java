@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import java.util.ArrayDeque;
@@ -148,7 +149,7 @@ final class ReplyQueue {
       long size = ReplyWriter.bytesMax(result);
       expect(size);
       if (size > REPLY_BYTES_MAX) {
-        answer(Reply.error("a reply has at most " + REPLY_BYTES_MAX + " bytes"), protocol);
+        answer(Refusal.BYTES.error("a reply has at most " + REPLY_BYTES_MAX + " bytes"), protocol);
       } else if (!admit(size)) {
         answer(Failures.of(CallerMemory.FULL), protocol);
       } else {
@@ -167,8 +168,8 @@ final class ReplyQueue {
       }
       if (result instanceof Reply.Failure failure) {
         count(failure);
+        failure.refusal().ifPresent(refusals::count);
       }
-      refusals.note(result);
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();

@@ -13,6 +13,7 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Program;
@@ -46,7 +47,7 @@ final class ScriptSources {
   private static final Reply MISSING =
       new Reply.Failure("NOSCRIPT No matching script. Please use EVAL.");
   private static final Reply TOO_LONG =
-      Reply.error("a script has at most " + SOURCE_BYTES_MAX + " bytes");
+      Refusal.BYTES.error("a script has at most " + SOURCE_BYTES_MAX + " bytes");
 
   private final EventLoop loop;
   private final Caller caller;

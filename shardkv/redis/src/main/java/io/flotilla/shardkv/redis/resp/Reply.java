@@ -19,8 +19,16 @@ public sealed interface Reply {
   /** A line of text, such as {@code OK}. */
   record Status(String text) implements Reply {}
 
-  /** An error, whose line begins with its code, such as {@code ERR} or {@code MOVED}. */
-  record Failure(String line) implements Reply {}
+  /**
+   * An error, whose line begins with its code, such as {@code ERR} or {@code MOVED}.
+   *
+   * @param refusal present if Redis would have done what was asked. Clients get only the line.
+   */
+  record Failure(String line, Optional<Refusal> refusal) implements Reply {
+    public Failure(String line) {
+      this(line, Optional.empty());
+    }
+  }
 
   /** A signed integer. */
   record Int(long value) implements Reply {}
@@ -91,6 +99,11 @@ public sealed interface Reply {
         IntStream.range(0, items.size() / 2)
             .<Reply>mapToObj(i -> new Array(items.subList(2 * i, 2 * i + 2)))
             .toList());
+  }
+
+  /** Whether it is an error that Redis would not have given. */
+  static boolean isRefusal(Reply reply) {
+    return reply instanceof Failure failure && failure.refusal.isPresent();
   }
 
   /** An error with the general code {@code ERR}. */

@@ -186,7 +186,7 @@ public final class RequestReader {
         isSkipping()
             ? new Skipped(
                 skippedName,
-                Reply.error(
+                Refusal.BYTES.error(
                     "a command has at most "
                         + REQUEST_BYTES_MAX
                         + " bytes, and a value at most "

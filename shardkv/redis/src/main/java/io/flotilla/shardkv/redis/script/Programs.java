@@ -4,7 +4,9 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.flotilla.lua.Script;
+import io.flotilla.lua.runtime.LimitExceeded;
 import io.flotilla.lua.runtime.LuaError;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,6 +24,7 @@ public final class Programs {
   private static final List<String> FLAGS =
       List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
+  private static final String NOT_COMPILED = "Error compiling script (new function): ";
   private static final String FLAGS_OPTION = "flags=";
 
   private final Cache<ByteString, Program.Compiled> kept =
@@ -85,7 +88,9 @@ public final class Programs {
       kept.put(source, program);
       return program;
     } catch (LuaError error) {
-      return invalid("Error compiling script (new function): " + error.getMessage());
+      return invalid(NOT_COMPILED + error.getMessage());
+    } catch (LimitExceeded limit) {
+      return new Program.Invalid(Refusal.WORK.error(NOT_COMPILED + limit.getMessage()));
     }
   }
 

@@ -125,7 +125,8 @@ public final class MemoryPort {
     pagesRead = 0;
     transactions = 0;
     bytesWritten = 0;
-    KnownPages known = new KnownPages(new PageCache(pageBytes), level, seeds.nextLong());
+    KnownPages known =
+        new KnownPages(new PageCache(pageBytes), WorkLimit.USUAL, level, seeds.nextLong());
     NavigableMap<ByteString, GetResponse> read = new TreeMap<>(KeyOrder.UNSIGNED);
     Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
     rule.command().keys(request).forEach(key -> read.put(key, row(key)));

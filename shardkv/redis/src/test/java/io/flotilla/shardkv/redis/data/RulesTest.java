@@ -124,7 +124,10 @@ class RulesTest {
   private static Rows rows(
       Map<ByteString, GetResponse> stored, Map<ByteString, Long> times, long guessedMillis) {
     return new Rows(
-        stored, times, guessedMillis, new KnownPages(new PageCache(64), FeatureLevel.LATEST, 1));
+        stored,
+        times,
+        guessedMillis,
+        new KnownPages(new PageCache(64), WorkLimit.USUAL, FeatureLevel.LATEST, 1));
   }
 
   private static Reply run(String commands, Rows rows) {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -16,6 +17,7 @@ class ReplyCodecTest {
           Reply.NIL_ARRAY,
           Reply.OK,
           Reply.error("byte \u00ff"),
+          Refusal.BYTES.error("too large"),
           Reply.of(Long.MIN_VALUE),
           Reply.of("\0\u00ff"),
           new Reply.Verbatim("mkd", "text"),

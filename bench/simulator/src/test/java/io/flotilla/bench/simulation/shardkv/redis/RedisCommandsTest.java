@@ -67,7 +67,7 @@ class RedisCommandsTest {
         redis.scene.await(redis.library.getVersioned(bytes("k"))).orElseThrow().version();
     assertThat(replies).isEqualTo("0; OK; " + version);
     assertThat(ask("MULTI; SET k w; FLOTILLA.VERSION k; EXEC"))
-        .contains("[OK ERR a key that MULTI");
+        .contains("QUEUED; ERR a key that MULTI");
   }
 
   /** Kvrocks 522, 891 and 1278, and Garnet 151, 875 and 960. */

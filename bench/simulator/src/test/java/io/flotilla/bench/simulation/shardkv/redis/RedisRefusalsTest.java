@@ -23,7 +23,7 @@ class RedisRefusalsTest {
 
   @Test
   void eachLimitIsCounted() {
-    redis.ask(link, "SET half " + HALF + "; RPUSH list" + " x".repeat(30_000));
+    redis.ask(link, "HSET hash f v; SET half " + HALF + "; RPUSH list" + " x".repeat(30_000));
     List<String> refused =
         List.of(
             "MULTI; " + repeat(1_100, "SET key# v") + "; EXEC",
@@ -36,6 +36,9 @@ class RedisRefusalsTest {
             "EVAL `for i = 1, 2 do redis.call('publish', 'c', ARGV[1]) end` 0 " + HALF,
             "EVAL " + "-".repeat(65_537) + " 0",
             "EVAL `string.rep('x', 4e7)` 0",
+            "LCS half half",
+            "HSCAN hash 0 MATCH " + "?".repeat(300),
+            "COPY half a DB 1",
             "MULTI; " + repeat(60, "GET half") + "; EXEC",
             "MULTI; " + repeat(9, "LPOS list y") + "; EXEC",
             "MULTI; SET a 1; " + ENDLESS + "; EXEC",
@@ -46,6 +49,49 @@ class RedisRefusalsTest {
       String replies = redis.ask(link, commands).replace("QUEUED; ", "");
       assertThat(counted(REFUSALS)).as(replies).isGreaterThan(before);
     }
+  }
+
+  @Test
+  void aDrainWhoseReadIsRefusedDeletesNothing() {
+    redis.ask(link, repeat(60, "RPUSH events " + HALF));
+
+    assertThat(redis.ask(link, "MULTI; LRANGE events 0 -1; DEL events; EXEC; LLEN events"))
+        .matches("OK; QUEUED; QUEUED; ERR a command or transaction may read .*; 60");
+  }
+
+  @Test
+  void aRefusedCommandUndoesTheOnesBeforeIt() {
+    String replace = "DEL profile; HSET profile name new photo " + "p".repeat(1_000_000);
+    redis.ask(link, "HSET profile name old");
+
+    assertThat(redis.ask(link, "MULTI; " + replace + "; EXEC; HGET profile name"))
+        .matches("OK; QUEUED; QUEUED; ERR an element of a collection .*; old");
+  }
+
+  @Test
+  void aScriptThatIsTooLongDiscardsItsTransaction() {
+    String script = "EVAL " + "-".repeat(65_537) + " 0";
+
+    assertThat(redis.ask(link, "SET a 1; MULTI; " + script + "; DEL a; EXEC; GET a"))
+        .matches("OK; OK; ERR a script has at most .*; QUEUED; EXECABORT .*; 1");
+  }
+
+  @Test
+  void aRefusedTransactionPublishesNothing() {
+    RedisLink subscriber = redis.connect(2);
+    redis.ask(subscriber, "SUBSCRIBE news");
+
+    redis.ask(link, "MULTI; PUBLISH news torn; SETRANGE a 1048576 x; EXEC");
+
+    assertThat(redis.ask(subscriber, "PING")).isEqualTo("[pong ]");
+  }
+
+  @Test
+  void anErrorOfRedisLetsTheOtherCommandsCommit() {
+    String failing = "INCR a; EVAL `redis.call('set', 'b', 1) error()` 0; EVAL ( 0; EVALSHA f00 0";
+
+    assertThat(redis.ask(link, "MULTI; SET a x; " + failing + "; SET c 2; EXEC; MGET a b c"))
+        .endsWith(" OK]; [x 1 2]");
   }
 
   @Test
@@ -67,6 +113,7 @@ class RedisRefusalsTest {
   @Test
   void theErrorsOfRedisAreNoRefusals() {
     redis.ask(link, "SET a x; INCR a; LPUSH a y; GET; EVALSHA f00 0; MULTI; INCR a; EXEC");
+    redis.ask(link, "EVAL `return redis.error_reply('ERR a script has at most')` 0");
 
     assertThat(counted(REFUSALS) + counted("redis warnings")).isZero();
   }

@@ -1,0 +1,30 @@
+package io.flotilla.shardkv.redis.resp;
+
+import java.util.Optional;
+
+/**
+ * Why the port has refused something that Redis would have done. No program is written to expect
+ * such an error, so it ends the whole EXEC or script without effect. The names go to other nodes,
+ * and are labels of a metric.
+ */
+public enum Refusal {
+  /** Too many keys for one commit. */
+  KEYS,
+  /** A value, command or reply that is too large. */
+  BYTES,
+  /** Too many elements, or too many steps of a script. */
+  WORK,
+  /** A flush of the whole store. */
+  FLUSH,
+  /** A collection whose rows do not fit together. */
+  DAMAGE,
+  /** A command or subcommand that the port lacks. */
+  MISSING,
+  /** Any other difference from Redis, such as an empty key. */
+  OTHER;
+
+  /** The error with the general code {@code ERR}. */
+  public Reply.Failure error(String message) {
+    return new Reply.Failure("ERR " + message, Optional.of(this));
+  }
+}
