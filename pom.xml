@@ -32,9 +32,9 @@
     <module>deploy/server</module>
     <module>bench/simulator</module>
     <module>bench/load</module>
+    <module>deploy/cli</module>
     <module>bench/jmh</module>
     <module>bench/measure</module>
-    <module>deploy/cli</module>
     <module>deploy/testkit</module>
     <module>deploy/telemetry</module>
     <module>deploy/spring-boot-starter</module>
@@ -45,10 +45,9 @@
     <javac.lint>-Xlint:all,-processing,-serial,-classfile</javac.lint>
     <!-- For .build/pom.xml. One argument: the plugin reads its options out of it. Warnings fail the build. -->
     <error-prone.plugin>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flotilla -XepOpt:NullAway:UnannotatedSubPackages=io.flotilla.v1,io.flotilla.internal.v1</error-prone.plugin>
-    <!-- The JUnit tags that `mvn test` runs, and those that `mvn verify` adds. -->
-    <groups>none()</groups>
-    <tagged.groups>sample</tagged.groups>
-    <tagged.phase>integration-test</tagged.phase>
+    <!-- The JUnit tags that `mvn test` runs. The profile full runs the other tests in the phase below. -->
+    <groups>none() | sample</groups>
+    <tagged.phase>none</tagged.phase>
     <!-- The profiles lint and full check the format and the rules of .build in this phase. -->
     <lint.phase>none</lint.phase>
     <!-- -Donly=raft or -Donly=shardkv/store limits the tests to the packages with that name. -->
@@ -58,8 +57,8 @@
     <surefire.timeout>7200</surefire.timeout>
     <!-- The compiler settings of deploy/bin/flotilla for short runs, and the cheapest collector. -->
     <test.jvm>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600 -XX:+UseSerialGC -XX:NewSize=256m</test.jvm>
-    <!-- Untagged tests end before the optimizing compiler pays off. -->
-    <untagged.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:NewSize=256m</untagged.jvm>
+    <!-- Quick tests end before the optimizing compiler pays off, and spend much of their time loading classes. -->
+    <untagged.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:NewSize=256m -XX:-PrintWarnings -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</untagged.jvm>
     <checksums>verify</checksums>
     <sbom.directory>${project.build.outputDirectory}/META-INF/sbom/${project.artifactId}</sbom.directory>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -493,7 +492,7 @@
                 <goal>test</goal>
               </goals>
               <configuration>
-                <groups>${tagged.groups}</groups>
+                <groups>any() &amp; !sample</groups>
                 <!-- A class may have tests in both executions. -->
                 <reportsDirectory>${project.build.directory}/surefire-reports/tagged</reportsDirectory>
               </configuration>
@@ -768,6 +767,7 @@
         </property>
       </activation>
       <modules>
+        <module>deploy/packaging/image</module>
         <module>deploy/packaging</module>
       </modules>
     </profile>
@@ -789,7 +789,7 @@
       </modules>
       <properties>
         <lint.phase>verify</lint.phase>
-        <tagged.groups>any()</tagged.groups>
+        <tagged.phase>integration-test</tagged.phase>
       </properties>
     </profile>
     <profile>

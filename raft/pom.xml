@@ -15,11 +15,6 @@
   <name>Flotilla raft</name>
   <description>Raft for many groups on one node, usable alone.</description>
 
-  <properties>
-    <!-- A simulation uses one thread, so two JVMs share the tests. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>

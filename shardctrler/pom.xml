@@ -15,11 +15,6 @@
   <name>Flotilla shardctrler</name>
   <description>The replicated controller that assigns shards to groups and moves them.</description>
 
-  <properties>
-    <!-- A simulation uses one thread, so two JVMs share the tests. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>

@@ -51,20 +51,6 @@
       <artifactId>slf4j-jdk14</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- That module lints and tests these sources. This entry adds it to a build with -am. -->
-    <dependency>
-      <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-client-unshaded</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -484,6 +470,31 @@
       <properties>
         <protobuf.version>3.25.8</protobuf.version>
       </properties>
+    </profile>
+    <profile>
+      <!-- The other module tests these sources, so -Dtest with -am needs it. Other builds start this
+           one at once, on the core that is idle while everything else waits for common/base. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.flotilla</groupId>
+          <artifactId>flotilla-client-unshaded</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -36,6 +36,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-image</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -174,6 +181,7 @@
               <executable>bash</executable>
               <arguments>
                 <argument>image/build</argument>
+                <argument>finish</argument>
                 <argument>${java.home}</argument>
                 <argument>${packages}</argument>
                 <argument>${project.version}</argument>

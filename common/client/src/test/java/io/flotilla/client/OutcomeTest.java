@@ -16,6 +16,7 @@ import io.flotilla.v1.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -291,6 +292,7 @@ final class OutcomeTest {
   }
 
   @Test
+  @Tag("slow")
   void callsWaitWhileAllSessionsAreFull() {
     int room = Sessions.SESSIONS_MAX * Session.OUTSTANDING_MAX;
     cluster.script = (node, operation) -> Optional.empty();
@@ -317,6 +319,7 @@ final class OutcomeTest {
   }
 
   @Test
+  @Tag("slow")
   void deadlineOfOneHourIsHonoured() {
     cluster.script = (node, operation) -> Optional.of(refusal(Refusal.Code.BUSY));
     FlotillaClient patient = cluster.client(Duration.ofHours(1), 10);

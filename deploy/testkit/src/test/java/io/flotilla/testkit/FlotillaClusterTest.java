@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("process")
-@Tag("sample")
 class FlotillaClusterTest {
   @RegisterExtension static final FlotillaCluster CLUSTER = new FlotillaCluster();
   private static final ByteString KEY = ByteString.copyFromUtf8("key");

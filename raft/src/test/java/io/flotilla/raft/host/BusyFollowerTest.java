@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower that gets many entries applies them in few batches, and nobody waits for that. */
+@Tag("slow")
 final class BusyFollowerTest {
   private static final long MILLI = 1_000_000;
   private static final int TICK_MILLIS = 50;

@@ -8,9 +8,11 @@ import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.Simulation;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A clean stop, like a crash, loses no acknowledged write. */
+@Tag("slow")
 final class CleanStopTest {
   private static final long SECOND = LabRaft.SECOND;
 

@@ -10,6 +10,7 @@ import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,6 +51,7 @@ final class FailedDiskTest {
 
   @ParameterizedTest // a lone voter's disk is the only copy
   @MethodSource("seeds")
+  @Tag("slow")
   void aGroupOfOneAcknowledgesNothingItCouldLose(long seed) {
     LabRaft lab = new LabRaft(seed, 1);
     lab.oneWithRetry(1);

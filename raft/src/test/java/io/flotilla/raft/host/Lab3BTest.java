@@ -7,6 +7,7 @@ import io.flotilla.raft.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -165,6 +166,7 @@ final class Lab3BTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void backup(long seed) {
     LabRaft lab = new LabRaft(seed, 5);
     lab.checkOneLeader();

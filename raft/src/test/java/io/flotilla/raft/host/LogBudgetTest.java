@@ -84,6 +84,7 @@ final class LogBudgetTest {
   }
 
   @Test // the others commit without it, and go on sending
+  @Tag("slow")
   void followerWithAFullDiskBoundsItsPendingAppends() {
     begin(8);
     SimRaftNode full = cluster.node(1);

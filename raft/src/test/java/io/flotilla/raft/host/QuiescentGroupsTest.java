@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Quiescent groups on whole nodes: their cost, and which of them a node's failure wakes. */
@@ -27,6 +28,7 @@ class QuiescentGroupsTest {
   private SimRaftCluster cluster;
 
   @Test
+  @Tag("slow")
   void thousandIdleGroupsSendNoMoreThanOne() {
     start(1_000);
     assertThat(counted("messages", 10 * SECOND)).isZero();
@@ -35,6 +37,7 @@ class QuiescentGroupsTest {
   }
 
   @Test
+  @Tag("slow")
   void deadNodeWakesOnlyTheGroupsItLed() {
     start(1_000);
     SimRaftNode dead = cluster.leader(cluster.ledgers().get(0)).orElseThrow();

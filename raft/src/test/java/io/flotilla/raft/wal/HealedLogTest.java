@@ -34,6 +34,7 @@ class HealedLogTest {
   private final TreeSet<GroupId> damagedGroups = new TreeSet<>();
 
   @Test
+  @Tag("slow")
   void startRepairsACorruptBatchAtAnyPosition() {
     WalStore any = written(1);
     int border = secondSegment(any);

@@ -150,6 +150,7 @@ class WalHealingTest {
   }
 
   @Test
+  @Tag("slow")
   void interruptedHealingIsRepeated() {
     for (int call = 1; call < 12; call++) {
       for (int seed = 0; seed < 8; seed++) {

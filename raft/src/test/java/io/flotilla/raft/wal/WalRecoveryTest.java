@@ -28,6 +28,7 @@ class WalRecoveryTest {
   private static final String SECOND = "wal/00000000000000000002.log";
 
   @Test
+  @Tag("slow")
   void bitFlipInAnUnsyncedBatchDropsOnlyThatBatch() {
     for (int bit = 0; bit < 512 * 8; bit += 37) {
       WalStore store = new WalStore(1);
@@ -68,6 +69,7 @@ class WalRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void aBatchThatWasDroppedNeverComesBack() {
     int resurrections = 0;
     for (int seed = 0; seed < 200; seed++) {

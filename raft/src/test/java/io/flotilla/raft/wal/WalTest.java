@@ -12,6 +12,7 @@ import io.flotilla.raft.core.HardState;
 import io.flotilla.sim.IoKind;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log's guarantees on a healthy, full or failing disk. */
@@ -263,6 +264,7 @@ class WalTest {
   }
 
   @Test
+  @Tag("slow")
   void aFullDiskKeepsAppendsWaitingUntilSpaceReturns() {
     store.open();
     store.disk().capacity(store.disk().used());

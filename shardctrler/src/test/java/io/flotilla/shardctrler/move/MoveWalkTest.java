@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
  * finish.
  */
 @Tag("seeds")
-@Tag("sample")
 final class MoveWalkTest {
   private static final int SHARDS = 2;
   private static final int GROUPS = 3;

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LoadRebalancerTest {
@@ -38,6 +39,7 @@ final class LoadRebalancerTest {
   }
 
   @Test
+  @Tag("slow")
   void exhaustiveSearchFindsNoFurtherStep() {
     Random random = new Random(5);
     int helped = 0;
@@ -72,6 +74,7 @@ final class LoadRebalancerTest {
   }
 
   @Test
+  @Tag("slow")
   void fluctuatingLoadsDoNotCauseOscillation() {
     Random random = new Random(11);
     int moves = 0;

@@ -20,6 +20,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Groups of one replica each, most of which do not respond. */
@@ -91,6 +92,7 @@ final class ReplacementDriverTest {
   }
 
   @Test
+  @Tag("slow")
   void drainWithoutAWorkingTargetBacksOff() {
     bind(
         1,

@@ -46,9 +46,11 @@ import io.flotilla.v1.WatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The controller as a cluster: replicated, served by every node, moving shards by itself. */
+@Tag("slow")
 final class ControllerClusterTest {
   private static final FaultPlan LOSSY =
       new FaultPlan(

@@ -22,11 +22,13 @@ import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserQuota;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The level of a new cluster rises by itself, and any other when the upgrade is finished. */
+@Tag("slow")
 final class FeatureLevelTest {
   private final SimControllers cluster =
       new SimControllers(33, ControllerConfig.DEFAULT, RaftConfig.DEFAULT, FeatureLevel.FIRST);

@@ -12,6 +12,7 @@ import io.flotilla.raft.host.NodeAccess;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node retries and repeats its registration. */
@@ -48,6 +49,7 @@ final class RegistrationTest {
   }
 
   @Test // a delayed registration from before a restart may be applied later
+  @Tag("slow")
   void registrationIsRepeatedAtGrowingIntervals() {
     cluster.simulation.runFor(10 * SECOND);
     int soon = asked;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class MapVersionsTest {
@@ -48,6 +49,7 @@ final class MapVersionsTest {
   }
 
   @Test
+  @Tag("slow")
   void keepsFewerVersionsIfTheyChangeMuch() {
     int shardCount = 4_096;
     MapVersions history = new MapVersions(ShardMap.empty(shardCount));

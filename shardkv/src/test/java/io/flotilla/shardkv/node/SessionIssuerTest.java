@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +108,7 @@ class SessionIssuerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 9, 17, 25, 40})
+  @Tag("slow")
   void requestsThatWentToADeadNodeDoNotDelayTheNextOne(int silentSeconds) {
     simulation.runFor(BareNode.SECOND);
     isControllerGone = true;

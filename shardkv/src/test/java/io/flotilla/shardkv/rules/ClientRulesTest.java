@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.Answer.Kind;
 import io.flotilla.shardkv.rules.KvResult.Reason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientRulesTest {
@@ -91,6 +92,7 @@ class ClientRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void tooManyOutstandingAnswersMeanBusyWithoutATrace() {
     int max = Limits.OUTSTANDING_MAX;
     for (int seq = 1; seq <= max; seq++) {

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions at the limits, which the model does not reach. */
@@ -84,6 +85,7 @@ class DecisionRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void aSessionFullOfReportsTakesOnlyTheCallThatTheOthersWaitBehind() {
     LongFunction<KvResult> call =
         seq -> {

@@ -6,6 +6,7 @@ import static io.flotilla.shardkv.rules.TestGroup.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.shardkv.rules.KvResult.Reason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ExpiryRulesTest {
@@ -69,6 +70,7 @@ class ExpiryRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void oneCommandSweepsABoundedNumberOfRowsAndTheNextGoesOn() {
     int rows = Limits.SWEEP_ROWS_MAX + 10;
     for (int i = 0; i < rows; i++) {

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever numbers a client sends, each of its calls is answered once and the node lives: a broken
  * invariant would stop it, and the retry would stop the next leader.
  */
+@Tag("slow")
 class GarbageOperationsTest {
   private static final int CALLS = Integer.getInteger("flotilla.garbage.calls", 5_000);
   private static final long[] NUMBERS = {

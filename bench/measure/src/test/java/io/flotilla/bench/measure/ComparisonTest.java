@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares stores whose true ratio is known, in virtual time on a machine with seeded noise. */
@@ -85,6 +86,7 @@ final class ComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void theIntervalHoldsTheTrueRatioIn95Of100RunsWhereverTheyStop() throws Exception {
     for (double noise : new double[] {0.02, 0.05, 0.3}) {
       for (double truth : new double[] {1, 0.8}) {
@@ -97,6 +99,7 @@ final class ComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void equalStoresAreTheSameAndOneThatIsAFifthSlowerIsSlower() throws Exception {
     assertThat(ratios(1, 0.05))
         .filteredOn(ratio -> ratio.toString().startsWith("the same"))
@@ -105,6 +108,7 @@ final class ComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void muchNoiseIsCalledSoAndNeverTheSame() throws Exception {
     List<String> said = ratios(0.8, 0.6).stream().map(Ratio::toString).toList();
 

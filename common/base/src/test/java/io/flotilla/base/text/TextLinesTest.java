@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,7 @@ final class TextLinesTest {
   }
 
   @Test
+  @Tag("slow")
   void fileWithCarriageReturnsMayBeLargerThanALine() throws IOException {
     String line = "x".repeat(1 << 20);
     TextLines lines = TextLines.of(endless(line + "\r"));

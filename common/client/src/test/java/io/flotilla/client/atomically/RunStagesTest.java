@@ -6,9 +6,11 @@ import io.flotilla.base.runtime.CallerLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The stages of a run whose function and reads are on different threads. */
+@Tag("process")
 final class RunStagesTest {
   private static final int ROUNDS = 100;
   private static final int STAGES_MAX = 200;

@@ -37,6 +37,7 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ final class OwnCertificatesTest {
   }
 
   @Test
+  @Tag("slow")
   void keysInPkcs1AndSec1AreRead() throws Exception {
     for (KeyPair pair : List.of(pair("RSA", 2048), pair("EC", 256), pair("EC", 384))) {
       write(root.pem(), leaf(root, pair).pem(), traditional(pair));
@@ -187,6 +189,7 @@ final class OwnCertificatesTest {
   }
 
   @Test
+  @Tag("process")
   void aReloadKeepsTheCertificateThatNamesTheHost() throws Exception {
     write(root.pem(), named("a.test", "b.test", "::1"), node.key());
     Tls watching = Tls.forNode(files, 1, true, List.of("a.test"));

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a real node holds after an import of files as people save them. */
 @Tag("process")
-@Tag("sample")
 final class ImportTest {
   private static final String TSV = "caf\u00e9\t007\nport\tK\u00f6ln\n";
   private static final String JSONL =

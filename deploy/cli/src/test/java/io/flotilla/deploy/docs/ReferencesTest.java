@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -56,8 +57,8 @@ final class ReferencesTest {
         Checkout.FILES.entrySet().stream()
             .filter(file -> !file.getKey().matches(".*\\.md|\\.build/rooms\\.xml"))
             .flatMap(file -> file.getValue().lines())
-            .filter(line -> !line.matches("\\s*(/?\\*|//).*"))
-            .flatMap(line -> Stream.of(line.split("\\W+")))
+            .filter(Pattern.compile("\\s*(/?\\*|//).*").asMatchPredicate().negate())
+            .flatMap(Pattern.compile("\\W+")::splitAsStream)
             .collect(toSet());
     assertAllExist(
         page ->

@@ -33,11 +33,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The readiness of production nodes in virtual time. Nodes 1 to 3 hold every group. */
+@Tag("slow")
 final class SimulatedReadinessTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int KIB = 1 << 10;

@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jline.reader.Candidate;
 import org.jline.reader.impl.DefaultParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class CompletionsTest {
   @Test
+  @Tag("process")
   void completesCommandsOptionsAndKeys(@TempDir Path temp) throws IOException {
     try (SingleNode node = new SingleNode(temp);
         FlotillaClient client = FlotillaClient.connect(node.endpoint())) {

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The changed keys that a restore holds in memory are limited to 128 MiB. */
@@ -32,6 +33,7 @@ final class LastChangesTest {
   }
 
   @Test
+  @Tag("slow")
   void keysThatDoNotFitKeepAllTheirChanges() throws IOException {
     Restore.Sequel once = tooMany(LastChangesTest::key);
     LastChanges last =

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ final class RetentionTest {
   private int wrongAnswer;
 
   @Test
+  @Tag("slow")
   void backupsOfOneDayDoNotPushOutTheWeek() throws IOException {
     for (int day : List.of(0, 2, 4, 10, 10, 10)) {
       add(day, day, WEEK);

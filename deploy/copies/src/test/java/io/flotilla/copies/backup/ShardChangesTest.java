@@ -18,10 +18,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The base and the differences together give the shard, whatever its versions say. */
+@Tag("slow")
 final class ShardChangesTest {
   private static final int PAGE_ROWS = 3;
   private static final long SINCE = 7;

@@ -9,6 +9,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.server.AdminLogin.Audience;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who sees the admin port while the node cannot check logins. */
@@ -27,6 +28,7 @@ final class AdminLoginTest {
                   : CompletableFuture.completedFuture(node != STALE));
 
   @Test
+  @Tag("process")
   void onlyEarlierLoginsGoOnAndOnlyForTheirRoutes() {
     assertThat(admits("Bearer a", Audience.USERS)).isTrue();
 

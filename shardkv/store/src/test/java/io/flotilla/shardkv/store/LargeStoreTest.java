@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store of many tables: what its start and its merges cost, and a merge that stops halfway. */
+@Tag("slow")
 final class LargeStoreTest {
   private static final int SHARDS = 12;
   private static final long WEEK_NANOS = 7 * 24 * 3_600_000_000_000L;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Merges leave large values in files that several tables share, and sweeps free the dead ones. */
+@Tag("slow")
 final class LargeValuesTest {
   private static final int SHARDS = 3;
   private static final int ROUND_ROWS = 12;
@@ -136,7 +137,6 @@ final class LargeValuesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
   void aCrashAtAnyStepOfASweepLosesNothing(boolean isPowerLoss) throws Exception {
     for (int step = 1; ; step++) {
       world = new StoreWorld(step);

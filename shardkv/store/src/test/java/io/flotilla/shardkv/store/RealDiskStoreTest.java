@@ -14,10 +14,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store in real, mapped files. */
+@Tag("process")
 final class RealDiskStoreTest extends KvStoreContract {
   @TempDir Path directory;
 

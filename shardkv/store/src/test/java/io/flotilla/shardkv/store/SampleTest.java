@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ final class SampleTest {
 
   @ParameterizedTest
   @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.LATEST})
+  @Tag("slow")
   void enoughBlocksGiveEachLiveRowOnce(int level) throws Exception {
     world.level = level;
     SortedFileStore store = StoreScript.open(world, "s");

@@ -15,9 +15,11 @@ import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.sim.SimCrash;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a snapshot costs when the receiver has files of an earlier one. */
+@Tag("slow")
 final class SnapshotResumeTest {
   private static final StoreSizes SIZES = new StoreSizes(1 << 30, 128 << 10, 0);
   private static final int SENDER = 2;

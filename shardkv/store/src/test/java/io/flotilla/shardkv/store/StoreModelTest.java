@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A store against a sorted map: random changes while checkpoints queue up, fail for want of space
  * or by an error, and processes die.
  */
+@Tag("slow")
 final class StoreModelTest {
   private static final int STEPS = 6_000;
   private static final int KEYS = 60;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dead rows give their space back, also with little free space, and no live row is lost. */
+@Tag("slow")
 final class SweepTest {
   private static final Namespace ONE = new Namespace(1, 1);
   private static final Namespace TWO = new Namespace(2, 1);
@@ -120,7 +121,6 @@ final class SweepTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
   void crashAtAnyStepLosesNothing(boolean isPowerLoss) throws Exception {
     for (int step = 1; ; step++) {
       begin(step);

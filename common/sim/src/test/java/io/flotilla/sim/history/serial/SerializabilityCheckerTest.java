@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ final class SerializabilityCheckerTest {
   }
 
   @Test
+  @Tag("slow")
   void agreesWithASearchThroughAllOrders() {
     int histories = 5_000;
     int legal = 0;

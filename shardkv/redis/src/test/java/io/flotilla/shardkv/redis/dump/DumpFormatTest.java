@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +86,7 @@ class DumpFormatTest {
   }
 
   @Test
+  @Tag("slow")
   void randomDamageUnderARightChecksumGivesAValueOrAnError() throws IOException {
     List<byte[]> sound = new ArrayList<>(STRINGS.stream().map(HexFormat.of()::parseHex).toList());
     samples().stream()
@@ -110,6 +112,7 @@ class DumpFormatTest {
   }
 
   @Test
+  @Tag("slow")
   void aPayloadThatExpandsToAGigabyteIsRefusedWithoutEffect() {
     String zeros = "0000" + "e0ff00".repeat(3_000);
     String element = "c3" + "800000232a" + "80000c15c1" + zeros;

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +77,7 @@ class TypesTest {
 
   @ParameterizedTest
   @CsvSource({"HSET, HDEL, HSCAN", "SADD, SREM, SSCAN", "ZADD, ZREM, ZSCAN"})
+  @Tag("slow")
   void aScanReturnsAllThatStaysWhileOthersComeAndGo(String add, String remove, String scan) {
     List<String> staying = names("stays", 300);
     List<String> leaving = names("leaves", 300);
@@ -96,6 +98,7 @@ class TypesTest {
   }
 
   @Test
+  @Tag("slow")
   void aScanDoesNotStopBetweenNamesWithOneChecksum() {
     Map<Long, String> byPlace = new TreeMap<>();
     RandomGenerator random = new SplittableRandom(1);
@@ -114,6 +117,7 @@ class TypesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "-5"})
+  @Tag("slow")
   void everyMemberIsDrawnAboutEquallyOften(String count) {
     names("m", 20).forEach(name -> add("SADD", name));
     Map<String, Integer> draws = new TreeMap<>();

@@ -37,6 +37,7 @@ final class RowTableTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Tag("slow")
   void behavesLikeAMapWhateverGrowsShrinksAndGoes(long seed) throws StoreDamage {
     SplittableRandom random = new SplittableRandom(seed);
     TreeMap<ByteString, Slot> model = new TreeMap<>(KeyOrder.UNSIGNED);

@@ -43,6 +43,7 @@ final class TableFileTest {
     "700, 124, 4000",
     "99, 4090, 3072"
   })
+  @Tag("slow")
   void findsAndWalksEveryKeyAndNoOther(int keys, int sharedBytes, int valueBytesMax)
       throws Exception {
     fill(keys, sharedBytes, valueBytesMax);

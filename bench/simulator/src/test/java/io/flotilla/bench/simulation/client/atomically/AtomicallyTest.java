@@ -21,11 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Optimistic transactions on a simulated cluster with two groups. */
+@Tag("slow")
 final class AtomicallyTest {
   private final LabCluster lab = LabCluster.ofGroups(1, 3);
   private final FlotillaClient client = lab.client();

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What reads cost in round trips and in bytes between zones. Node 1 in zone a leads all data. */
 @Tag("slow")
-@Tag("sample")
 final class NearReadsTest {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;

@@ -22,11 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore into a cluster whose clients have gone on writing since the backup. */
+@Tag("slow")
 final class LiveRestoreTest {
   private final CopyScene scene = new CopyScene();
 

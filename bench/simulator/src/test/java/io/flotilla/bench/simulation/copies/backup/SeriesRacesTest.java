@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The backups in a bucket stay usable while others are written, pruned or deleted. */
+@Tag("slow")
 final class SeriesRacesTest {
   private static final long SECOND = 1_000_000_000L;
   private static final String LIST = "SHA256SUMS";

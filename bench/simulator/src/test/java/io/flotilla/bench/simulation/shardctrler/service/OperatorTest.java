@@ -6,6 +6,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.GroupStatusMessage;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator's commands have a lasting effect, and status output is accurate. */
@@ -16,6 +17,7 @@ final class OperatorTest {
   private final Scene scene = new Scene(new Simulation(1), 6);
 
   @Test
+  @Tag("slow")
   void aLeaderChosenByAnOperatorLeadsFromThenOn() {
     scene.begin();
     scene.pass(60 * SECOND);

@@ -10,9 +10,11 @@ import io.flotilla.sim.DiskTiming;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The controller commits one entry at a time, and each takes longer than nodes wait for it. */
+@Tag("slow")
 final class SlowControllerTest {
   private static final long SECOND = 1_000_000_000L;
 

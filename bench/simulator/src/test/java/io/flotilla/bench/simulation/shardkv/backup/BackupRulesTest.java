@@ -18,9 +18,11 @@ import io.flotilla.client.GroupBackup;
 import io.flotilla.client.ReplicaClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node checks before it opens a backup, and how long it keeps one. */
+@Tag("slow")
 final class BackupRulesTest {
   /** Most of its members are on the side of the left group. */
   private static final int NEIGHBOUR = 2;

@@ -32,9 +32,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where deadlines meet transactions, all calls agree on whether a key exists. */
+@Tag("slow")
 final class DueKeysTest {
   private static final PutOptions PAST = PutOptions.expiresAt(Instant.ofEpochMilli(5));
   private static final ByteString FIVE = bytes("5");

@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** After an outage of the store, the owner of a lease has time to renew it. */
+@Tag("slow")
 final class LeaseOutageTest {
   private static final long SECOND = 1_000_000_000;
   private static final ByteString PREFIX = ByteString.copyFromUtf8("service/");

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A move neither takes a lease's time to be renewed after an outage, nor renews the lease. */
+@Tag("slow")
 final class MovedLeaseTest {
   private static final long SECOND = 1_000_000_000;
   private static final ByteString KEY = ByteString.copyFromUtf8("service/1");

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts in a cluster: their commits, rights, limits and names. */
 @Tag("slow")
-@Tag("sample")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RedisScriptsTest {
   private static final String COUNT = "EVAL `return redis.call('incr', KEYS[1])` 1 k";

@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a modest client gets beside one that floods, and what a call that has waited reports. */
+@Tag("slow")
 final class NeighbourTest {
   private static final long MILLI = 1_000_000L;
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -17,6 +17,7 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A forced recovery may undo changes. A watcher then continues with the right value, or is too old.
  */
+@Tag("slow")
 final class WatchRecoveryTest {
   private final Outage outage = new Outage(1);
   private final FlotillaClient client = outage.client.withDeadline(Duration.ofSeconds(3));

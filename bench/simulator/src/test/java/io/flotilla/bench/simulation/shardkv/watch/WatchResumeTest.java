@@ -8,9 +8,11 @@ import io.flotilla.bench.simulation.scene.WatchScene;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.watch.KeyChange;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watch that starts in the past gets every later change, or fails. It never skips one. */
+@Tag("slow")
 final class WatchResumeTest extends WatchScene {
   @Test
   void aWatcherFarBehindARunningOneGetsEveryChange() {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where a watch starts, what it delivers and what it costs. */
+@Tag("slow")
 final class WatchTest extends WatchScene {
   @Test
   void aWatchGetsTheLaterChangesOfItsKeysOnly() {
@@ -181,7 +182,6 @@ final class WatchTest extends WatchScene {
   }
 
   @Test
-  @Tag("slow")
   void tenThousandWatchersCostOneEvaluationAChange() {
     var opening = IntStream.range(0, 10_000).mapToObj(i -> client.watch(OF_KEY)).toList();
     List<WatchReader> readers = opening.stream().map(scene::await).map(WatchReader::new).toList();
