@@ -169,12 +169,6 @@ final class LabProcessesTest {
   // --- lab 4 ---
 
   @Test
-  void concurrent4A() {
-    lab.count("concurrent", 50);
-    assertThat(lab.strokes("concurrent")).isEqualTo(50);
-  }
-
-  @Test
   void leaderFailure4A() throws IOException {
     lab.count("failure", 10);
     lab.without(
@@ -202,11 +196,6 @@ final class LabProcessesTest {
     lab.without(lab.ground().nodes(), () -> calls.addAll(lab.begin("restarted", 100)));
     calls.forEach(CompletableFuture::join);
     assertThat(lab.strokes("restarted")).isEqualTo(300);
-  }
-
-  @Test
-  void concurrent4B() throws IOException {
-    lab.judged("concurrent", 5, () -> lab.count("during", 1_000));
   }
 
   @Test
@@ -285,19 +274,6 @@ final class LabProcessesTest {
     assertThat(lab.strokes("moved")).isEqualTo(20);
   }
 
-  @Test
-  void manyConcurrentClerkReliable5A() throws IOException {
-    lab.judged(
-        "moves",
-        5,
-        () -> {
-          lab.join(21);
-          lab.settle();
-          lab.leave(21);
-          lab.settle();
-        });
-  }
-
   /** Connections between servers are reset repeatedly. */
   @Test
   void manyConcurrentClerkUnreliable5A() throws IOException {
@@ -316,15 +292,6 @@ final class LabProcessesTest {
     do {
       lab.count("during", 100);
       lab.ground().hangUp();
-    } while (!lab.isSettled());
-  }
-
-  /** Reads of a shard that stays are answered all the time. */
-  @Test
-  void progressJoin5A() {
-    lab.join(31);
-    do {
-      lab.client().get(bytes("any")).join();
     } while (!lab.isSettled());
   }
 

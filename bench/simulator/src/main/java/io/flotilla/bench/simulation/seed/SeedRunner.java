@@ -30,6 +30,7 @@ public final class SeedRunner {
   private final Map<String, Long> coverage = new TreeMap<>();
   private final TreeMap<String, Long> faults = new TreeMap<>();
   private long seeds;
+  private long traces;
   private long nanos;
   private long faultCount;
   private long operations;
@@ -145,6 +146,11 @@ public final class SeedRunner {
         + " failed";
   }
 
+  /** The sum of the hashes of all traces so far. */
+  long traces() {
+    return traces;
+  }
+
   public Map<String, Long> coverage() {
     return coverage;
   }
@@ -156,6 +162,7 @@ public final class SeedRunner {
   /** Adds the result of a seed to the totals. */
   void add(SeedResult result) {
     seeds++;
+    traces += result.traceHash();
     nanos += result.nanos();
     faultCount += result.faultCount();
     operations += result.operations();

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.mix.Exclusions;
 import io.flotilla.bench.simulation.mix.Mix;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,32 +11,20 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A seed gives the same run in another process, whatever ran before it. */
+/** A seed prints the same timeline in another process. {@link SeedsTest} compares more traces. */
 @Tag("seeds")
 final class SameSeedTest {
-  private static final long SEEDS = 22;
+  private static final long SEEDS = 4;
 
   /** Later seeds all run transactions. */
-  private static final long DRAWN_SEEDS = 20;
+  private static final long DRAWN_SEEDS = 2;
 
   @Test
   void theSameSeedGivesTheSameTimelineInAnotherJvm() throws Exception {
-    String classPath =
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    Process other =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath,
-                Elsewhere.class.getName())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+    Process other = OtherJvm.start(Elsewhere.class);
     List<String> here = LongStream.rangeClosed(1, SEEDS).mapToObj(Elsewhere::summary).toList();
-    String there = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(other.waitFor()).isZero();
 
-    assertThat(there.lines()).containsExactlyInAnyOrderElementsOf(here);
+    assertThat(OtherJvm.linesOf(other)).containsExactlyInAnyOrderElementsOf(here);
   }
 
   /**
