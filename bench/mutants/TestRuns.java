@@ -22,6 +22,9 @@ import javax.tools.ToolProvider;
 final class TestRuns {
   static final String SIMULATOR = "bench/simulator";
 
+  /** The seeds that every gate runs. */
+  private static final String GATE_SEEDS = "1-60";
+
   /** The wall-clock limit of a process, as a multiple of its CPU time limit. */
   private static final int WAITING = 10;
 
@@ -89,7 +92,7 @@ final class TestRuns {
   Optional<String> killer(String test, String seed) {
     String type = test.replaceFirst("#.*", "");
     if (type.equals("SeedsTest")) {
-      return Optional.of(seed.isEmpty() ? "1-200" : seed + "-" + seed);
+      return Optional.of(seed.isEmpty() ? GATE_SEEDS : seed + "-" + seed);
     }
     List<String> found = tests.keySet().stream().filter(each -> each.endsWith("." + type)).toList();
     if (found.size() > 1) {

@@ -25,7 +25,7 @@ trap 'exit 130' INT TERM
 
 # Ends a check that this machine cannot run. `check` knows the status.
 cannot_run() {
-  echo "check: ${0##*/} CANNOT RUN ON THIS MACHINE, because $*" | tee -a "$target/not-checked" >&2
+  echo "check: ${0##*/} CANNOT RUN ON THIS MACHINE, because $*" >&2
   exit 77
 }
 

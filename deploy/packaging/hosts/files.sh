@@ -1,11 +1,19 @@
 # shellcheck shell=bash disable=SC2034
 # What `prepare` makes. Read from the root of the checkout.
 
-# The commit "Release 0.5.0". Each new feature level moves it on.
+# deploy/release sets this commit.
+latest_release=c2c95392246ae70431e2a29f1e68f62ba8189dfa
+
+# The last release with a lower feature level. Move it on when a new level begins.
+previous_level=c6e08ab74632599662fbc985f2ec30d12665f5fe
+
 # The variable names another commit for one run.
-previous_release=${PREVIOUS_RELEASE:-a01cba696c83ec4bd29c308a3a5f50ff85fb3048}
+previous_release=${PREVIOUS_RELEASE:-$latest_release}
 
 hosts_suite=bookworm
-hosts_cache=$PWD/deploy/target/hosts
-hosts_root=$hosts_cache/$hosts_suite.tar
+hosts_packages=dbus,default-jre-headless,iproute2,libpam-systemd,openssh-server,sudo,systemd-container,systemd-sysv
+
+# The cache lies outside the checkout, so that a fresh clone finds it.
+hosts_cache=${XDG_CACHE_HOME:-$HOME/.cache}/flotilla/hosts
+hosts_root=$hosts_cache/$hosts_suite-$(cksum <<<$hosts_packages | cut -d ' ' -f 1).tar
 previous_deb=$hosts_cache/$previous_release.deb

@@ -91,7 +91,7 @@ compact() {
   done
 }
 
-# Release 0.5.0 destroys its checkpoints unless this file allows it a system call.
+# PREVIOUS_RELEASE may name 0.5.0, which destroys its checkpoints unless this file allows it a system call.
 allowance=etc/systemd/system/flotilla@.service.d/mincore.conf
 
 # Boots a cluster of the previous release, with keys in its checkpoints and in its logs.
@@ -111,7 +111,7 @@ start_previous_release() {
   store old
   compact
   store recent
-  # The archive of 0.5.0 fails until the init. Only errors from now on count.
+  # The archive of an old release may fail until the init. Only errors from now on count.
   on db1 systemctl restart flotilla-archive
   on db1 journalctl --quiet --rotate --vacuum-time=1us
 }
