@@ -56,8 +56,8 @@ public final class Restore {
   private final AtomicLong expired = new AtomicLong();
   private final AtomicLong shortened = new AtomicLong();
 
-  /** Whether a record or a change has the prefix, even if it was left out or is a delete. */
-  private volatile boolean isPrefixKnown;
+  /** Whether a key with the prefix lives at the restored moment, even if it was left out. */
+  private volatile boolean hasKey;
 
   private final LiveDeadlines live = new LiveDeadlines();
   private Optional<BiConsumer<Preview.Effect, ByteString>> preview = Optional.empty();
@@ -193,10 +193,7 @@ public final class Restore {
         // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
         live.read(client, seams, options.into(), real.keepsLeases());
       }
-      long records = load(backup, changes, destination);
-      if (!isPrefixKnown) {
-        refuseEmpty(backup);
-      }
+      long records = load(backup, changes, destination, sequel);
       // The users of a whole cluster come last, and may lock this command out.
       if (options.mode() == Mode.CLUSTER) {
         recorder.accept(OptionalLong.of(records + writer.deleted()));
@@ -262,11 +259,22 @@ public final class Restore {
   }
 
   /** A prefix without any record is more likely a mistake than a wish. */
-  private void refuseEmpty(SavedBackup backup) {
-    if (options.mode() != Mode.CLUSTER && !options.accepts(Risk.EMPTY_BACKUP)) {
+  private void refuseEmpty(SavedBackup backup, Sequel sequel) throws IOException {
+    if (hasKey || options.mode() == Mode.CLUSTER || options.accepts(Risk.EMPTY_BACKUP)) {
+      return;
+    }
+    LastChanges.asFarAsFits(sequel, options.prefix())
+        .write(
+            last -> {
+              if (isChosen(last) && !LockKeys.is(last.key())) {
+                lookForKey(last);
+              }
+            });
+    if (!hasKey) {
       throw CopyFailure.refused(
-          "%s: has no key with this prefix, so nothing was changed%s",
+          "%s: has no key with this prefix%s, so nothing was changed%s",
           backup,
+          reached.map(cut -> " at " + cut.time()).orElse(""),
           options.mode() == Mode.REPLACE
               ? "; --accept-empty deletes the cluster's keys with the prefix"
               : "");
@@ -299,8 +307,13 @@ public final class Restore {
     sequel.write(refusing);
   }
 
-  /** Returns how many records were written, without pages and deletes. */
-  private long load(SavedBackup backup, Sequel sequel, Destination destination) throws IOException {
+  /**
+   * Returns how many records were written, without pages and deletes.
+   *
+   * @param all the changes from which {@code sequel} was reduced, and which can be read repeatedly
+   */
+  private long load(SavedBackup backup, Sequel sequel, Destination destination, Sequel all)
+      throws IOException {
     Optional<StoredParts> stored = destination.parts();
     long earlier = stored.map(StoredParts::records).orElse(0L);
     if (earlier > 0) {
@@ -327,6 +340,8 @@ public final class Restore {
           }
           records.jobDone();
         });
+    // Without a key so far, nothing has been written, and the archive may hold only deletes.
+    refuseEmpty(backup, all);
     // An archived change may have to remove what an earlier one, or the backup, has written.
     long archived = write(sequel, key -> false, false, destination, records);
     boolean writesAll = preview.isEmpty() && options.mode() != Mode.ONLY_MISSING;
@@ -372,13 +387,23 @@ public final class Restore {
         saved -> {
           writer.renewal().ifPresent(seams::await);
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
-          if (PageKey.ownerOf(saved.key()).startsWith(options.prefix())
+          if (isChosen(saved)
               && (destination.isReserved() || !LockKeys.is(saved.key()))
               && !isReplaced.test(saved.key())) {
             add(saved.at(renamed(saved.key())), skipsExpired, batches);
           }
         });
     return batches.finish();
+  }
+
+  private boolean isChosen(JsonLine.Change saved) {
+    return PageKey.ownerOf(saved.key()).startsWith(options.prefix());
+  }
+
+  private void lookForKey(JsonLine.Change saved) {
+    if (!hasKey && saved.value().isPresent() && saved.keys() > 0) {
+      hasKey = true;
+    }
   }
 
   /** A page follows its head, which may come into another slot. */
@@ -401,9 +426,7 @@ public final class Restore {
   }
 
   private void add(JsonLine.Change saved, boolean skipsExpired, Batches batches) {
-    if (!isPrefixKnown && saved.keys() > 0) {
-      isPrefixKnown = true;
-    }
+    lookForKey(saved);
     // SAFETY leased-keys-survive-a-restore: their owner would go on renewing a lease without them
     if (live.isLeased(saved.key())) {
       return;

@@ -53,6 +53,34 @@ final class LiveRestoreTest {
   }
 
   @Test
+  void restoreToATimeWithoutKeysDeletesNothing() {
+    Restore.Sequel emptying =
+        sink -> {
+          sink.write(change("p/brief", "archived"));
+          sink.write(change("outside", "archived"));
+          deleteInArchive(sink, "p/brief", "p/changed", "p/deleted");
+        };
+
+    assertThat(failureOf(Restore.Mode.REPLACE, "p/", emptying)).contains("--accept-empty");
+    assertThat(get("p/changed")).contains("later");
+    assertThat(get("p/added")).contains("later");
+  }
+
+  @Test
+  void restoreToATimeMayHaveAllItsKeysFromTheArchive() {
+    restore(
+        Restore.Mode.REPLACE,
+        sink -> {
+          deleteInArchive(sink, "p/changed", "p/deleted");
+          sink.write(change("p/new", "archived"));
+        });
+
+    assertThat(get("p/new")).contains("archived");
+    assertThat(get("p/changed")).isEmpty();
+    assertThat(get("p/added")).isEmpty();
+  }
+
+  @Test
   void onlyMissingLeavesWhatClientsHaveWritten() {
     restore(Restore.Mode.ONLY_MISSING, Restore.Sequel.NONE);
 
@@ -351,14 +379,24 @@ final class LiveRestoreTest {
         new Restore(target, job.seams(), options).run(BackupSeries.choose(series), sequel);
   }
 
+  private static void deleteInArchive(JsonLine.Sink sink, String... keys) throws IOException {
+    for (String key : keys) {
+      sink.write(new JsonLine.Change(copyFromUtf8(key), Optional.empty()));
+    }
+  }
+
   private String failureOf(Restore.Mode mode, String into) {
+    return failureOf(mode, into, Restore.Sequel.NONE);
+  }
+
+  private String failureOf(Restore.Mode mode, String into, Restore.Sequel sequel) {
     Restore.Options options =
         new Restore.Options(mode, copyFromUtf8("p/"), copyFromUtf8(into), Set.of(), false);
     SimProcess restore =
         scene.start(
             (job, series) ->
                 new Restore(job.client(), job.seams(), options)
-                    .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+                    .run(BackupSeries.choose(series), sequel));
     scene.until("the restore ends", () -> !restore.isRunning());
     return restore.failure().orElseThrow().toString();
   }
