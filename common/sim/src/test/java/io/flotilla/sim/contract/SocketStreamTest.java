@@ -1,6 +1,7 @@
 package io.flotilla.sim.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
@@ -15,11 +16,19 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Real sockets keep the contract of streams of bytes. */
 final class SocketStreamTest extends ByteStreamContract {
@@ -34,6 +43,33 @@ final class SocketStreamTest extends ByteStreamContract {
     ports.forEach(SocketPort::close);
     loop.close();
     assertThat(fatal).isEmpty();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theKernelProbesASilentPeerWithinHalfAMinute() throws Exception {
+    connect();
+    int port = ports.get(0).port();
+
+    await(() -> !secondsUntilProbe(port).isEmpty());
+    assertThat(secondsUntilProbe(port)).singleElement(LONG).isLessThanOrEqualTo(30);
+  }
+
+  /** Reads the keep-alive timers of a port's connections, as proc_net_tcp.rst describes them. */
+  private static List<Long> secondsUntilProbe(int port) {
+    Pattern row =
+        Pattern.compile(String.format(Locale.ROOT, "\\d+: \\w+:%04X \\S+ 01 \\S+ 02:(\\w+)", port));
+    List<Long> seconds = new ArrayList<>();
+    for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+      try {
+        row.matcher(Files.exists(table) ? Files.readString(table) : "")
+            .results()
+            .forEach(found -> seconds.add(Long.parseLong(found.group(1), 16) / 100));
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+    }
+    return seconds;
   }
 
   /** The name makes the dialer look it up. */
