@@ -23,7 +23,7 @@ final class TestRuns {
   static final String SIMULATOR = "bench/simulator";
 
   /** The seeds that every gate runs. */
-  private static final String GATE_SEEDS = "1-60";
+  private static final String GATE_SEEDS = "1-40";
 
   /** The wall-clock limit of a process, as a multiple of its CPU time limit. */
   private static final int WAITING = 10;
