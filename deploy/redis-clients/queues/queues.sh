@@ -30,6 +30,8 @@ start_queues() {
     helper "$name-1" queue "$name" work "$2"
     helper "$name-2" queue "$name" work "$3"
     client "$name" queue "$name" "$1" "$2"
+    # On two cores, twelve programs that start together would make a cold server miss its timeout.
+    await "$name" test -s "$work/$name.acknowledged"
   done
 }
 
