@@ -1,5 +1,6 @@
 package io.flotilla.copies;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -20,9 +21,15 @@ public final class Gaps {
 
   /** Whether the cluster knows that it has lost changes that came before {@code token}. */
   public static CompletableFuture<Boolean> isUndone(FlotillaClient client, WatchToken token) {
+    return isUndone(client, ByteString.EMPTY, token);
+  }
+
+  /** The same for the shards of one prefix, which needs only the right to read that prefix. */
+  public static CompletableFuture<Boolean> isUndone(
+      FlotillaClient client, ByteString prefix, WatchToken token) {
     // The start of a watch checks the history, and needs none of its changes.
     return client
-        .watch(WatchSpec.prefix("").from(token))
+        .watch(WatchSpec.prefix(prefix).from(token))
         .handle(
             (watch, failure) -> {
               if (failure == null) {

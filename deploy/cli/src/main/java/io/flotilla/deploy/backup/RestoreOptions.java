@@ -22,6 +22,12 @@ final class RestoreOptions {
   private Optional<String> prefix = Optional.empty();
 
   @Option(
+      names = "--exact",
+      description =
+          "Take --prefix as one whole key, such as a collection, and leave longer keys alone.")
+  private boolean isExact;
+
+  @Option(
       names = "--replace-all",
       description = "Do what --prefix does, with all keys of a running cluster.")
   private boolean replacesAll;
@@ -84,6 +90,9 @@ final class RestoreOptions {
     if (acceptsEmpty && prefix.isEmpty() && !replacesAll) {
       throw CommandFailure.usage("--accept-empty needs --prefix or --replace-all");
     }
+    if (isExact && prefix.orElse("").isEmpty()) {
+      throw CommandFailure.usage("--exact needs --prefix with the key");
+    }
     // An unset variable in a script must not widen the restore.
     if (prefix.filter(String::isEmpty).isPresent() && !force) {
       throw CommandFailure.usage("--prefix is empty; to replace all keys, give only --replace-all");
@@ -95,7 +104,7 @@ final class RestoreOptions {
     }
     String from = prefix.orElse("");
     return new Restore.Options(
-        mode(), bytes(from), bytes(into.orElse(from)), risks(), !isWithoutUsers);
+        mode(), bytes(from), bytes(into.orElse(from)), risks(), !isWithoutUsers, isExact);
   }
 
   /** Whether the restore changes keys that a cluster in use may have, or has lost. */

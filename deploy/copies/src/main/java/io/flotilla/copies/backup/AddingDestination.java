@@ -28,7 +28,7 @@ final class AddingDestination implements Destination {
     this.seams = seams;
     this.isOnlyMissing = options.mode() == Restore.Mode.ONLY_MISSING;
     this.overwrites = !isOnlyMissing && options.accepts(Risk.OVERWRITE);
-    Range first = Range.prefix(options.into()).keysOnly().pageSize(1);
+    Range first = options.target().keysOnly().pageSize(1);
     if (!isOnlyMissing
         && !options.accepts(Risk.OVERWRITE)
         && !seams.await(client.scan(first)).rows().isEmpty()) {

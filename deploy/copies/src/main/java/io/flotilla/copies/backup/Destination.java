@@ -55,12 +55,12 @@ interface Destination {
   /** The state in which a failure has left the cluster, and what to do. */
   String unfinished();
 
-  /** Passes the cluster's keys with {@code prefix} on, a page at a time. */
+  /** Passes the cluster's keys in a range on, a page at a time. */
   static void scanKeys(
-      FlotillaClient client, CopySeams seams, ByteString prefix, Consumer<List<KeyValue>> pages) {
+      FlotillaClient client, CopySeams seams, Range keys, Consumer<List<KeyValue>> pages) {
     Optional<ByteString> token = Optional.of(ByteString.EMPTY);
     while (token.isPresent()) {
-      Range range = Range.prefix(prefix).keysOnly().after(token.get()).pageSize(PAGE_ROWS);
+      Range range = keys.keysOnly().after(token.get()).pageSize(PAGE_ROWS);
       ScanResponse page = seams.await(client.scan(range.request()));
       pages.accept(page.getRowsList());
       token = ScanPage.of(page).next();

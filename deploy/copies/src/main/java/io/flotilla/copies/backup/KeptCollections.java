@@ -43,8 +43,8 @@ final class KeptCollections {
                   "existing collections that differ")
               + " from the backup, such as '"
               + String.join("', '", names.stream().map(TextFormat::escapeBytes).toList())
-              + "'; to bring one back, restore with --prefix KEY --into-prefix old:KEY instead,"
-              + " and RENAME or merge the copy");
+              + "'; to bring one back, restore with --prefix KEY --exact instead,"
+              + " and add --into-prefix old:KEY for a copy to merge");
     }
   }
 }

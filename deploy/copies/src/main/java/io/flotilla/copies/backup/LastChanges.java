@@ -1,12 +1,13 @@
 package io.flotilla.copies.backup;
 
-import com.google.common.collect.LinkedHashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.PageKey;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Reduces the changes after a backup to the last one of each key, so that a restore sees every key
@@ -23,35 +24,42 @@ final class LastChanges implements Restore.Sequel {
 
   private final Restore.Sequel changes;
   private final boolean isOptional;
-  private final Multiset<ByteString> left = LinkedHashMultiset.create();
+  private final Map<ByteString, Held> held = new LinkedHashMap<>();
   private long bytes;
 
-  LastChanges(Restore.Sequel changes, ByteString prefix) throws IOException {
-    this(changes, prefix, false);
+  /** How many changes of a key are still to come, and whether the last one stores it. */
+  private record Held(int left, boolean storesKey) {}
+
+  LastChanges(Restore.Sequel changes, Predicate<ByteString> isChosen) throws IOException {
+    this(changes, isChosen, false);
   }
 
-  private LastChanges(Restore.Sequel changes, ByteString prefix, boolean isOptional)
+  private LastChanges(Restore.Sequel changes, Predicate<ByteString> isChosen, boolean isOptional)
       throws IOException {
     this.changes = changes;
     this.isOptional = isOptional;
     changes.write(
         change -> {
-          if (PageKey.ownerOf(change.key()).startsWith(prefix)
-              && (!isFull() || left.contains(change.key()))
-              && left.add(change.key(), 1) == 0) {
-            hold(change.key());
+          if (isChosen.test(change.key()) && (!isFull() || replaces(change.key()))) {
+            hold(change);
           }
         });
   }
 
   /** The same for as many keys as fit. The others keep their record and all their changes. */
-  static LastChanges asFarAsFits(Restore.Sequel changes, ByteString prefix) throws IOException {
-    return new LastChanges(changes, prefix, true);
+  static LastChanges asFarAsFits(Restore.Sequel changes, Predicate<ByteString> isChosen)
+      throws IOException {
+    return new LastChanges(changes, isChosen, true);
   }
 
   /** Whether some keys may not have fitted. */
   boolean isFull() {
     return isOptional && bytes > OPTIONAL_BYTES_MAX;
+  }
+
+  /** Whether one of the keys that have fitted exists after its last change. */
+  boolean leavesKey() {
+    return held.values().stream().anyMatch(Held::storesKey);
   }
 
   @Override
@@ -61,28 +69,36 @@ final class LastChanges implements Restore.Sequel {
 
   @Override
   public boolean replaces(ByteString key) {
-    return left.contains(key);
+    return held.containsKey(key);
   }
 
-  /** Call it once, after the last call of {@link #replaces}. */
+  /** Call it only once. */
   @Override
   public void write(JsonLine.Sink sink) throws IOException {
     changes.write(
         change -> {
+          held.computeIfPresent(
+              change.key(), (key, was) -> new Held(was.left() - 1, was.storesKey()));
           // SAFETY only-the-last-change-counts: an earlier one would bring back an outdated value
-          if (left.remove(change.key(), 1) <= 1) {
+          if (left(change.key()) <= 0) {
             sink.write(change);
           }
         });
   }
 
-  private void hold(ByteString key) {
-    bytes += key.size() + ENTRY_BYTES;
+  private int left(ByteString key) {
+    return Optional.ofNullable(held.get(key)).map(Held::left).orElse(0);
+  }
+
+  private void hold(JsonLine.Change change) {
+    int earlier = left(change.key());
+    held.put(change.key(), new Held(earlier + 1, KeySearch.storesKey(change)));
+    bytes += earlier == 0 ? change.key().size() + ENTRY_BYTES : 0;
     if (bytes > BYTES_MAX) {
       throw CopyFailure.badInput(
           "over %d keys have changed between the backup and that time, which is too many for"
               + " --dry-run and --only-missing; give a longer --prefix",
-          left.elementSet().size() - 1);
+          held.size() - 1);
     }
   }
 }

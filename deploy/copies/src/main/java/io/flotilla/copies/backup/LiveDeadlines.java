@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
@@ -26,11 +27,11 @@ final class LiveDeadlines {
   /**
    * @param keepsLeases if not, a key that stayed for its lease would soon be gone with it
    */
-  void read(FlotillaClient client, CopySeams seams, ByteString prefix, boolean keepsLeases) {
+  void read(FlotillaClient client, CopySeams seams, Range keys, boolean keepsLeases) {
     Destination.scanKeys(
         client,
         seams,
-        prefix,
+        keys,
         rows ->
             rows.stream().filter(row -> keepsLeases || row.getLease() == 0).forEach(this::hold));
     if (!leased.isEmpty()) {

@@ -1,9 +1,9 @@
 package io.flotilla.copies.backup;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LiveWriter;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 final class PrefixDestination implements Destination {
   private final FlotillaClient client;
   private final CopySeams seams;
-  private final ByteString prefix;
+  private final Range keys;
   private final SavedBackup backup;
   private final LiveWriter writer;
   private final ShardMap map;
@@ -41,7 +41,7 @@ final class PrefixDestination implements Destination {
     this.writer = writer;
     this.client = client;
     this.seams = seams;
-    this.prefix = options.prefix();
+    this.keys = options.target();
     this.backup = backup;
     this.map = seams.await(client.admin().query(-1));
     this.before = seams.await(client.cut());
@@ -67,7 +67,7 @@ final class PrefixDestination implements Destination {
     do {
       hasMissed = false;
       // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
-      Destination.scanKeys(client, seams, prefix, this::deleteOld);
+      Destination.scanKeys(client, seams, keys, this::deleteOld);
     } while (hasMissed);
     seams.say("deleted %s that the backup does not have", Plural.of(deleted, "key"));
   }

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LiveWriter;
@@ -84,7 +83,7 @@ public final class Preview implements Destination {
   @Override
   public void end() {
     if (shared.isPresent()) {
-      Destination.scanKeys(client, seams, options.into(), this::reportUnshared);
+      Destination.scanKeys(client, seams, options.target(), this::reportUnshared);
     }
     seams.say(
         "the restore would add %s, change %d and delete %d; nothing was changed",
@@ -100,7 +99,7 @@ public final class Preview implements Destination {
   }
 
   private BloomFilter<byte[]> newFilter() {
-    long keys = seams.await(client.count(Range.prefix(options.into())));
+    long keys = seams.await(client.count(options.target()));
     return BloomFilter.create(Funnels.byteArrayFunnel(), FILTER_KEYS_MIN + keys, FILTER_ERROR);
   }
 

@@ -9,10 +9,12 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CollectionLevel;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.Gaps;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Replay;
@@ -82,12 +84,36 @@ public final class Restore {
    * @param prefix only the records with this prefix are restored
    * @param into takes the place of the prefix in their keys
    * @param risks those that the user has accepted
+   * @param isExact whether the prefix is one whole key, so that longer keys stay as they are
    */
   public record Options(
-      Mode mode, ByteString prefix, ByteString into, Set<Risk> risks, boolean withUsers) {
+      Mode mode,
+      ByteString prefix,
+      ByteString into,
+      Set<Risk> risks,
+      boolean withUsers,
+      boolean isExact) {
+    /** All records with the prefix. */
+    public Options(
+        Mode mode, ByteString prefix, ByteString into, Set<Risk> risks, boolean withUsers) {
+      this(mode, prefix, into, risks, withUsers, false);
+    }
+
     /** All records, under their own keys. */
     public Options(Mode mode, Set<Risk> risks, boolean withUsers) {
       this(mode, ByteString.EMPTY, ByteString.EMPTY, risks, withUsers);
+    }
+
+    /** Whether the saved row with this key is restored. A page goes with its head. */
+    boolean chooses(ByteString key) {
+      ByteString owner = PageKey.ownerOf(key);
+      return isExact ? owner.equals(prefix) : owner.startsWith(prefix);
+    }
+
+    /** The keys of the cluster that the restore may touch. */
+    Range target() {
+      Range all = Range.prefix(into);
+      return isExact ? all.to(into.concat(ByteString.copyFrom(new byte[1]))) : all;
     }
 
     /** Whether the records replace live keys, and all other keys stay. */
@@ -142,9 +168,22 @@ public final class Restore {
         Replay.to(
             moment, series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
     reached = Optional.of(replay.reached());
+    // SAFETY latest-is-of-this-history: the restore would bring back writes that were undone
+    if (moment.equals(Moment.LATEST) && isUndone(replay.reached())) {
+      throw CopyFailure.refused(
+          "%s: ends with writes that this cluster lost when it went back to older data, so nothing"
+              + " was changed; --to %s brings them back, and a new backup leaves them behind",
+          series, replay.reached().time());
+    }
     replay.doubt().ifPresent(seams::warn);
     run(Objects.requireNonNull(backups.get(replay.base())), replay::write, Optional.of(replay));
     return replay.reached();
+  }
+
+  /** Only the series' own cluster can tell, until a backup of its new history exists. */
+  private boolean isUndone(Cut cut) {
+    return seams.await(client.admin().clusterId()).equals(cut.cluster())
+        && seams.await(Gaps.isUndone(client, options.into(), cut.token()));
   }
 
   /** The cut that {@link #to} has chosen. It is known before the first write. */
@@ -174,7 +213,7 @@ public final class Restore {
             : real;
     check(backup);
     requireLevel(backup, sequel);
-    Sequel changes = reduced(sequel, real);
+    Sequel changes = reduced(backup, sequel, real);
     seams.say(
         "%s %s%s",
         preview.isPresent() ? "comparing with" : "restoring",
@@ -191,9 +230,9 @@ public final class Restore {
       destination.begin();
       if (real.replacesLiveKeys()) {
         // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
-        live.read(client, seams, options.into(), real.keepsLeases());
+        live.read(client, seams, options.target(), real.keepsLeases());
       }
-      long records = load(backup, changes, destination, sequel);
+      long records = load(backup, changes, destination);
       // The users of a whole cluster come last, and may lock this command out.
       if (options.mode() == Mode.CLUSTER) {
         recorder.accept(OptionalLong.of(records + writer.deleted()));
@@ -221,15 +260,23 @@ public final class Restore {
    * No live key may go back to a state before the last. Clients would see it, and a repetition
    * would take its deadline for the live one.
    */
-  private Sequel reduced(Sequel sequel, Destination real) throws IOException {
-    if (preview.isPresent() || options.mode() == Mode.ONLY_MISSING) {
-      return new LastChanges(sequel, options.prefix());
-    }
-    if (options.mode() == Mode.CLUSTER && !real.replacesLiveKeys()) {
+  private Sequel reduced(SavedBackup backup, Sequel sequel, Destination real) throws IOException {
+    if (preview.isEmpty() && options.mode() == Mode.CLUSTER && !real.replacesLiveKeys()) {
       return sequel;
     }
-    LastChanges last = LastChanges.asFarAsFits(sequel, options.prefix());
+    LastChanges last =
+        preview.isPresent() || options.mode() == Mode.ONLY_MISSING
+            ? new LastChanges(sequel, options::chooses)
+            : LastChanges.asFarAsFits(sequel, options::chooses);
+    hasKey = last.leavesKey();
     if (last.isFull()) {
+      // SAFETY emptied-prefixes-are-refused: a record counts as a key although a delete may follow
+      if (needsKey()
+          && !KeySearch.findsKey(
+              whole(backup, sequel), key -> options.chooses(key) && !last.replaces(key))) {
+        throw hasNoKey(backup);
+      }
+      hasKey = true;
       seams.warn(
           "so many keys have changed since the backup that some get their older states first,"
               + " and keep them if the restore stops; a longer --prefix avoids that");
@@ -259,26 +306,18 @@ public final class Restore {
   }
 
   /** A prefix without any record is more likely a mistake than a wish. */
-  private void refuseEmpty(SavedBackup backup, Sequel sequel) throws IOException {
-    if (hasKey || options.mode() == Mode.CLUSTER || options.accepts(Risk.EMPTY_BACKUP)) {
-      return;
-    }
-    LastChanges.asFarAsFits(sequel, options.prefix())
-        .write(
-            last -> {
-              if (isChosen(last) && !LockKeys.is(last.key())) {
-                lookForKey(last);
-              }
-            });
-    if (!hasKey) {
-      throw CopyFailure.refused(
-          "%s: has no key with this prefix%s, so nothing was changed%s",
-          backup,
-          reached.map(cut -> " at " + cut.time()).orElse(""),
-          options.mode() == Mode.REPLACE
-              ? "; --accept-empty deletes the cluster's keys with the prefix"
-              : "");
-    }
+  private boolean needsKey() {
+    return !hasKey && options.mode() != Mode.CLUSTER && !options.accepts(Risk.EMPTY_BACKUP);
+  }
+
+  private CopyFailure hasNoKey(SavedBackup backup) {
+    String deleted = options.isExact() ? "key" : "keys with the prefix";
+    return CopyFailure.refused(
+        "%s: has no key with this %s%s, so nothing was changed%s",
+        backup,
+        options.isExact() ? "name" : "prefix",
+        reached.map(cut -> " at " + cut.time()).orElse(""),
+        options.mode() == Mode.REPLACE ? "; --accept-empty deletes the cluster's " + deleted : "");
   }
 
   private void check(SavedBackup backup) throws IOException {
@@ -296,24 +335,25 @@ public final class Restore {
     }
     JsonLine.Sink refusing =
         saved -> {
-          if (saved.isCollection() && saved.key().startsWith(options.prefix())) {
+          if (saved.isCollection() && options.chooses(saved.key())) {
             throw CopyFailure.refused(
                 "nothing was restored: the cluster %s", CollectionLevel.TOO_LOW);
           }
         };
-    for (List<BackupIndex.Run> part : backup.parts()) {
-      backup.read(part, refusing);
-    }
-    sequel.write(refusing);
+    whole(backup, sequel).write(refusing);
   }
 
-  /**
-   * Returns how many records were written, without pages and deletes.
-   *
-   * @param all the changes from which {@code sequel} was reduced, and which can be read repeatedly
-   */
-  private long load(SavedBackup backup, Sequel sequel, Destination destination, Sequel all)
-      throws IOException {
+  private static Sequel whole(SavedBackup backup, Sequel sequel) {
+    return sink -> {
+      for (List<BackupIndex.Run> part : backup.parts()) {
+        backup.read(part, sink);
+      }
+      sequel.write(sink);
+    };
+  }
+
+  /** Returns how many records were written, without pages and deletes. */
+  private long load(SavedBackup backup, Sequel sequel, Destination destination) throws IOException {
     Optional<StoredParts> stored = destination.parts();
     long earlier = stored.map(StoredParts::records).orElse(0L);
     if (earlier > 0) {
@@ -341,7 +381,9 @@ public final class Restore {
           records.jobDone();
         });
     // Without a key so far, nothing has been written, and the archive may hold only deletes.
-    refuseEmpty(backup, all);
+    if (needsKey()) {
+      throw hasNoKey(backup);
+    }
     // An archived change may have to remove what an earlier one, or the backup, has written.
     long archived = write(sequel, key -> false, false, destination, records);
     boolean writesAll = preview.isEmpty() && options.mode() != Mode.ONLY_MISSING;
@@ -387,23 +429,13 @@ public final class Restore {
         saved -> {
           writer.renewal().ifPresent(seams::await);
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
-          if (isChosen(saved)
+          if (options.chooses(saved.key())
               && (destination.isReserved() || !LockKeys.is(saved.key()))
               && !isReplaced.test(saved.key())) {
             add(saved.at(renamed(saved.key())), skipsExpired, batches);
           }
         });
     return batches.finish();
-  }
-
-  private boolean isChosen(JsonLine.Change saved) {
-    return PageKey.ownerOf(saved.key()).startsWith(options.prefix());
-  }
-
-  private void lookForKey(JsonLine.Change saved) {
-    if (!hasKey && saved.value().isPresent() && saved.keys() > 0) {
-      hasKey = true;
-    }
   }
 
   /** A page follows its head, which may come into another slot. */
@@ -426,7 +458,9 @@ public final class Restore {
   }
 
   private void add(JsonLine.Change saved, boolean skipsExpired, Batches batches) {
-    lookForKey(saved);
+    if (!hasKey && KeySearch.storesKey(saved)) {
+      hasKey = true;
+    }
     // SAFETY leased-keys-survive-a-restore: their owner would go on renewing a lease without them
     if (live.isLeased(saved.key())) {
       return;

@@ -26,7 +26,7 @@ final class LastChangesTest {
   @Test
   void firstKeyAboveTheLimitIsRefusedWithAdvice() {
     assertThatExceptionOfType(CopyFailure.class)
-        .isThrownBy(() -> new LastChanges(tooMany(LastChangesTest::key), ByteString.EMPTY))
+        .isThrownBy(() -> new LastChanges(tooMany(LastChangesTest::key), any -> true))
         .withMessageContainingAll("over " + KEYS_MAX + " keys", "give a longer --prefix")
         .extracting(CopyFailure::kind)
         .isEqualTo(CopyFailure.Kind.BAD_INPUT);
@@ -42,7 +42,7 @@ final class LastChangesTest {
               once.write(sink);
               once.write(sink);
             },
-            ByteString.EMPTY);
+            any -> true);
     assertThat(last.isFull()).isTrue();
     assertThat(last.replaces(key(0))).isTrue();
     assertThat(last.replaces(key(KEYS_MAX))).isFalse();
@@ -56,7 +56,9 @@ final class LastChangesTest {
 
   @Test
   void keysOutsideThePrefixDoNotCount() throws IOException {
-    LastChanges last = new LastChanges(tooMany(LastChangesTest::key), copyFromUtf8("10000"));
+    LastChanges last =
+        new LastChanges(
+            tooMany(LastChangesTest::key), key -> key.startsWith(copyFromUtf8("10000")));
 
     assertThat(last.replaces(key(9))).isTrue();
     assertThat(last.replaces(key(10))).isFalse();
@@ -66,7 +68,7 @@ final class LastChangesTest {
   void keyThatChangesOftenCountsOnce() throws IOException {
     ByteString key = key(0);
 
-    assertThat(new LastChanges(tooMany(number -> key), ByteString.EMPTY).replaces(key)).isTrue();
+    assertThat(new LastChanges(tooMany(number -> key), any -> true).replaces(key)).isTrue();
   }
 
   private static Restore.Sequel tooMany(IntFunction<ByteString> keys) {

@@ -118,6 +118,9 @@ public final class DisksGoBack {
   }
 
   private void judgeSeries(Cut undone, Map<String, String> undoneRows) {
+    Check.that(
+        series.isArchiving() || series.isRefusedAsUndone(Moment.LATEST),
+        "histories: a restore to the latest cut brings back undone writes");
     Cut anew = series.archive();
     Check.that(series.hasToldWhy(), "histories: the archiver has not said why it starts anew");
     maybe("an incremental backup", series::backUp);

@@ -101,6 +101,33 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
     site.requireRows("the restore to " + moment.time(), target, rows);
   }
 
+  /** Whether a dry run at the series' own cluster refuses {@code moment} as undone. */
+  public boolean isRefusedAsUndone(Moment moment) {
+    Restore.Options options =
+        new Restore.Options(
+            Restore.Mode.REPLACE, EnumSet.of(Risk.EMPTY_BACKUP), /* withUsers= */ false);
+    SimProcess dryRun =
+        start(
+            (command, place) -> {
+              Restore restore =
+                  new Restore(
+                      site.cluster.client(command.name(), ForkedCluster.TIMEOUT), command, options);
+              restore.preview((effect, key) -> {});
+              restore.to(moment, place);
+            });
+    site.until("a dry run ends", () -> !dryRun.isRunning());
+    Check.that(
+        dryRun.failure().stream().allMatch(failure -> failure.toString().contains("went back")),
+        "histories: a dry run fails: %s",
+        dryRun.failure());
+    return dryRun.failure().isPresent();
+  }
+
+  /** Whether the archiver runs. */
+  boolean isArchiving() {
+    return archiver.isPresent();
+  }
+
   /** The times that {@code ctl verify-backup} promises. */
   public List<ArchiveSurvey.Span> spans() {
     List<ArchiveSurvey.Span> spans = new ArrayList<>();

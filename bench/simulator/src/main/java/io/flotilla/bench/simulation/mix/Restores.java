@@ -20,6 +20,7 @@ import io.flotilla.copies.backup.Verification;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.copies.storage.Storage;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.v1.KeyValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -123,6 +125,7 @@ final class Restores {
               .orElseThrow();
       if (number > 0) {
         repair(target, moment, expected);
+        restoreAbsentKey(target, moment, expected);
       }
       restore(target, moment, expected, /* isFirst= */ number == 0);
       run.reached("restore to a time", moment.equals(Moment.LATEST) ? 0 : 1);
@@ -252,6 +255,43 @@ final class Restores {
       complete("repair", work);
       repairs.requireAdded(CopiedRows.read(run, target));
     }
+  }
+
+  /** A key that was absent at the cut is refused, whatever the backup and the archive say of it. */
+  private void restoreAbsentKey(SimCluster target, Moment moment, Cut expected) {
+    SortedMap<ByteString, Row> originals = CopiedRows.originals(run, expected.positions());
+    Optional<ByteString> absent =
+        CopiedRows.read(run, target).rows().stream()
+            .map(KeyValue::getKey)
+            .filter(key -> !Ledger.isHidden(key) && !originals.containsKey(key))
+            .max(KeyOrder.UNSIGNED);
+    if (absent.isEmpty()) {
+      return;
+    }
+    Restore.Options options =
+        new Restore.Options(
+            Restore.Mode.REPLACE,
+            absent.get(),
+            absent.get(),
+            EnumSet.noneOf(Risk.class),
+            /* withUsers= */ false,
+            /* isExact= */ true);
+    SimProcess restore =
+        series.start(
+            "restore",
+            (command, place) ->
+                new Restore(target.client(command.name(), TIMEOUT), command, options)
+                    .to(moment, place));
+    run.await("a restore ends", () -> !restore.isRunning());
+    Check.that(
+        restore
+            .failure()
+            .filter(failure -> failure.toString().contains("--accept-empty"))
+            .isPresent(),
+        "restore: the absent key %s is not refused: %s",
+        absent.get().toStringUtf8(),
+        restore.failure());
+    run.reached("restore of an absent key refused", 1);
   }
 
   private void judge(CopiedRows copy, Cut expected, boolean isFirst) {

@@ -26,12 +26,14 @@ import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.Restore.Mode;
 import io.flotilla.copies.backup.Risk;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.KeyValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -182,6 +184,26 @@ final class CollectionCopiesTest {
         scene.client.transact(writer.storing(new JsonLine.Change(claim, Optional.empty()))));
     assertThatThrownBy(() -> scene.await(writer.finish()))
         .hasMessageContaining("'p/small' are missing");
+    assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
+  }
+
+  @Test
+  void anExactRestoreBringsThePagesOfItsKey() {
+    moving.start(live);
+    moving.awaitSteps(2);
+    moving.stop();
+    scene.backUp();
+
+    for (KeyValue row :
+        scene.await(scene.client.scan(Range.prefix(PREFIX).request())).getRowsList()) {
+      ByteString key = row.getKey();
+      scene.await(scene.client.delete(key));
+      restore(
+          live,
+          new Restore.Options(Mode.REPLACE, key, key, Set.of(), false, true),
+          Optional.empty());
+    }
+
     assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
   }
 

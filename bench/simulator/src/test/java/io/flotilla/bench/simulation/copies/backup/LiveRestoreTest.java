@@ -67,6 +67,39 @@ final class LiveRestoreTest {
   }
 
   @Test
+  void restoreToATimeWithoutKeysDeletesNothingAfterMoreChangesThanFit() {
+    Restore.Sequel emptying = afterManyBriefKeys("p/changed", "p/deleted");
+
+    assertThat(failureOf(Restore.Mode.REPLACE, "p/", emptying)).contains("--accept-empty");
+    assertThat(get("p/changed")).contains("later");
+    assertThat(get("p/added")).contains("later");
+  }
+
+  @Test
+  void exactRestoreLeavesLongerKeysAlone() {
+    scene.put("p/changed-too", "saved");
+    scene.backUp();
+    List<String> keys = List.of("p/changed", "p/changed-too", "p/changed\0");
+    keys.forEach(key -> scene.put(key, "last"));
+    ByteString key = copyFromUtf8("p/changed");
+    Restore.Options options =
+        new Restore.Options(Restore.Mode.REPLACE, key, key, Set.of(), false, true);
+    Restore.Sequel changes = sink -> deleteInArchive(sink, "p/changed-too");
+    List<ByteString> shown = new ArrayList<>();
+
+    scene.run(
+        (job, series) -> {
+          Restore dryRun = new Restore(job.client(), job.seams(), options);
+          dryRun.preview((effect, touched) -> shown.add(touched));
+          dryRun.run(BackupSeries.choose(series), changes);
+          new Restore(job.client(), job.seams(), options).run(BackupSeries.choose(series), changes);
+        });
+
+    assertThat(shown).containsExactly(key);
+    assertThat(keys).map(each -> get(each).orElseThrow()).containsExactly("later", "last", "last");
+  }
+
+  @Test
   void restoreToATimeMayHaveAllItsKeysFromTheArchive() {
     restore(
         Restore.Mode.REPLACE,
@@ -377,6 +410,16 @@ final class LiveRestoreTest {
     Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, risks, false);
     return (job, series) ->
         new Restore(target, job.seams(), options).run(BackupSeries.choose(series), sequel);
+  }
+
+  /** The brief keys fill the 32 MiB that a restore has for changed keys. */
+  private static Restore.Sequel afterManyBriefKeys(String... deleted) {
+    return sink -> {
+      for (int number = 0; number < 8_200; number++) {
+        deleteInArchive(sink, "p/" + number + "x".repeat(4_000));
+      }
+      deleteInArchive(sink, deleted);
+    };
   }
 
   private static void deleteInArchive(JsonLine.Sink sink, String... keys) throws IOException {

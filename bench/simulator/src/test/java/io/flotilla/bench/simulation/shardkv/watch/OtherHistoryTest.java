@@ -277,6 +277,29 @@ final class OtherHistoryTest {
   }
 
   @Test
+  void aRestoreBringsBackUndoneWritesOnlyIfItNamesTheirTime() {
+    ForkedCluster.Copy copy = begin(false);
+    try (ForkSeries series = new ForkSeries(site)) {
+      series.archive();
+      site.put(KEY, "undone");
+      Cut undone = series.archive();
+      series.stopArchiver();
+      site.put(KEY, "not archived");
+      site.copy(); // The restart costs the history in memory, which undoes nothing.
+      assertThat(series.isRefusedAsUndone(Moment.LATEST)).isFalse();
+      site.goBack(copy);
+
+      for (int writes = 0; writes < 3; writes++) {
+        assertThat(series.isRefusedAsUndone(Moment.LATEST)).isTrue();
+        site.put(KEY, "new");
+      }
+      assertThat(series.isRefusedAsUndone(new Moment(undone.time()))).isFalse();
+      series.backUp();
+      assertThat(series.isRefusedAsUndone(Moment.LATEST)).isFalse();
+    }
+  }
+
+  @Test
   void aBackupOfIdleDisksIsNotContinuedByTheUndonePieces() {
     ForkedCluster.Copy copy = begin(true);
     try (ForkSeries series = new ForkSeries(site)) {
