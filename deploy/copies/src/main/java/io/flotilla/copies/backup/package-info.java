@@ -15,6 +15,7 @@
  * └ SavedRecords                   merges a shard's runs; the newest record wins
  * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
  * ├ LastChanges                    the last archived change of each key
+ * ├ KeySearch                      whether any key is left, if those changes do not fit
  * ├ KeptCollections                what a restore of missing keys must warn of
  * ├ LiveDeadlines                  what the keys with a sliding TTL keep
  * ├ Destination, Batches           where the records go; how they are sent
