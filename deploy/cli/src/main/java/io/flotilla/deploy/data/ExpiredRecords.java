@@ -6,7 +6,6 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -16,26 +15,32 @@ import java.util.Set;
  * renewed since. The earlier records of their keys are outdated, and go with them. One thread.
  */
 final class ExpiredRecords {
-  /** Above this, the earlier record of a key is imported. */
-  private static final long BYTES_MAX = 128 << 20;
+  private final ClusterClock clock;
+  private final ReplacedRecords replaced = new ReplacedRecords();
 
-  /** What the JVM needs for a key beside its bytes. */
-  private static final long ENTRY_BYTES = 128;
+  /** The large collections whose last head had expired when the file was checked. */
+  private final Set<ByteString> collections = new HashSet<>();
 
-  /** The keys whose last record had expired when the file was checked. */
-  private final Set<ByteString> keys = new HashSet<>();
-
-  private long bytes;
   private long leftOut;
+  private long outdated;
+
+  ExpiredRecords(ClusterClock clock) {
+    this.clock = clock;
+  }
 
   /** Call it with each record, while the file is checked. */
-  void add(JsonLine.Change record) {
-    long size = record.key().size() + ENTRY_BYTES;
-    if (record.isAlive(Instant.now())) {
-      bytes -= keys.remove(record.key()) ? size : 0;
-    } else if (bytes < BYTES_MAX && keys.add(record.key())) {
-      bytes += size;
+  void add(ImportRecord record) {
+    replaced.add(record);
+    if (clock.isAlive(record.change())) {
+      collections.remove(record.key());
+    } else if (record.change().pagesId() != 0) {
+      collections.add(record.key());
     }
+  }
+
+  /** Call it after the last {@link #add}. */
+  void findReplaced(ReplacedRecords.Source file) throws IOException {
+    replaced.find(file, ReplacedRecords.KEY_BYTES_MAX);
   }
 
   /** The records that are to be imported. */
@@ -44,8 +49,7 @@ final class ExpiredRecords {
       @Override
       public Optional<ImportRecord> next() throws IOException {
         Optional<ImportRecord> next = all.next();
-        while (next.isPresent() && isLeftOut(next.get().change())) {
-          leftOut += next.get().change().keys();
+        while (next.isPresent() && leavesOut(next.get().change(), all.line())) {
           next = all.next();
         }
         return next;
@@ -59,6 +63,9 @@ final class ExpiredRecords {
   }
 
   void report(Shell shell) {
+    if (outdated > 0) {
+      shell.say("skipped %s that a later line replaces", Plural.of(outdated, "record"));
+    }
     if (leftOut > 0) {
       shell.warn(
           "left out "
@@ -69,7 +76,14 @@ final class ExpiredRecords {
     }
   }
 
-  private boolean isLeftOut(JsonLine.Change record) {
-    return !record.isAlive(Instant.now()) || keys.contains(PageKey.ownerOf(record.key()));
+  private boolean leavesOut(JsonLine.Change record, long line) {
+    if (replaced.isReplaced(line)) {
+      outdated++;
+      return true;
+    }
+    boolean hasExpired =
+        !clock.isAlive(record) || collections.contains(PageKey.ownerOf(record.key()));
+    leftOut += hasExpired ? record.keys() : 0;
+    return hasExpired;
   }
 }

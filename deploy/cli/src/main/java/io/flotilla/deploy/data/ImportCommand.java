@@ -15,7 +15,7 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.data.LostReplay.OnConflict;
 import java.io.IOException;
-import java.io.InputStream;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +42,11 @@ public final class ImportCommand extends DataCommand {
       names = "--dry-run",
       description = "Write nothing, and list each key that would change or that conflicts.")
   private boolean isDryRun;
+
+  @Option(
+      names = "--keep-later-deadlines",
+      description = "A key that would outlast its record gets the value, but keeps its deadline.")
+  private boolean keepsLaterDeadlines;
 
   @Option(
       names = "--lost-writes",
@@ -82,22 +87,30 @@ public final class ImportCommand extends DataCommand {
       throw CommandFailure.usage("--into-prefix must not be empty");
     }
     try (RereadableInput input = new RereadableInput(file, shell())) {
-      Checked checked = check(file, input);
+      ClusterClock clock = new ClusterClock(client, prefix(), InstantSource.system());
+      Checked checked = check(file, input, clock);
       if (checked.lost.isPresent()) {
+        if (keepsLaterDeadlines) {
+          throw CommandFailure.usage(
+              "--keep-later-deadlines is not for lost writes, where such a key is a conflict");
+        }
         LostFile lost = checked.lost.get();
-        return replay(client, file, input, into.isPresent() ? lost.beside(prefix()) : lost);
+        return replay(
+            client, clock, file, input, into.isPresent() ? lost.beside(prefix(), clock) : lost);
       }
       checked.collections.requireLevel(client);
-      try (InputStream in = input.again()) {
-        RecordReader records =
-            checked.expired.filter(options.reader(file, in, (warning, line) -> {}));
+      RecordReader records = checked.expired.filter(reread(file, input));
+      LaterDeadlines deadlines = new LaterDeadlines(client, keepsLaterDeadlines);
+      try {
         if (isDryRun) {
-          new ImportPreview(shell()).ofRecords(client, records);
+          new ImportPreview(shell()).ofRecords(client, records, deadlines);
         } else {
-          store(client, file, records, checked.records);
+          store(new Importer(client, file.toString(), deadlines), file, records, checked.records);
         }
-        checked.expired.report(shell());
+      } finally {
+        deadlines.report(shell());
       }
+      checked.expired.report(shell());
     }
     return Exit.DONE;
   }
@@ -110,49 +123,75 @@ public final class ImportCommand extends DataCommand {
       Optional<LostFile> lost) {}
 
   /** Reads the whole file. Each kind of warning is given once. */
-  private Checked check(InputFile file, InputStream in) throws IOException {
+  private Checked check(InputFile file, RereadableInput in, ClusterClock clock) throws IOException {
     try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
       stop.arm();
       if (!options.isJson(file)) {
         Map<RowWarning, Long> firstLines = new LinkedHashMap<>();
-        Checked checked = count(options.reader(file, in, firstLines::putIfAbsent));
+        Checked checked = count(options.reader(file, in, firstLines::putIfAbsent), clock);
         firstLines.forEach(
             (warning, line) -> shell().warn(file + ":" + line + ": " + warning.text()));
         return checked;
       }
       TextLines lines = options.lines(in);
       Optional<String> first = lines.nextNonBlank();
-      Optional<LostFile> lost = LostFile.read(first, lines, isLostWrites, page -> {});
-      return lost.isPresent()
-          ? new Checked(0, new ImportedCollections(), new ExpiredRecords(), lost)
-          : count(new JsonLinesReader(lines, first));
+      Optional<LostFile> lost = LostFile.read(first, lines, isLostWrites, clock, page -> {});
+      if (lost.isPresent()) {
+        return new Checked(0, new ImportedCollections(), new ExpiredRecords(clock), lost);
+      }
+      if (first.isPresent() && expectsLostWrites()) {
+        LostFile.requireWrite(first.get(), lines.line());
+      }
+      Checked checked = count(new JsonLinesReader(lines, first), clock);
+      checked.expired.findReplaced(() -> reread(file, in));
+      return checked;
     } catch (TextException bad) {
-      throw CommandFailure.usage("%s:%d: %s; nothing was imported", file, bad.line(), bad.reason());
+      // The values in the later rows of a table may be any JSON.
+      Optional<String> advice =
+          options.isJson(file) || bad.line() == 1
+              ? ForeignExports.adviceFor(in.again())
+              : Optional.empty();
+      throw CommandFailure.usage(
+          "%s:%d: %s; nothing was imported", file, bad.line(), advice.orElse(bad.reason()));
     }
   }
 
-  private Checked count(RecordReader records) throws IOException {
-    if (isLostWrites || skipsConflicts || overwritesConflicts || into.isPresent()) {
+  private RecordReader reread(InputFile file, RereadableInput input) throws IOException {
+    return options.reader(file, input.again(), (warning, line) -> {});
+  }
+
+  private boolean expectsLostWrites() {
+    return isLostWrites || skipsConflicts || overwritesConflicts || into.isPresent();
+  }
+
+  private Checked count(RecordReader records, ClusterClock clock) throws IOException {
+    if (expectsLostWrites()) {
       throw CommandFailure.usage(
           "these options are for JSON lines of lost writes; if their first line is missing, give --lost-writes");
     }
     long total = 0;
     ImportedCollections collections = new ImportedCollections();
-    ExpiredRecords expired = new ExpiredRecords();
+    ExpiredRecords expired = new ExpiredRecords(clock);
     for (var next = records.next(); next.isPresent(); next = records.next()) {
       next.get().refuseSeconds(records.line());
-      collections.add(next.get().change(), records.line());
-      expired.add(next.get().change());
+      collections.add(clock.resolved(next.get().change()), records.line());
+      expired.add(next.get());
       total++;
     }
     collections.requirePages();
     return new Checked(total, collections, expired, Optional.empty());
   }
 
-  private int replay(FlotillaClient client, InputFile file, RereadableInput input, LostFile lost)
+  private int replay(
+      FlotillaClient client,
+      ClusterClock clock,
+      InputFile file,
+      RereadableInput input,
+      LostFile lost)
       throws IOException {
     OnConflict others = overwritesConflicts ? OnConflict.OVERWRITE : OnConflict.REFUSE;
-    LostReplay replay = new LostReplay(client, lost, skipsConflicts ? OnConflict.SKIP : others);
+    LostReplay replay =
+        new LostReplay(client, clock, lost, skipsConflicts ? OnConflict.SKIP : others);
     lost.requireLineageOf(client);
     shell().say("%s: %s", file, lost.origin());
     List<ByteString> doubtful =
@@ -192,14 +231,13 @@ public final class ImportCommand extends DataCommand {
     try (SignalStop stop = new SignalStop(shell(), interrupted, Exit.UNKNOWN)) {
       stop.arm();
       if (replay.needsPages()) {
-        try (InputStream in = input.again()) {
-          TextLines lines = options.lines(in);
-          LostFile.read(
-              lines.nextNonBlank(),
-              lines,
-              isLostWrites,
-              page -> replay.addPage(LostFile.moved(page, prefix())));
-        }
+        TextLines lines = options.lines(input.again());
+        LostFile.read(
+            lines.nextNonBlank(),
+            lines,
+            isLostWrites,
+            clock,
+            page -> replay.addPage(LostFile.moved(page, prefix())));
       }
       replay.write();
     }
@@ -211,9 +249,8 @@ public final class ImportCommand extends DataCommand {
     return Arguments.bytes(into.orElse(""));
   }
 
-  private void store(FlotillaClient client, InputFile file, RecordReader records, long total)
+  private void store(Importer importer, InputFile file, RecordReader records, long total)
       throws IOException {
-    Importer importer = new Importer(client, file.toString());
     try (SignalStop stop =
         new SignalStop(shell(), () -> interrupted(file, importer), Exit.UNKNOWN)) {
       stop.arm();

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.data.ImportStep.Kind;
 import io.flotilla.deploy.view.KeyText;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Prints what an import would do: a word and a key on each line, and then the sums. */
 final class ImportPreview {
@@ -29,16 +31,19 @@ final class ImportPreview {
   }
 
   /** Each record is compared with the cluster, and not with an earlier record of its key. */
-  void ofRecords(FlotillaClient client, RecordReader records) throws IOException {
-    List<JsonLine.Change> some = new ArrayList<>();
+  void ofRecords(FlotillaClient client, RecordReader records, LaterDeadlines deadlines)
+      throws IOException {
+    List<CompletableFuture<JsonLine.Change>> some = new ArrayList<>();
     Optional<ImportRecord> next = records.next();
     while (next.isPresent()) {
       if (!PageKey.is(next.get().key())) {
-        some.add(next.get().change());
+        some.add(deadlines.adjust(next.get().change()));
       }
       next = records.next();
       if (next.isEmpty() || some.size() == RECORDS_AT_ONCE) {
-        ImportStep.read(client, some, (change, live) -> true).forEach(this::print);
+        List<JsonLine.Change> changes = some.stream().map(Await::end).toList();
+        ImportStep.read(client, change -> true, changes, (change, live) -> true)
+            .forEach(this::print);
         some.clear();
       }
     }

@@ -8,12 +8,12 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * What a change of a file would do to its key.
@@ -37,6 +37,7 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
   /** Reads the keys, a few at a time. {@code isExpected} says whether one may be changed. */
   static List<ImportStep> read(
       FlotillaClient client,
+      Predicate<JsonLine.Change> isAlive,
       List<JsonLine.Change> changes,
       BiPredicate<JsonLine.Change, GetResponse> isExpected) {
     List<ImportStep> steps = new ArrayList<>();
@@ -46,7 +47,7 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
               .map(each -> client.getResponse(each.key(), ReadLevel.LINEARIZABLE))
               .toList();
       for (int i = 0; i < some.size(); i++) {
-        steps.add(of(some.get(i), Await.end(reads.get(i)), isExpected));
+        steps.add(of(some.get(i), isAlive.test(some.get(i)), Await.end(reads.get(i)), isExpected));
       }
     }
     return steps;
@@ -54,10 +55,10 @@ record ImportStep(JsonLine.Change change, Kind kind, long version) {
 
   private static ImportStep of(
       JsonLine.Change given,
+      boolean isAlive,
       GetResponse found,
       BiPredicate<JsonLine.Change, GetResponse> isExpected) {
-    JsonLine.Change wanted =
-        given.isAlive(Instant.now()) ? given : new JsonLine.Change(given.key(), Optional.empty());
+    JsonLine.Change wanted = isAlive ? given : new JsonLine.Change(given.key(), Optional.empty());
     Kind kind;
     if (wanted.isStateOf(found)) {
       kind = Kind.SAME;

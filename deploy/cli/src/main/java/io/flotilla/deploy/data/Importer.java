@@ -37,6 +37,7 @@ public final class Importer {
 
   private final LiveWriter writer;
   private final String file;
+  private final LaterDeadlines deadlines;
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
   private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Portion portion = Portion.growingTo(IN_FLIGHT_BYTES_MAX);
@@ -45,7 +46,8 @@ public final class Importer {
   private final AtomicLong imported = new AtomicLong();
 
   /** Puts every record, overwriting existing keys. */
-  public Importer(FlotillaClient client, String file) {
+  Importer(FlotillaClient client, String file, LaterDeadlines deadlines) {
+    this.deadlines = deadlines;
     this.writer = new LiveWriter(client, new SecureRandom().nextLong(), System::nanoTime, false);
     this.file = file;
   }
@@ -112,7 +114,7 @@ public final class Importer {
         || bytesInFlight > portion.bytes()) {
       takeOldest();
     }
-    CompletableFuture<?> call = writer.write(found.change());
+    CompletableFuture<?> call = deadlines.adjust(found.change()).thenCompose(writer::write);
     int bytes = found.key().size() + found.value().size();
     bytesInFlight += bytes;
     inFlight.add(new Sent(line, found.key(), bytes, call, bytesInFlight, System.nanoTime()));

@@ -11,7 +11,6 @@ import io.flotilla.copies.line.LostLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,11 @@ record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
    * @param pages gets the pages of collections
    */
   static Optional<LostFile> read(
-      Optional<String> first, TextLines lines, boolean isDeclared, JsonLine.Sink pages)
+      Optional<String> first,
+      TextLines lines,
+      boolean isDeclared,
+      ClusterClock clock,
+      JsonLine.Sink pages)
       throws IOException {
     try {
       Optional<LostLine.Header> header = LostLine.readHeader(first.orElse(""));
@@ -46,7 +49,7 @@ record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
         ImportRecord record = ImportRecord.of(change);
         record.check();
         record.refuseSeconds(lines.line());
-        collections.add(change, lines.line());
+        collections.add(clock.resolved(change), lines.line());
         if (PageKey.is(change.key())) {
           pages.write(change);
         } else {
@@ -60,18 +63,27 @@ record LostFile(Optional<LostLine.Header> header, List<LostLine.Write> writes) {
     }
   }
 
+  /** Names the fault of a first line that is neither a header nor a write, such as a comment. */
+  static void requireWrite(String first, long line) throws IOException {
+    try {
+      LostLine.readWrite(first);
+    } catch (BadRecord bad) {
+      throw bad.at(line);
+    }
+  }
+
   private static LostLine.Write merged(LostLine.Write earlier, LostLine.Write later) {
     return new LostLine.Write(
         later.change(), later.time(), earlier.expect(), later.isConflict(), later.mayBeOlder());
   }
 
   /** The same values for keys that begin with {@code prefix}, and are expected to be absent. */
-  LostFile beside(ByteString prefix) {
+  LostFile beside(ByteString prefix, ClusterClock clock) {
     Optional<LostLine.State> absent = Optional.of(new LostLine.State(Optional.empty()));
     return new LostFile(
         header,
         writes.stream()
-            .filter(write -> write.change().isAlive(Instant.now()))
+            .filter(write -> clock.isAlive(write.change()))
             .map(
                 write ->
                     new LostLine.Write(

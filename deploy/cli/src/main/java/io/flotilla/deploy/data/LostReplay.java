@@ -22,7 +22,6 @@ import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +56,7 @@ final class LostReplay {
   }
 
   private final FlotillaClient client;
+  private final ClusterClock clock;
   private final LostFile file;
   private final OnConflict onConflict;
   private final Map<ByteString, LostLine.State> expected = new TreeMap<>(KeyOrder.UNSIGNED);
@@ -72,7 +72,8 @@ final class LostReplay {
   private long written;
   private long skipped;
 
-  LostReplay(FlotillaClient client, LostFile file, OnConflict onConflict) {
+  LostReplay(FlotillaClient client, ClusterClock clock, LostFile file, OnConflict onConflict) {
+    this.clock = clock;
     this.client = client;
     this.file = file;
     this.onConflict = onConflict;
@@ -197,13 +198,12 @@ final class LostReplay {
   }
 
   private List<ImportStep> read(List<JsonLine.Change> changes) {
-    return ImportStep.read(client, changes, this::isExpected);
+    return ImportStep.read(client, clock::isAlive, changes, this::isExpected);
   }
 
   private boolean isExpected(JsonLine.Change lost, GetResponse live) {
-    // A renewal keeps the value, and the expired line would delete a key that is still in use.
-    boolean mayBeRenewed =
-        lost.value().isPresent() && !lost.isAlive(Instant.now()) && live.getExpiresAtMs() != 0;
+    // A renewal keeps the value, and the earlier deadline would end a key that is still in use.
+    boolean mayBeRenewed = lost.expiresAt() != 0 && lost.expiresAt() < live.getExpiresAtMs();
     Optional<ByteString> value = Optional.of(live.getValue()).filter(any -> live.getFound());
     return !mayBeRenewed && new LostLine.State(value).equals(expected.get(lost.key()));
   }

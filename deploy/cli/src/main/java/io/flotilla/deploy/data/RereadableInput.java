@@ -15,14 +15,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * An input that can be read a second time. A pipe is copied to a temporary file while it is read.
- * On Unix that file has no name, so a killed process leaves nothing behind. One thread.
+ * An input that can be read again. A pipe is copied to a temporary file while it is read. On Unix
+ * that file has no name, so a killed process leaves nothing behind. One thread.
  */
 final class RereadableInput extends InputStream {
   private final InputFile file;
   private final Shell shell;
   private final InputStream in;
   private final boolean isPipe;
+  private InputStream reopened = InputStream.nullInputStream();
   private Optional<FileChannel> copy = Optional.empty();
 
   RereadableInput(InputFile file, Shell shell) {
@@ -47,17 +48,23 @@ final class RereadableInput extends InputStream {
     return count;
   }
 
-  /** The content from its start, after this stream was read to its end. */
+  /**
+   * The content from its start; of a pipe, as far as it was read. The result serves until the next
+   * call, and the caller must not close it.
+   */
   InputStream again() throws IOException {
     if (copy.isPresent()) {
       return Channels.newInputStream(copy.get().position(0));
     }
-    return isPipe ? InputStream.nullInputStream() : file.open(shell);
+    reopened.close();
+    reopened = isPipe ? InputStream.nullInputStream() : file.open(shell);
+    return reopened;
   }
 
   @Override
   public void close() throws IOException {
     try (in) {
+      reopened.close();
       if (copy.isPresent()) {
         copy.get().close();
       }

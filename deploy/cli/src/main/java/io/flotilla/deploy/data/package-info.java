@@ -15,7 +15,7 @@
  * └ Renewals                    keep-alive --every
  * LifetimeOptions               --ttl and --lease
  * ImportCommand, ImportOptions  import a file
- * ├ RereadableInput             lets a pipe be read twice
+ * ├ RereadableInput             lets a pipe be read again
  * ├ RecordFormat, RecordReader  the file's format and its reader
  * │ ├ JsonLinesReader           JSON lines
  * │ ├ RowReader, RowWarning     rows of TSV or CSV; suspicious ones
@@ -23,6 +23,10 @@
  * │ │ └ RowLayout               their separator and quoting
  * │ └ ImportRecord              a valid record
  * ├ ExpiredRecords              leaves out what would delete a live key
+ * │ └ ReplacedRecords           the earlier lines of such keys
+ * ├ ClusterClock                says whether a record has expired
+ * ├ LaterDeadlines              the live keys that would outlast their records
+ * ├ ForeignExports              recognizes the JSON of Consul and etcd
  * ├ LostFile, LostReplay        a file of lost writes; its replay
  * ├ ImportStep, ImportPreview   what a change would do to its key; --dry-run
  * └ Importer                     puts many records at a time

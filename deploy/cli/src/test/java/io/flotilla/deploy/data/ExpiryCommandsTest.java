@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -142,8 +145,53 @@ final class ExpiryCommandsTest {
     assertThat(node.run("scan", "--prefix", "e/").out().lines())
         .containsExactly("e/again\tv", "e/permanent\tlive", "e/renewed\tlive");
     assertThat(dry.succeeded().out().lines()).containsExactly("create\te/again");
-    assertThat(real.succeeded().err()).contains("imported 1 record", "left out 5 records");
+    assertThat(real.succeeded().err())
+        .contains("imported 1 record", "left out 3 records", "skipped 2 records");
     List.of("e/again", "e/permanent", "e/renewed").forEach(key -> node.run("delete", key));
+  }
+
+  @Test
+  void anImportKeepsALaterDeadlineOrWarns() throws IOException {
+    node.run("put", "d/renewed", "live", "--ttl", "30d").succeeded();
+    node.run("put", "d/permanent", "live").succeeded();
+    node.run("put", "d/short", "live", "--ttl", "1h").succeeded();
+    long day = 86_400_000;
+    String tomorrow = Long.toString(System.currentTimeMillis() + day);
+    List<String> lines =
+        Stream.of("d/renewed", "d/permanent", "d/short", "d/new")
+            .map(key -> line(key, tomorrow))
+            .toList();
+    String file = Files.write(temp.resolve("deadlines.jsonl"), lines).toString();
+
+    assertThat(node.run("import", file, "--keep-later-deadlines").succeeded().err())
+        .doesNotContain("warning");
+    assertThat(node.run("get", "d/renewed").out()).isEqualTo("v");
+    assertThat(ttl("d/renewed").asLong()).isGreaterThan(29 * day);
+    assertThat(ttl("d/permanent").isNull()).isTrue();
+    assertThat(ttl("d/short").asLong()).isBetween(day / 2, 2 * day);
+    assertThat(node.run("import", file, "--keep-later-deadlines", "--dry-run").succeeded().out())
+        .isEmpty();
+
+    assertThat(node.run("import", file, "--dry-run").err()).contains("2 live keys expire sooner");
+    assertThat(node.run("import", file).succeeded().err()).contains("2 live keys expire sooner");
+    assertThat(ttl("d/renewed").asLong()).isLessThan(2 * day);
+    node.run("delete", "--prefix", "d/").succeeded();
+  }
+
+  @Test
+  void theClusterSaysWhetherARecordHasExpired() {
+    ByteString key = ByteString.copyFromUtf8("k");
+    long now = System.currentTimeMillis();
+    try (FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
+      for (long wrong : List.of(now / 2, now * 2)) {
+        ClusterClock clock =
+            new ClusterClock(client, ByteString.EMPTY, () -> Instant.ofEpochMilli(wrong));
+        assertThat(clock.isAlive(new ImportRecord(key, key, now + 3_600_000, false).change()))
+            .isTrue();
+        assertThat(clock.isAlive(new ImportRecord(key, key, now - 3_600_000, false).change()))
+            .isFalse();
+      }
+    }
   }
 
   private static CommandResult importWithTime(String key, String time) {

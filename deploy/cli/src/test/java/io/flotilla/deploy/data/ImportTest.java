@@ -150,6 +150,24 @@ final class ImportTest {
     rows.forEach((key, value) -> assertThat(stored(key)).isEqualTo(value));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "[~ {~ 'key': 'a',~ 'flags': 0,~ 'value': 'NTQzMg=='~ }~]|Consul|{key, value_b64: .value}",
+        "{'key':'a','flags':0,'value':'NTQzMg=='}|Consul|{key, value_b64: .value}",
+        "[{'LockIndex':0,'Key':'a','Flags':0,'Value':null}]|Consul|{key: .Key, value_b64:",
+        "{'header':{},'kvs':[{'key':'YQ==','create_revision':2}]}|etcd|{key_b64: .key, value_b64:",
+        "{'key':'YQ==','create_revision':'2','value':'YQ=='}|etcd|{key_b64: .key, value_b64:"
+      })
+  void theJsonOfAnotherStoreIsNamedWithItsRecipe(String json, String store, String recipe) {
+    String text = json.replace('\'', '"').replace('~', '\n');
+    for (byte[] saved : List.of(text.getBytes(UTF_8), ("\ufeff" + text).getBytes(UTF_16LE))) {
+      node.run(saved, "import", "--format", "jsonl", "-").refused(store, "base64", recipe);
+    }
+  }
+
   @Test
   void compressedFileIsNamedAsSuch() throws IOException {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
@@ -16,6 +17,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -161,6 +163,22 @@ final class LostReplayTest {
   }
 
   @Test
+  void aLiveLineConflictsWithAKeyThatWasRenewedBeyondIt() throws IOException {
+    node.run("touch", "cart", "--ttl", "30d").succeeded();
+    long soon = System.currentTimeMillis() + 3_600_000;
+    String line =
+        "{'key':'cart','value':'full','expires_at_ms':" + soon + ",'expect':{'value':'full'}}";
+
+    assertThat(run(HEADER + line).exit()).isOne();
+  }
+
+  @Test
+  void aMalformedFirstLineIsNotCalledMissing() throws IOException {
+    run("# from the mirror\n" + HEADER + WRITES, "--skip-conflicts").refused(":1:", "a comment");
+    run("[\n" + HEADER + "]", "--skip-conflicts").refused(":1:", "an array");
+  }
+
+  @Test
   void aFileOfAnotherPairIsRefused() throws IOException {
     run(HEADER.replace("HERE", "stranger") + WRITES).refused("for the cluster stranger");
 
@@ -247,8 +265,10 @@ final class LostReplayTest {
   private static LostReplay checked(String text, OnConflict onConflict) throws IOException {
     byte[] bytes = text.replace('\'', '"').getBytes(UTF_8);
     TextLines lines = TextLines.of(new ByteArrayInputStream(bytes));
-    LostFile file = LostFile.read(lines.nextNonBlank(), lines, false, page -> {}).orElseThrow();
-    LostReplay replay = new LostReplay(client, file, onConflict);
+    ClusterClock clock = new ClusterClock(client, ByteString.EMPTY, InstantSource.system());
+    LostFile file =
+        LostFile.read(lines.nextNonBlank(), lines, false, clock, page -> {}).orElseThrow();
+    LostReplay replay = new LostReplay(client, clock, file, onConflict);
     replay.check();
     return replay;
   }
