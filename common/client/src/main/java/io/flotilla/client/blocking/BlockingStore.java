@@ -372,20 +372,31 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
     return waits.open(() -> coordination().lease(layout.key(key)), KeptLease::close);
   }
 
-  /** Waits for a lock, in the order of arrival. {@link Tx#fence} guards the holder's writes. */
+  /**
+   * Waits for a lock, in the order of arrival. {@link Tx#fence} guards the holder's writes. A lock
+   * is not reentrant: the client logs a warning if a thread keeps waiting for one that it has
+   * taken.
+   */
   public HeldLock lock(String name) {
-    return waits.open(() -> coordination().lock(name(name)), HeldLock::close);
+    return campaign(name, "");
   }
 
   /** The same, but empty if others still have the lock after {@code wait}, which may be zero. */
   public Optional<HeldLock> tryLock(String name, Duration wait) {
-    return waits.open(
-        () -> coordination().tryLock(name(name), wait), lock -> lock.ifPresent(HeldLock::close));
+    return waits
+        .open(
+            () -> coordination().tryLock(name(name), wait), lock -> lock.ifPresent(HeldLock::close))
+        .map(lock -> TakenLocks.noted(name(name), lock));
   }
 
   /** Waits to become the leader of an election, under the name {@code candidate}. */
   public HeldLock campaign(String election, String candidate) {
-    return waits.open(() -> coordination().campaign(name(election), candidate), HeldLock::close);
+    String name = name(election);
+    HeldLock won =
+        waits.open(
+            () -> TakenLocks.watched(store, name, coordination().campaign(name, candidate)),
+            HeldLock::close);
+    return TakenLocks.noted(name, won);
   }
 
   /** The leader of an election, or the holder of a lock; empty if there is none. */

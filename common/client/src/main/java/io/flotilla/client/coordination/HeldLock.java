@@ -77,6 +77,12 @@ public final class HeldLock implements AutoCloseable {
     return lease.store;
   }
 
+  /** Runs {@code action} when the lock is lost or released. */
+  @Internal
+  public void onEnd(Runnable action) {
+    var unused = lease.ended.thenRun(action);
+  }
+
   void leave() {
     lease.leave();
   }

@@ -68,6 +68,7 @@ public final class LockCommand extends DataCommand {
     }
     Program program = new Program(command, shell().env());
     Coordination coordination = client.coordination().withTtl(ttl);
+    warnIfNested(coordination);
     CompletableFuture<Optional<HeldLock>> waiting =
         coordination.tryLock(name, patience.orElse(ChronoUnit.FOREVER.getDuration()));
     Runnable stop =
@@ -87,6 +88,19 @@ public final class LockCommand extends DataCommand {
           won.orElseThrow(() -> CommandFailure.of(Exit.NO, "another process has the lock"))) {
         return runUnder(lock, program);
       }
+    }
+  }
+
+  /** It only warns, because the outer command may not wait for this one. */
+  private void warnIfNested(Coordination coordination) {
+    String inherited = shell().env().getOrDefault(Program.TOKEN, "");
+    if (!inherited.isEmpty()
+        && await(coordination.leader(name))
+            .filter(holder -> Long.toString(holder.token()).equals(inherited))
+            .isPresent()) {
+      shell()
+          .warn(
+              "the 'flotilla lock' around this one seems to hold the same lock; locks are not reentrant, so this one waits until that one ends");
     }
   }
 

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 
 /** The program that runs under a lock, with the streams of this process. Thread-safe. */
 final class Program {
+  static final String TOKEN = "FLOTILLA_LOCK_TOKEN";
+
   private static final String LOCALE = "LC_ALL";
   private static final int LOOK_MILLIS = 10;
   private static final int LOOKS_MAX = 1_000;
@@ -47,7 +49,7 @@ final class Program {
     if (isEnded) {
       throw CommandFailure.of(Exit.UNKNOWN, "interrupted");
     }
-    builder.environment().put("FLOTILLA_LOCK_TOKEN", Long.toString(token));
+    builder.environment().put(TOKEN, Long.toString(token));
     Guard guard = new Guard(grace);
     try {
       process = Optional.of(builder.start());

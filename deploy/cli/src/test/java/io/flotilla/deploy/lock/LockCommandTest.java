@@ -11,12 +11,16 @@ import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("process")
@@ -58,6 +62,41 @@ final class LockCommandTest {
     }
     node.run("lock", "b", "--", "no-such-program").refused("no-such-program");
     node.run("lock", "b", "--wait", "0s", "--", "true").succeeded();
+  }
+
+  @Test
+  void aCommandUnderItsOwnLockIsWarned() {
+    try (FlotillaClient client = FlotillaClient.connect(node.endpoint());
+        HeldLock held = client.blocking().lock("nested")) {
+      var env =
+          Map.of("FLOTILLA_ENDPOINTS", node.endpoint(), "FLOTILLA_LOCK_TOKEN", "" + held.token());
+
+      assertThat(
+              CommandResult.run(env, new byte[0], "lock", "nested", "--wait=0s", "--", "true")
+                  .err())
+          .contains("not reentrant");
+      assertThat(CommandResult.run(env, new byte[0], "lock", "other", "--", "true").err())
+          .doesNotContain("not reentrant");
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void aThreadThatWaitsForItselfIsWarnedAndGoesOnWhenAnotherClosesItsLock() {
+    CompletableFuture<String> warning = new CompletableFuture<>();
+    Logger log = Logger.getLogger(HeldLock.class.getName());
+    log.setFilter(line -> warning.complete(line.getMessage()));
+    try (FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
+      HeldLock first = client.blocking().lock("twice");
+      assertThat(client.blocking().tryLock("twice", Duration.ZERO)).isEmpty();
+      var unused = warning.thenRunAsync(first::close);
+
+      client.blocking().lock("twice").close();
+
+      assertThat(warning.join()).contains("'twice', which it has taken itself");
+    } finally {
+      log.setFilter(line -> true);
+    }
   }
 
   @Test
