@@ -33,6 +33,7 @@ storage:
 spread:
   machines: required
   zones: preferred
+  skipZoneCheck: false # Accepts values that need the pods' zones on a Kubernetes before 1.35.
 # The zones for the leaders, the best first. The notes of helm show the command that sets them.
 leaderZones: []
 nodeSelector: {}

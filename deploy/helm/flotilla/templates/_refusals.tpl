@@ -21,6 +21,16 @@
 {{- if and .Values.tls.issuerRef (ne .Values.tls.source "cert-manager") }}
   {{- fail "tls.issuerRef would have no effect; set tls.source to cert-manager, or remove the issuer" }}
 {{- end }}
+{{- if and (semverCompare "<1.35.0-0" .Capabilities.KubeVersion.Version) (not .Values.spread.skipZoneCheck) }}
+  {{- $cause := printf "pods learn their zones only since Kubernetes 1.35, and this is %s" .Capabilities.KubeVersion.Version }}
+  {{- $way := "set spread.skipZoneCheck if your pods get the label topology.kubernetes.io/zone in another way, or to go on without zones" }}
+  {{- if .Values.leaderZones }}
+    {{- fail (printf "leaderZones would have no effect, because %s; remove them, or %s" $cause $way) }}
+  {{- end }}
+  {{- if and (eq .Values.spread.zones "required") (gt (int .Values.replicas) 3) }}
+    {{- fail (printf "with more than three pods, one zone could hold the majority of a group in spite of spread.zones, because %s; %s" $cause $way) }}
+  {{- end }}
+{{- end }}
 {{- range .Values.env }}
   {{- if regexMatch "^(FLOTILLA_.*|JDK_JAVA_OPTIONS|POD|NAMESPACE|DOMAIN)$" .name }}
     {{- fail (printf "env cannot set %s, which is the chart's; settings go below config, and options of Java into javaOptions" .name) }}
