@@ -233,6 +233,12 @@ groups:
         annotations:
           summary: "The certificate or CA of {{ $labels.instance }} expires within 14 days"
           description: Renew it and copy the files over the old ones. No restart is needed.
+      - alert: FlotillaBackupCertificateExpiring
+        expr: min by (job, namespace) (flotilla_backup_tls_expiry_timestamp_seconds - time() < 14 * 86400)
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of the backups or the archiver expires within 14 days"
+          description: Renew it and copy the files over the old ones, or the backups stop.
       # A node of release 0.4.0 forgets the time when it restarts. The second line leaves a new cluster its first hours.
       - alert: FlotillaBackupOld
         expr: |

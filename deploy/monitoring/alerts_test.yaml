@@ -563,6 +563,20 @@ tests:
             exp_annotations:
               summary: The certificate or CA of a expires within 14 days
               description: Renew it and copy the files over the old ones. No restart is needed.
+  - name: FlotillaBackupCertificateExpiring
+    interval: 1m
+    input_series:
+      - series: 'flotilla_backup_tls_expiry_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 1210800x50 # 14 days and 20 minutes
+    alert_rule_test:
+      - {alertname: FlotillaBackupCertificateExpiring, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaBackupCertificateExpiring
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: The certificate of the backups or the archiver expires within 14 days
+              description: Renew it and copy the files over the old ones, or the backups stop.
   - name: FlotillaBackupOld, 13 hours after a backup that a restarted node has forgotten
     interval: 1m
     input_series:

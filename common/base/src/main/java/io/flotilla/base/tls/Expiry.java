@@ -46,12 +46,17 @@ public record Expiry(Path file, Instant from, Instant until) {
 
   /** One line in the last 30 days, or in the last quarter of a short validity. */
   public Optional<String> warning(Instant now) {
+    return warning(file.toString(), from, until, now);
+  }
+
+  /** The same for a certificate whose file is on another machine. */
+  public static Optional<String> warning(String name, Instant from, Instant until, Instant now) {
     Duration left = Duration.between(now, until);
     if (left.compareTo(NOTICE_MAX) > 0
         || left.compareTo(Duration.between(from, until).dividedBy(4)) > 0) {
       return Optional.empty();
     }
     return Optional.of(
-        file + (left.isNegative() ? " expired at " : " expires at ") + until + "; renew it");
+        name + (left.isNegative() ? " expired at " : " expires at ") + until + "; renew it");
   }
 }

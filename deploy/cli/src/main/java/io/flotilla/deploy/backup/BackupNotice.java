@@ -19,7 +19,7 @@ final class BackupNotice {
         endpoints,
         tls,
         timeout,
-        BackupTakenRequest.newBuilder().setBackupCutMs(cut.toEpochMilli()).build());
+        BackupTakenRequest.newBuilder().setBackupCutMs(cut.toEpochMilli()));
   }
 
   static void sendArchived(List<String> endpoints, Tls tls, Duration timeout, Instant cut) {
@@ -27,16 +27,22 @@ final class BackupNotice {
         endpoints,
         tls,
         timeout,
-        BackupTakenRequest.newBuilder().setArchivedCutMs(cut.toEpochMilli()).build());
+        BackupTakenRequest.newBuilder().setArchivedCutMs(cut.toEpochMilli()));
   }
 
   /** One node is enough. A failure is no reason to doubt the backup; the alert will show it. */
   private static void send(
-      List<String> endpoints, Tls tls, Duration timeout, BackupTakenRequest report) {
+      List<String> endpoints, Tls tls, Duration timeout, BackupTakenRequest.Builder report) {
+    tls.expiry()
+        .ifPresent(
+            own ->
+                report
+                    .setCertificateFromMs(own.from().toEpochMilli())
+                    .setCertificateUntilMs(own.until().toEpochMilli()));
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       MonitorClient monitor = new MonitorClient(rpc, timeout);
       for (String endpoint : endpoints) {
-        if (Await.end(monitor.backupTaken(endpoint, report))) {
+        if (Await.end(monitor.backupTaken(endpoint, report.build()))) {
           return;
         }
       }

@@ -6,6 +6,7 @@
  * DamageWatch} and {@code MissingVotes}. On the controller's leader, {@code ClusterWatch} adds the
  * health of the cluster, and {@code StandbyWatch} asks the standbys that have stopped reporting.
  * {@code HealthReporter} and {@code BundleFiles} supply the answers of the Monitor service. {@code
- * SlowLog} formats slow operations.
+ * SlowLog} formats slow operations. {@code BackupCertificates} warns before the backups lose their
+ * login.
  */
 package io.flotilla.deploy.monitor;

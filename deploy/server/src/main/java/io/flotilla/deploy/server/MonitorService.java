@@ -10,6 +10,7 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
+import io.flotilla.deploy.monitor.BackupCertificates;
 import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.internal.v1.BackupTakenResponse;
 import io.flotilla.internal.v1.BundleFileResponse;
@@ -27,6 +28,11 @@ final class MonitorService implements AutoCloseable {
   private static final int WAITING_MAX = 64;
 
   private final ExecutorService workers = Workers.bounded("flotilla-monitor", 2, WAITING_MAX);
+  private final BackupCertificates certificates;
+
+  MonitorService(BackupCertificates certificates) {
+    this.certificates = certificates;
+  }
 
   /**
    * @param health is called on {@code loop} with the caller's map version
@@ -51,6 +57,7 @@ final class MonitorService implements AutoCloseable {
         server,
         Monitor.BACKUP_TAKEN,
         (request, reply) -> {
+          certificates.note(request);
           long cutMillis = request.getArchivedCutMs();
           if (cutMillis == 0) {
             long heldMillis =

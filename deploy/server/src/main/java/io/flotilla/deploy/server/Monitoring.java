@@ -11,6 +11,7 @@ import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.monitor.BackupCertificates;
 import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.deploy.monitor.NodeMonitor;
 import io.flotilla.deploy.monitor.ProcessFacts;
@@ -54,7 +55,9 @@ final class Monitoring implements AutoCloseable {
   private final RunMark mark;
   private final ProcessFacts process;
   private final EventLog events;
-  private final MonitorService service = new MonitorService();
+  private final BackupCertificates backupCertificates =
+      new BackupCertificates(InstantSource.system());
+  private final MonitorService service = new MonitorService(backupCertificates);
   private LongSupplier headroom = () -> 0;
   private volatile Optional<NodeMonitor> monitor = Optional.empty();
   private Consumer<Boolean> onReadiness = isReady -> {};
@@ -84,6 +87,11 @@ final class Monitoring implements AutoCloseable {
     entries = new JournalLines(events, audit);
     seams.fileLoop().execute(() -> measureDisk(seams));
     SystemMetrics.register(registry, config, seams.disk(), () -> notReady().isEmpty());
+    SystemMetrics.gauge(
+        registry,
+        "flotilla_backup_tls_expiry_timestamp_seconds",
+        "When the certificate of the backups or the archiver expires; NaN unless one has reported to this node within 25 hours.",
+        backupCertificates::firstEndSeconds);
     StopService stops = new StopService(seams.loop());
     stops.bind(seams, config.controllers().keySet());
     service.bind(
@@ -199,6 +207,7 @@ final class Monitoring implements AutoCloseable {
         .setProcess(first == config.node() ? 0 : first)
         .setNotReady(notReady())
         .setRelease(RELEASE)
+        .addAllWarnings(backupCertificates.warnings())
         .addAllReadBuckets(meter.buckets("flotilla_shard_read_seconds"))
         .addAllWriteBuckets(meter.buckets("flotilla_shard_write_seconds"))
         .build();
