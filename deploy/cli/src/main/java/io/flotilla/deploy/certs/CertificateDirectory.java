@@ -9,6 +9,7 @@ import io.flotilla.deploy.command.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -122,16 +123,17 @@ public final class CertificateDirectory {
   private void store(String name, Issuer.Issued issued)
       throws GeneralSecurityException, IOException {
     TlsFiles target = files(dir, name);
-    replace(target.key(), Issuer.pem("PRIVATE KEY", issued.key().getEncoded()), "rw-------");
-    replace(
-        target.cert(), Issuer.pem("CERTIFICATE", issued.certificate().getEncoded()), "rw-r--r--");
+    // A full disk must not leave the old certificate with the new key.
+    try (var key = new TextFiles.Replacement(target.key());
+        var cert = new TextFiles.Replacement(target.cert())) {
+      key.write(Issuer.pem("PRIVATE KEY", issued.key().getEncoded()), mode("rw-------"));
+      cert.write(Issuer.pem("CERTIFICATE", issued.certificate().getEncoded()), mode("rw-r--r--"));
+      key.commit();
+      cert.commit();
+    }
   }
 
-  /** A running node never reads half a file, and a key is private from its first byte. */
-  private static void replace(Path file, String text, String permissions) throws IOException {
-    TextFiles.replace(
-        file,
-        text,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+  private static FileAttribute<?> mode(String permissions) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
   }
 }

@@ -12,10 +12,12 @@ import java.util.List;
 
 /** {@code cluster.json}: the addresses of a running playground. One thread. */
 final class ClusterFile {
+  static final String NAME = "cluster.json";
+
   private final Path file;
 
   ClusterFile(Path dir) {
-    this.file = dir.resolve("cluster.json");
+    this.file = dir.resolve(NAME);
   }
 
   /** Removes a stale file, because its presence signals that the cluster is serving. */

@@ -10,6 +10,8 @@ import io.flotilla.deploy.server.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -129,11 +131,12 @@ public final class PlaygroundCommand extends FlotillaCommand {
     if (Files.exists(layout.dir().resolve(Playground.LOCK))) {
       return;
     }
-    for (int node : layout.nodeIds()) {
-      if (Files.exists(layout.configFile(node))) {
+    List<Path> rewritten = new ArrayList<>(List.of(layout.dir().resolve(ClusterFile.NAME)));
+    layout.nodeIds().forEach(node -> rewritten.add(layout.configFile(node)));
+    for (Path file : rewritten) {
+      if (Files.exists(file)) {
         throw CommandFailure.usage(
-            "%s is not from a playground, and would be overwritten; choose another --dir",
-            layout.configFile(node));
+            "%s is not from a playground, and would be overwritten; choose another --dir", file);
       }
     }
   }

@@ -102,6 +102,12 @@ final class ClusterFolder {
   /** Takes the CA of another site, so that each user's certificate is valid at both. */
   void shareAuthority(ClusterFolder other) throws IOException {
     if (!Files.exists(authority().cert())) {
+      if (Files.exists(authority().key())
+          && Files.mismatch(authority().key(), other.authority().key()) >= 0) {
+        throw CommandFailure.usage(
+            "%s is the key of another CA than that of %s, and setup replaces no key; put its ca.crt back, or move it away",
+            authority().key(), other.dir);
+      }
       Files.createDirectories(certs, mode("rwx------"));
       // The certificate comes last, because it shows that the copy is complete.
       TextFiles.replace(

@@ -58,6 +58,27 @@ final class UnwritableFileTest {
     assertThat(own).hasContent("cluster: shop");
   }
 
+  @Test
+  void playgroundLeavesAForeignClusterFileAlone() throws IOException {
+    Path own = Files.writeString(temp.resolve("cluster.json"), "{}");
+    CommandResult.run("playground", "--base-port=" + Ports.base(3), "--dir", temp.toString())
+        .refused("cluster.json is not from a playground");
+    assertThat(own).hasContent("{}");
+  }
+
+  @Test
+  void aRenewalThatCannotWriteItsCertificateKeepsTheKey() throws IOException {
+    CommandResult.run("certs", "ca", "--dir=" + temp).succeeded();
+    CommandResult.run("certs", "user", "ada", "--dir=" + temp).succeeded();
+    String key = Files.readString(temp.resolve("ada.key"));
+    Files.createDirectories(temp.resolve("ada.crt.part/obstacle"));
+
+    CommandResult.run("certs", "user", "ada", "--renew", "--dir=" + temp).refused("ada.crt");
+
+    assertThat(temp.resolve("ada.key")).hasContent(key);
+    assertThat(temp.resolve("ada.key.part")).doesNotExist();
+  }
+
   private static CommandResult bench(SingleNode node, String option, String file) {
     return node.run(
         "bench",

@@ -177,6 +177,31 @@ final class SetupCommandTest {
   }
 
   @Test
+  void theKeyOfACaStaysWhenItsCertificateIsMissing() throws IOException {
+    setup(THREE).succeeded();
+    setup(THREE.replace("prod", "north")).succeeded();
+    Files.delete(temp.resolve("prod/certs/ca.crt"));
+    Map<String, String> before = files();
+
+    setup(THREE + "ca-of: north").refused("is the key of another CA");
+
+    assertThat(files()).isEqualTo(before);
+  }
+
+  @Test
+  void aFolderThatLacksItsKeyIsNotInstalled() throws IOException {
+    setup(THREE).succeeded();
+    Files.delete(host("db1").resolve("node.key"));
+    Path ssh =
+        Files.writeString(temp.resolve("ssh"), "#!/bin/sh\necho ssh was called >&2\nexit 1\n");
+    assertThat(ssh.toFile().setExecutable(true)).isTrue();
+
+    assertThat(valueAfter("PATH=" + temp + ":$PATH sh " + host("db1") + "/install --ssh", "PWD"))
+        .contains("node.key is missing")
+        .doesNotContain("ssh was called");
+  }
+
+  @Test
   void aFolderWithoutItsCaIsLeftAlone() throws IOException {
     setup(THREE).succeeded();
     MoreFiles.deleteRecursively(temp.resolve("prod/certs"), RecursiveDeleteOption.ALLOW_INSECURE);
