@@ -10,6 +10,11 @@ spec:
     spec:
       # Each attempt may copy all the data.
       backoffLimit: 2
+      # Exit code 1 leaves a backup that is marked or has a broken collection. The cause may last for days.
+      podFailurePolicy:
+        rules:
+          - action: FailJob
+            onExitCodes: {operator: In, values: [1]}
       # A job that hangs would block all later ones. Other backups give it up after a day too.
       activeDeadlineSeconds: 82800
       template:

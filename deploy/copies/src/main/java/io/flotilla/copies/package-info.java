@@ -5,5 +5,9 @@
  * io.flotilla.copies.Rewrites} tells them and the mirror when a key was last written. {@link
  * io.flotilla.copies.LiveWriter} puts saved records into a cluster that serves, and {@link
  * io.flotilla.copies.CollectionLevel} knows whether a cluster can take collections.
+ *
+ * <p>{@code PageWalk} finds broken collections for everything that checks, copies or brings one in.
+ * {@code PageLinks} reads their rows, {@code LiveCollections} gives it those of a cluster, and
+ * {@code BrokenCollections} words the result.
  */
 package io.flotilla.copies;

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.backup;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.BrokenCollections;
 import io.flotilla.copies.backup.BackupJob;
 import io.flotilla.copies.backup.Retention;
 import io.flotilla.copies.backup.SavedBackup;
@@ -26,7 +27,8 @@ import picocli.CommandLine.Parameters;
     description =
         "Save all records at one moment, and the users, into DIR: a directory or"
             + " s3://BUCKET/PATH that is empty or absent. The cluster keeps serving. Exit code 1"
-            + " if no common moment could be found; the backup is then marked.")
+            + " if no common moment could be found; the backup is then marked. Exit code 1 also if a"
+            + " collection is broken; that backup can be restored.")
 public final class BackupCommand extends ClientCommand {
   @Parameters(paramLabel = "DIR", arity = "0..1")
   private Optional<String> target = Optional.empty();
@@ -78,6 +80,14 @@ public final class BackupCommand extends ClientCommand {
     shell().say("the backup holds the cluster at %s", saved.cut().orElseThrow().time());
     if (into.isPresent()) {
       shell().out().println(saved);
+    }
+    if (!saved.notedBroken().isEmpty()) {
+      // Without the notice, the alert about old backups calls an operator.
+      throw CommandFailure.of(
+          Exit.NO,
+          "the backup can be restored, but the cluster has %s; %s",
+          BrokenCollections.count(saved.notedBroken()),
+          BrokenCollections.REMEDY);
     }
     BackupNotice.send(endpoints(), tls(), timeout(), saved.cut().orElseThrow().time());
     return Exit.DONE;

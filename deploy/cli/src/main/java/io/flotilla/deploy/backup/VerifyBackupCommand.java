@@ -1,6 +1,7 @@
 package io.flotilla.deploy.backup;
 
 import io.flotilla.base.text.Plural;
+import io.flotilla.copies.BrokenCollections;
 import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.backup.BackupSeries;
@@ -24,8 +25,8 @@ import picocli.CommandLine.Parameters;
     description =
         "Read all of the backup in SOURCE, or of the newest good one below it, and print its"
             + " moment, records and size. Also read the archive below SOURCE, and print the times"
-            + " that it restores. Needs no cluster. Exit code 1 if a file is damaged or missing, or"
-            + " the backup is marked.")
+            + " that it restores. Needs no cluster. Exit code 1 if a file is damaged or missing,"
+            + " the backup is marked, or a collection in it is broken.")
 public final class VerifyBackupCommand extends FlotillaCommand {
   @Mixin private KeyOption key = new KeyOption();
 
@@ -42,12 +43,22 @@ public final class VerifyBackupCommand extends FlotillaCommand {
       Place place = key.place(source, shell());
       SavedBackup backup = BackupSeries.choose(place);
       Verification verification = new Verification(new ShellSeams(shell()));
-      print(backup, verification.read(backup));
+      Verification.Contents contents = verification.read(backup);
+      print(backup, contents);
+      BrokenCollections.name(contents.broken(), backup, shell()::warn);
       if (backup.flaw().isPresent()) {
         throw CommandFailure.of(Exit.NO, "%s: %s", backup, backup.flaw().get());
       }
       if (Replay.isPossible(place)) {
         print(verification.survey(place));
+      }
+      if (!contents.broken().isEmpty()) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "%s: can be restored, but has %s; %s",
+            backup,
+            BrokenCollections.count(contents.broken()),
+            BrokenCollections.REMEDY);
       }
     } catch (IOException failure) {
       throw Failures.ofReader(failure);

@@ -1,10 +1,16 @@
 package io.flotilla.deploy.ctl;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReplicaClient;
 import io.flotilla.client.ReplicaDigest;
+import io.flotilla.copies.BrokenCollections;
+import io.flotilla.copies.LiveCollections;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -13,6 +19,7 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,9 +29,12 @@ import picocli.CommandLine.Option;
     header = "Check that the replicas of each shard agree.",
     description =
         "Have every replica read all it holds, and compare rows, sessions and counters of every"
-            + " shard. The cluster serves meanwhile. Exit code 1 if replicas differ, 3 if none do"
-            + " but one could not be compared. The column shards includes those that a group has given away.")
+            + " shard. Then check that each collection has its pages. The cluster serves meanwhile. Exit"
+            + " code 1 if replicas differ or a collection is broken, and otherwise 3 if something could"
+            + " not be checked. The column shards includes those that a group has given away.")
 final class VerifyCommand extends ListingCommand {
+  private static final long RETRY_MILLIS = 1_000;
+
   @Option(
       names = "--wait",
       description = "Retry until every replica could be compared; there is no time limit.")
@@ -65,11 +75,43 @@ final class VerifyCommand extends ListingCommand {
     }
     progress.end("compared", rows);
     print(table);
+    boolean hasChecked = checkCollections(client, wait && isEqual);
     if (isEqual && !isComplete) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE, "not every replica could be compared; --wait retries until it can be");
     }
-    return isEqual ? Exit.DONE : Exit.NO;
+    if (!isEqual) {
+      return Exit.NO;
+    }
+    return hasChecked ? Exit.DONE : Exit.UNAVAILABLE;
+  }
+
+  /** Ends the command if one is broken. Returns false if they could not be read. */
+  private boolean checkCollections(FlotillaClient client, boolean retries) {
+    LiveCollections collections = new LiveCollections(client, new ShellSeams(shell()));
+    while (true) {
+      try {
+        requireNone(collections.broken(ByteString.EMPTY));
+        return true;
+      } catch (FlotillaException failure) {
+        shell().warn("the collections were not checked: " + Reasons.of(failure));
+        if (!retries) {
+          return false;
+        }
+      }
+      Await.pause(RETRY_MILLIS);
+    }
+  }
+
+  private void requireNone(Set<ByteString> broken) {
+    BrokenCollections.name(broken, "the cluster", shell()::warn);
+    if (!broken.isEmpty()) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "the cluster has %s; %s",
+          BrokenCollections.count(broken),
+          BrokenCollections.REMEDY);
+    }
   }
 
   private Comparison compare(

@@ -6,6 +6,8 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
+import io.flotilla.copies.BrokenCollections;
+import io.flotilla.copies.PageWalk;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DataCommand;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +45,7 @@ import picocli.CommandLine.Option;
     header = "Write the keys of one moment as JSON Lines.",
     description =
         "Write every record of one moment as a line of JSON, sorted by the unsigned bytes of the"
-            + " key; import reads this format.")
+            + " key; import reads this format. Exit code 1 if a collection is broken; it is left out.")
 public final class ExportCommand extends DataCommand {
   private static final int PAGE_ROWS = 1_000;
 
@@ -59,6 +62,8 @@ public final class ExportCommand extends DataCommand {
       names = "--no-consistent",
       description = "Read each page at its own moment. The export may then split transactions.")
   private boolean isLive;
+
+  private final Set<ByteString> broken = new LinkedHashSet<>();
 
   public ExportCommand(Shell shell) {
     super(shell);
@@ -80,6 +85,14 @@ public final class ExportCommand extends DataCommand {
     if (file.equals("-") && shell().destination() == Destination.PUBLIC_FILE) {
       shell().warn("every user can read the exported file; run chmod 600 on it, or use --file");
     }
+    BrokenCollections.name(broken, "the cluster", shell()::warn);
+    if (!broken.isEmpty()) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "the export leaves out %s; %s",
+          BrokenCollections.count(broken),
+          BrokenCollections.REMEDY);
+    }
     return Exit.DONE;
   }
 
@@ -90,6 +103,11 @@ public final class ExportCommand extends DataCommand {
     Path target = Files.exists(named) ? named.toRealPath() : named.toAbsolutePath();
     try (DraftFile draft = new DraftFile(target, ".flotilla-export-")) {
       long records = write(client, draft.out(), progress);
+      if (!broken.isEmpty() && Files.exists(target) && Files.size(target) > 0) {
+        target = target.resolveSibling(target.getFileName() + ".incomplete");
+        shell()
+            .warn(named + " stays, because it may have what this export lacks; writing " + target);
+      }
       draft.saveAs(target, StandardCopyOption.ATOMIC_MOVE);
       return records;
     } catch (IOException failure) {
@@ -149,7 +167,9 @@ public final class ExportCommand extends DataCommand {
       writePages(source, keys, heads, lines);
     }
     for (JsonLine.Change head : heads) {
-      lines.write(head);
+      if (!broken.contains(head.key())) {
+        lines.write(head);
+      }
     }
     lines.flush();
     return lines.records;
@@ -159,12 +179,14 @@ public final class ExportCommand extends DataCommand {
     return ByteString.copyFrom(part.toByteArray());
   }
 
-  /** Pages that no head names are left out. */
-  private static void writePages(
+  /** Pages that no head names are left out. It notes the collections that are broken. */
+  private void writePages(
       RangeSource source, ScanRequest keys, List<JsonLine.Change> heads, Lines lines)
       throws IOException {
     Set<PageKey> named = new HashSet<>();
     heads.forEach(head -> named.add(new PageKey(head.key(), head.pagesId(), 0)));
+    PageWalk walk = PageWalk.ofSortedRows();
+    heads.forEach(walk::write);
     ScanRequest pages =
         keys.toBuilder().setPrefix(PageKey.below(keys.getPrefix())).setWithPages(true).build();
     scan(
@@ -175,9 +197,11 @@ public final class ExportCommand extends DataCommand {
           if (PageKey.parse(record.key())
               .filter(page -> named.contains(page.claim()))
               .isPresent()) {
+            walk.write(record);
             lines.write(record);
           }
         });
+    broken.addAll(walk.broken());
   }
 
   private static void scan(RangeSource source, ScanRequest first, Lines lines, JsonLine.Sink sink)

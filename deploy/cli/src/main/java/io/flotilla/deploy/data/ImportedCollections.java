@@ -1,43 +1,37 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.BrokenCollections;
 import io.flotilla.copies.CollectionLevel;
+import io.flotilla.copies.PageWalk;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.shardkv.redis.pages.Head;
-import io.flotilla.shardkv.redis.pages.LooseList;
-import io.flotilla.shardkv.redis.pages.Page;
 import io.flotilla.shardkv.redis.pages.PageFault;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Checks the collections of a file before any record is imported. */
 final class ImportedCollections {
-  /** The last line of a key, if that names pages. */
-  private record Named(PageKey claim, long leafBytes, long line) {}
+  /** The last line of each key, if that names pages. */
+  private final Map<ByteString, Long> heads = new LinkedHashMap<>();
 
-  private final Map<ByteString, Named> heads = new LinkedHashMap<>();
-  private final Map<PageKey, Long> leafBytes = new HashMap<>();
+  private final PageWalk walk = PageWalk.ofChanges();
   private boolean hasAny;
 
   void add(JsonLine.Change record, long line) throws TextException {
     hasAny |= record.isCollection();
     heads.remove(record.key());
-    ByteString value = record.value().orElse(ByteString.EMPTY);
-    PageKey.parse(record.key())
-        .filter(page -> LooseList.isPage(page.number()))
-        .ifPresent(page -> leafBytes.merge(page.claim(), Page.leafBytesOf(value), Long::sum));
+    walk.write(record);
     if (record.pagesId() != 0 && record.isAlive(Instant.now())) {
-      PageKey claim = new PageKey(record.key(), record.pagesId(), 0);
       try {
-        heads.put(record.key(), new Named(claim, Head.decode(value).pagedBytes(), line));
+        Head.decode(record.value().orElseThrow());
+        heads.put(record.key(), line);
       } catch (PageFault damaged) {
         throw new TextException(line, "the value is not that of a collection");
       }
@@ -46,11 +40,14 @@ final class ImportedCollections {
 
   /** Refuses a head that a scan has printed, or that is in one piece of a split export. */
   void requirePages() throws TextException {
-    for (Named head : heads.values()) {
-      if (leafBytes.getOrDefault(head.claim(), 0L) < head.leafBytes()) {
+    for (ByteString key : walk.broken()) {
+      Long line = heads.get(key);
+      if (line != null) {
         throw new TextException(
-            head.line(),
-            "the file lacks pages of this collection; it needs all lines that 'export' or the mirror has written");
+            line,
+            "the file lacks pages of this collection, "
+                + BrokenCollections.quoted(key)
+                + "; give all lines that 'export' or the mirror has written, or remove this one");
       }
     }
   }

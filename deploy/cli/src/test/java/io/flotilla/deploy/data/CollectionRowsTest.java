@@ -26,19 +26,25 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.copies.LiveWriter;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
+import io.flotilla.shardkv.redis.pages.LooseList;
 import io.flotilla.v1.ScanRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -333,6 +339,62 @@ final class CollectionRowsTest {
     assertThat(eval(DIGEST)).isEqualTo(whole);
     assertThat(run("ctl", "restore", saved, "--only-missing").succeeded().err())
         .doesNotContain("collection");
+  }
+
+  @Test
+  void aRepeatedLineDoesNotMakeUpForAMissingPage() {
+    List<String> lines =
+        new ArrayList<>(run("export", "--prefix=c/large").succeeded().out().lines().toList());
+    lines.remove(0);
+    lines.addAll(List.copyOf(lines));
+
+    assertThat(imported(lines).err()).contains("lacks pages", "'c/large'", "nothing was imported");
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+  }
+
+  @Test
+  void everyCheckAndCopyNamesABrokenCollection(@TempDir Path folder) throws IOException {
+    String series = folder.resolve("series").toString();
+    Path file = folder.resolve("export");
+    String good = run("ctl", "backup", "--into", series).succeeded().out().strip();
+    run("export", "--file=" + file).succeeded();
+    String exported = Files.readString(file);
+    run("ctl", "verify").succeeded();
+    ScanRequest.Builder pages = ScanRequest.newBuilder().setWithPages(true).setLimit(1);
+    ByteString page =
+        client
+            .scan(pages.setPrefix(PageKey.below(LARGE)).setFrom(firstPageOf(LARGE)).build())
+            .join()
+            .getRows(0)
+            .getKey();
+    client
+        .transact(
+            Transaction.always()
+                .then(LiveWriter.writeOf(new JsonLine.Change(page, Optional.empty()))))
+        .join();
+
+    for (CommandResult result :
+        List.of(
+            run("ctl", "verify"),
+            run("export", "--file=" + file),
+            run("ctl", "backup", "--into", series, "--keep=1"),
+            run("ctl", "verify-backup", series))) {
+      assertThat(result.exit()).isEqualTo(1);
+      assertThat(result.err())
+          .contains("'c/large' is broken", "--prefix KEY --exact")
+          .doesNotContain("c/ranks");
+    }
+
+    assertThat(file).hasContent(exported);
+    run("ctl", "restore", good, "--prefix=c/large").succeeded();
+    imported(Files.readAllLines(folder.resolve("export.incomplete"))).succeeded();
+    run("ctl", "verify").succeeded();
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+  }
+
+  private static ByteString firstPageOf(ByteString key) {
+    long id = CollectionRows.idOf(client.getVersioned(key).join().orElseThrow().storedBytes());
+    return new PageKey(key, id, LooseList.FIRST_PAGE).bytes();
   }
 
   @Test

@@ -146,10 +146,17 @@ final class Backup {
   private void copy(int shard, BackupIndex.Shard before, ShardChanges.Pages pages)
       throws IOException {
     try (SavedRecords saved = writer.read(before)) {
+      List<ByteString> broken = new ArrayList<>();
       writer.extend(
           shard,
           before,
-          run -> new ShardChanges(seams, pages, saved, tally.counting(run)).copy(before.version()));
+          run -> {
+            ShardChanges changes = new ShardChanges(seams, pages, saved, tally.counting(run));
+            long version = changes.copy(before.version());
+            broken.addAll(changes.broken());
+            return version;
+          });
+      writer.noteBroken(shard, broken);
     }
   }
 

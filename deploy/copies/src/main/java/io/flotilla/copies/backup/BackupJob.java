@@ -3,6 +3,7 @@ package io.flotilla.copies.backup;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.BrokenCollections;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.Gaps;
@@ -54,7 +55,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
         new BackupWriter(target, BackupWriter.PREFIX, base, seams),
         /* pieces= */ 0,
         isGood -> target);
-    return SavedBackup.open(target);
+    return reported(SavedBackup.open(target));
   }
 
   /** Adds a backup to the series below {@code parent}, and then prunes the series. */
@@ -66,7 +67,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       BackupSeries.newestReadable(parent).ifPresent(last -> requireCluster(last, cluster));
       long pieces = Replay.lastPiece(parent);
       BackupWriter writer = series.begin(base(BackupSeries.newest(parent), cluster, parent));
-      SavedBackup saved = series.finish(take(cluster, writer, pieces, series::home));
+      SavedBackup saved = reported(series.finish(take(cluster, writer, pieces, series::home)));
       if (keep.isPresent()) {
         Cleanup.ifAllowed(seams, () -> series.prune(keep.get()));
       }
@@ -74,6 +75,11 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
     } catch (FileAlreadyExistsException taken) {
       throw CopyFailure.unavailable("%s: another backup has taken this one's name", parent);
     }
+  }
+
+  private SavedBackup reported(SavedBackup saved) {
+    BrokenCollections.name(saved.notedBroken(), saved, seams::warn);
+    return saved;
   }
 
   /** Returns whether the backup is good. A failure leaves none of its files. */

@@ -88,8 +88,12 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
 
   /** Those of the {@link #good} backups that hold one moment, oldest first. */
   static Map<Cut, SavedBackup> byCut(Place parent) throws IOException {
+    return byCut(good(parent));
+  }
+
+  private static Map<Cut, SavedBackup> byCut(List<SavedBackup> good) {
     Map<Cut, SavedBackup> byNumber = new LinkedHashMap<>();
-    for (SavedBackup backup : Lists.reverse(good(parent))) {
+    for (SavedBackup backup : Lists.reverse(good)) {
       backup.cut().ifPresent(cut -> byNumber.put(cut, backup));
     }
     List<Cut> cuts = new ArrayList<>(byNumber.keySet());
@@ -186,7 +190,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
    * Keeps the newest {@code count} good backups, and a few marked ones that are newer than all of
    * them. While there is such a marked one, it keeps every good one. The backups of the {@code
    * count} latest moments stay too, because a slower one can get a higher number. So do all that
-   * are too young.
+   * are too young, and those with {@link LastCopies}.
    */
   final void prune(Retention keep) throws IOException {
     int count = keep.count();
@@ -198,18 +202,28 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
             .filter(BackupSeries::isGood)
             .limit(marked.isEmpty() ? count : names.size())
             .toList();
-    Map<Cut, SavedBackup> backups = byCut(parent);
+    List<SavedBackup> opened = good(parent);
+    Map<String, SavedBackup> byPlace = Maps.uniqueIndex(opened, Object::toString);
+    Map<Cut, SavedBackup> backups = byCut(opened);
     List<String> latest =
         Lists.reverse(List.copyOf(backups.values())).stream()
             .limit(count)
             .map(Object::toString)
             .toList();
     List<String> young = keep.age().isZero() ? List.of() : neededFor(keep.age(), names, backups);
+    LastCopies lastCopies = new LastCopies(seams);
     List<String> kept = new ArrayList<>();
     for (String name : names) {
+      Place home = parent.child(name);
       // SAFETY the-latest-backups-stay: the archive may begin at one of them
-      boolean isLatest = latest.contains(parent.child(name).toString());
-      if (marked.contains(name) || good.contains(name) || young.contains(name) || isLatest) {
+      boolean isLatest = latest.contains(home.toString());
+      boolean isKept =
+          marked.contains(name) || good.contains(name) || young.contains(name) || isLatest;
+      Optional<SavedBackup> backup =
+          isGood(name) ? Optional.ofNullable(byPlace.get(home.toString())) : readable(home);
+      // SAFETY the-last-whole-copy-stays: the newer backups lack a shard, or a collection's pages
+      isKept |= lastCopies.mayBeIn(backup, isKept);
+      if (isKept) {
         kept.add(name);
       } else {
         delete(name);

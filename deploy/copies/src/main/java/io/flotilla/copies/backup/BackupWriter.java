@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
 import com.google.common.io.CountingOutputStream;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
@@ -48,6 +49,9 @@ final class BackupWriter implements Closeable {
 
   /** The shards in which a later run replaces records of an earlier one. */
   private final Set<Integer> layered = new ConcurrentSkipListSet<>();
+
+  /** The broken collections of each shard that was searched for them. */
+  private final Map<Integer, List<ByteString>> broken = new ConcurrentSkipListMap<>();
 
   /** The files to delete if the backup fails. */
   private final Queue<StoredFile> unsealed = new ConcurrentLinkedQueue<>();
@@ -102,6 +106,17 @@ final class BackupWriter implements Closeable {
         layered.add(shard);
       }
     }
+  }
+
+  /** Records all broken collections of a shard, as it was last extended. */
+  void noteBroken(int shard, List<ByteString> collections) {
+    broken.put(shard, collections);
+  }
+
+  private Optional<List<ByteString>> brokenIfKnown() {
+    return broken.keySet().containsAll(shards.keySet())
+        ? Optional.of(broken.values().stream().flatMap(List::stream).toList())
+        : Optional.empty();
   }
 
   /** The records and deletions that this backup adds to its base, without pages. */
@@ -172,7 +187,7 @@ final class BackupWriter implements Closeable {
         home,
         all,
         Manifest.NAME,
-        Manifest.encode(cluster, map, home.encoding().id(), coverage, pieces));
+        Manifest.encode(cluster, map, home.encoding().id(), coverage, pieces, brokenIfKnown()));
     // SAFETY listed-files-stay: the list may arrive even if its upload seems to fail
     unsealed.clear();
     home.write(Checksums.NAME, all.encode());

@@ -5,12 +5,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.cut.Cut;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +23,7 @@ final class Manifest {
   /** From this format on, every run is a file of its own. */
   static final int FORMAT = 2;
 
+  private static final String BROKEN = "broken_b64";
   private static final int LISTED_SHARDS_MAX = 16;
 
   private final JsonNode json;
@@ -49,7 +52,12 @@ final class Manifest {
   }
 
   static byte[] encode(
-      String cluster, ShardMap map, String encoding, Coverage coverage, long pieces)
+      String cluster,
+      ShardMap map,
+      String encoding,
+      Coverage coverage,
+      long pieces,
+      Optional<List<ByteString>> broken)
       throws IOException {
     ObjectMapper mapper = new ObjectMapper();
     ObjectNode json =
@@ -70,6 +78,8 @@ final class Manifest {
     }
     coverage.noCut().ifPresent(why -> json.put("no_cut", why));
     json.putPOJO("without", coverage.without()).putPOJO("unresolved", coverage.unresolved());
+    broken.ifPresent(
+        keys -> json.putPOJO(BROKEN, keys.stream().map(ByteString::toByteArray).toList()));
     describe(map, json.putObject("map"));
     return mapper.writerWithDefaultPrettyPrinter().writeValueAsBytes(json);
   }
@@ -106,6 +116,22 @@ final class Manifest {
         .mapToLong(JsonNode::asLong)
         .max()
         .orElse(0);
+  }
+
+  /** The keys of the broken collections. It is empty if the writer has not looked for them. */
+  Optional<List<ByteString>> broken() {
+    // The earlier formats hold no collections.
+    if (format() == FORMAT && !json.has(BROKEN)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Streams.stream(json.path(BROKEN))
+            .map(key -> ByteString.copyFrom(Base64.getDecoder().decode(key.asText())))
+            .toList());
+  }
+
+  List<Integer> missingShards() {
+    return Streams.stream(json.path("without")).map(JsonNode::asInt).toList();
   }
 
   boolean lacksShards() {

@@ -2,9 +2,12 @@ package io.flotilla.copies.backup;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteStreams;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.PageWalk;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.Damaged;
 import io.flotilla.copies.storage.Place;
@@ -14,7 +17,9 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** A complete backup of any release, for reading. Any thread. */
 public final class SavedBackup {
@@ -78,6 +83,21 @@ public final class SavedBackup {
     return manifest.flaw();
   }
 
+  /** The keys of the collections that were found broken when it was taken. */
+  public List<ByteString> notedBroken() {
+    return manifest.broken().orElse(List.of());
+  }
+
+  /** The keys of all its broken collections. It reads the records if its writer has not looked. */
+  SortedSet<ByteString> broken(CopySeams seams) throws IOException {
+    SortedSet<ByteString> broken = new ConcurrentSkipListSet<>(KeyOrder.UNSIGNED);
+    broken.addAll(notedBroken());
+    if (manifest.broken().isEmpty()) {
+      Workers.forEach(seams, parts(), part -> broken.addAll(walk(part, record -> {})));
+    }
+    return broken;
+  }
+
   /** The id of the cluster that it is from. */
   public String cluster() {
     return manifest.cluster();
@@ -138,6 +158,18 @@ public final class SavedBackup {
         new SavedRecords(part, run -> StoredFile.of(place, run.file()), this::open)) {
       records.drainTo(sink);
     }
+  }
+
+  /** Does what {@link #read} does, and returns the keys of the part's broken collections. */
+  SortedSet<ByteString> walk(List<BackupIndex.Run> part, JsonLine.Sink sink) throws IOException {
+    PageWalk walk = PageWalk.ofSortedRows();
+    read(
+        part,
+        record -> {
+          walk.write(record);
+          sink.write(record);
+        });
+    return walk.broken();
   }
 
   /** Compares every file with its checksum, and shows the bytes as {@code what}. */

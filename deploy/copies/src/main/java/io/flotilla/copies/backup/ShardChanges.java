@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.ChangePage;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.PageWalk;
 import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,6 +24,7 @@ final class ShardChanges {
   private final Pages pages;
   private final Records base;
   private final JsonLine.Sink sink;
+  private final PageWalk walk = PageWalk.ofSortedRows();
   private Optional<JsonLine.Change> saved;
 
   /** The shard in the cluster. */
@@ -60,6 +63,11 @@ final class ShardChanges {
     return page.version();
   }
 
+  /** The shard's broken collections, once it is copied. */
+  Set<ByteString> broken() {
+    return walk.broken();
+  }
+
   private void deleteRest() throws IOException {
     while (saved.isPresent()) {
       deleteSaved();
@@ -70,22 +78,27 @@ final class ShardChanges {
     List<ChangePage.Row> rows = new ArrayList<>(page.rows());
     for (int i = 0; i < rows.size(); i++) {
       ChangePage.Row row = rows.get(i);
-      if (savedRecord(row.key())
-          .filter(
-              old ->
-                  row.hasValue(old.value().orElseThrow())
-                      && row.expiresAtMillis() == old.expiresAt()
-                      && row.isCollection() == old.isCollection())
-          .isEmpty()) {
+      Optional<JsonLine.Change> same =
+          savedRecord(row.key())
+              .filter(
+                  old ->
+                      row.hasValue(old.value().orElseThrow())
+                          && row.expiresAtMillis() == old.expiresAt()
+                          && row.isCollection() == old.isCollection());
+      if (same.isPresent()) {
+        walk.write(same.get());
+      } else {
         if (row.value().isEmpty()) {
           fetchValues(rows.subList(i, rows.size()), i == 0 ? after : rows.get(i - 1).key());
         }
-        sink.write(
+        JsonLine.Change changed =
             new JsonLine.Change(
                 row.key(),
                 Optional.of(rows.get(i).value().orElseThrow()),
                 row.expiresAtMillis(),
-                row.isCollection()));
+                row.isCollection());
+        walk.write(changed);
+        sink.write(changed);
       }
     }
   }

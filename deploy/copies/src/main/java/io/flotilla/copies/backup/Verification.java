@@ -1,6 +1,8 @@
 package io.flotilla.copies.backup;
 
 import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.archive.ArchiveSurvey;
@@ -8,6 +10,8 @@ import io.flotilla.copies.storage.Place;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads backups and the archive as a restore would, without a cluster. */
@@ -16,8 +20,9 @@ public record Verification(CopySeams seams) {
    * What a backup holds.
    *
    * @param bytes of keys and values
+   * @param broken the keys of its broken collections
    */
-  public record Contents(long records, long bytes, int users) {}
+  public record Contents(long records, long bytes, int users, SortedSet<ByteString> broken) {}
 
   /** Reads and checks all records of a backup. */
   public Contents read(SavedBackup backup) throws IOException {
@@ -28,21 +33,23 @@ public record Verification(CopySeams seams) {
     Tally records = new Tally(seams, "records");
     AtomicLong bytes = new AtomicLong();
     List<List<BackupIndex.Run>> parts = backup.parts();
+    SortedSet<ByteString> broken = new ConcurrentSkipListSet<>(KeyOrder.UNSIGNED);
     records.expect(parts.size());
     Workers.forEach(
         seams,
         parts,
         part -> {
-          backup.read(
-              part,
-              record -> {
-                bytes.addAndGet(record.key().size() + record.value().orElseThrow().size());
-                records.add(record.keys());
-              });
+          broken.addAll(
+              backup.walk(
+                  part,
+                  record -> {
+                    bytes.addAndGet(record.key().size() + record.value().orElseThrow().size());
+                    records.add(record.keys());
+                  }));
           records.jobDone();
         });
     records.end("read", records.count());
-    return new Contents(records.count(), bytes.get(), backup.users().getUsersCount());
+    return new Contents(records.count(), bytes.get(), backup.users().getUsersCount(), broken);
   }
 
   /**

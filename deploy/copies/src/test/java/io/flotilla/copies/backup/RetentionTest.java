@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.DirectSeams;
@@ -136,6 +137,59 @@ final class RetentionTest {
       assertThatThrownBy(() -> slow.finish(true)).hasMessageContaining("a clock is wrong");
     }
     assertThat(days()).containsExactly(0L);
+  }
+
+  @Test
+  void backupsThatLackAShardDoNotPushOutTheLastOneThatHasIt() throws IOException {
+    Path outdated = addMarked(List.of());
+    Path whole = addMarked(List.of());
+    Path partial = addMarked(List.of(1));
+    addMarked(List.of(1));
+
+    assertThat(whole).exists();
+    assertThat(outdated).doesNotExist();
+    assertThat(partial).doesNotExist();
+  }
+
+  @Test
+  void backupOfAnEarlierReleaseIsReadBeforeItCountsAsTheWholeCopy() throws IOException {
+    add(0, 0, ALL);
+    ByteString key = ByteString.copyFromUtf8("key");
+    JsonLine.Change head =
+        new JsonLine.Change(key, Optional.of(CollectionRows.head(1, key)), 0, true);
+    for (int day = 1; day <= 2; day++) {
+      try (BackupSeries series = BackupSeries.join(bucket(), seams);
+          BackupWriter writer = series.begin(Optional.empty())) {
+        writer.extend(
+            0,
+            BackupIndex.Shard.EMPTY,
+            run -> {
+              run.write(head);
+              return ++version;
+            });
+        if (day == 2) {
+          writer.noteBroken(0, List.of(key));
+        }
+        seal(writer, series.home(true), day);
+        series.finish(true);
+        series.prune(day == 2 ? Retention.newest(1) : ALL);
+      }
+    }
+
+    assertThat(days()).containsExactly(0L, 2L);
+  }
+
+  private Path addMarked(List<Integer> without) throws IOException {
+    try (BackupSeries series = BackupSeries.join(bucket(), seams);
+        BackupWriter writer = withOneRecord(series)) {
+      Manifest.Coverage coverage =
+          new Manifest.Coverage(Optional.empty(), Optional.of("no cut"), without, List.of());
+      writer.seal(
+          series.home(false), "one", ShardMap.empty(1), coverage, UserList.getDefaultInstance(), 0);
+      SavedBackup saved = series.finish(false);
+      series.prune(Retention.newest(1));
+      return Path.of(saved.toString());
+    }
   }
 
   /** Adds a full backup on these days of the command's clock and of the cluster's, and prunes. */

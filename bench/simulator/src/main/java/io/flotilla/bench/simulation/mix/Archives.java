@@ -110,6 +110,8 @@ final class Archives implements Activity, ArchiveJob.Listener {
             (command, place) -> {
               SavedBackup saved = job(run, command).addTo(place, keep.map(Retention::newest));
               saved.cut().ifPresent(cut -> taken.add(new Taken(begin, cut)));
+              Check.that(
+                  saved.notedBroken().isEmpty(), "backups: %s calls a collection broken", saved);
               run.reached("marked backup", saved.flaw().isPresent() ? 1 : 0);
             });
   }

@@ -3,11 +3,12 @@ package io.flotilla.bench.simulation.workload;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.Transaction;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.shardkv.redis.pages.LooseList;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +23,43 @@ public final class PagedRows {
   /** The head of a collection, and then its pages. */
   public static List<JsonLine.Change> rows(ByteString key, long id, List<String> pages) {
     List<JsonLine.Change> rows = new ArrayList<>();
-    rows.add(row(key, CollectionRows.head(id, copyFromUtf8("" + pages.size()))));
+    ByteString root = ByteString.EMPTY;
     for (String page : pages) {
-      rows.add(row(new PageKey(key, id, rows.size()).bytes(), copyFromUtf8(page)));
+      long number = LooseList.FIRST_PAGE + rows.size();
+      long stamp = page.hashCode();
+      ByteString leaf = entry(copyFromUtf8(page).concat(END));
+      ByteString start = written(buffer().putLong(stamp).put((byte) 0));
+      rows.add(row(new PageKey(key, id, number).bytes(), start.concat(leaf)));
+      ByteBuffer child = buffer().putLong(number).putLong(stamp).putLong(1);
+      root = root.concat(entry(written(child.putLong(leaf.size()).putInt(leaf.size()))));
     }
+    // The head has no kind, so the Redis port calls it damaged. Its second root carries the END.
+    ByteString head = written(buffer().putLong(id).putShort((short) 0));
+    rows.add(
+        0, row(key, head.concat(root(pages.isEmpty() ? 0 : 1, root)).concat(root(0, entry(END)))));
     return rows;
+  }
+
+  private static ByteString root(int height, ByteString entries) {
+    return written(buffer().put((byte) height).putInt(entries.size())).concat(entries);
+  }
+
+  /** An entry with an empty key. */
+  private static ByteString entry(ByteString value) {
+    ByteBuffer lengths = buffer().put((byte) 0);
+    int rest = value.size();
+    for (; rest > 0x7f; rest >>>= 7) {
+      lengths.put((byte) (rest | 0x80));
+    }
+    return written(lengths.put((byte) rest)).concat(value);
+  }
+
+  private static ByteBuffer buffer() {
+    return ByteBuffer.allocate(5 * Long.BYTES);
+  }
+
+  private static ByteString written(ByteBuffer buffer) {
+    return ByteString.copyFrom(buffer.flip());
   }
 
   /** Writes a whole collection. Without pages, its id must be 0. */
@@ -36,6 +69,6 @@ public final class PagedRows {
   }
 
   private static JsonLine.Change row(ByteString key, ByteString value) {
-    return new JsonLine.Change(key, Optional.of(value.concat(END)), 0, true);
+    return new JsonLine.Change(key, Optional.of(value), 0, true);
   }
 }

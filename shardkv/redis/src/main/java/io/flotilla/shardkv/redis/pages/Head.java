@@ -92,11 +92,6 @@ public record Head(Kind kind, long id, List<Long> numbers, Page first, Page seco
     return first.bytes + second.bytes;
   }
 
-  /** The part of {@link #bytes} that is in pages. */
-  public long pagedBytes() {
-    return roots().stream().filter(root -> root.height > 0).mapToLong(root -> root.bytes).sum();
-  }
-
   public boolean hasPages() {
     return first.height > 0 || second.height > 0;
   }

@@ -99,11 +99,6 @@ public final class Page {
     return row.size() < Long.BYTES ? 0 : row.asReadOnlyByteBuffer().getLong();
   }
 
-  /** The size of the elements in a page's row; 0 if it is no leaf. */
-  public static long leafBytesOf(ByteString row) {
-    return row.size() > Long.BYTES && row.byteAt(Long.BYTES) == 0 ? row.size() - Long.BYTES - 1 : 0;
-  }
-
   /**
    * Reads a page's row.
    *

@@ -10,11 +10,15 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.scene.MovingCollections;
 import io.flotilla.bench.simulation.workload.PagedRows;
 import io.flotilla.client.Transaction;
+import io.flotilla.copies.LiveCollections;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,30 @@ final class MirroredCollectionsTest extends TwoSites {
     await(replay.finish());
     assertThat(moving.stepIn(west, "p/")).isEqualTo(moving.step());
     moving.assertNoPageIsLeft(west);
+  }
+
+  @Test
+  void neitherAWriterNorAMirrorMakesACollectionLookBroken() {
+    MovingCollections moving = mirrored();
+    int before = moving.step();
+
+    for (SimCluster site : List.of(east, west)) {
+      SimProcess check = new SimProcess(simulation, "check-" + site.id());
+      LiveCollections collections =
+          new LiveCollections(site.client(check.name(), Duration.ofMinutes(1)), check);
+      check.start(
+          () -> {
+            for (int round = 0; round < 20; round++) {
+              assertThat(collections.broken(ByteString.EMPTY)).isEmpty();
+            }
+          },
+          () -> {});
+      assertThat(simulation.runUntil(() -> !check.isRunning(), Duration.ofMinutes(1).toNanos()))
+          .isTrue();
+      assertThat(check.failure()).isEmpty();
+    }
+
+    assertThat(moving.step()).isGreaterThan(before + 2);
   }
 
   /** Collections that have changed during the first copy, and go on changing. */

@@ -1,0 +1,88 @@
+package io.flotilla.copies;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.PageKey;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.View;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Looks for broken collections in a running cluster. It reads a view, because a writer or a mirror
+ * may change the pages after their head was read.
+ */
+public record LiveCollections(FlotillaClient client, CopySeams seams) {
+  /** The keys of the broken collections that start with {@code prefix}. */
+  public SortedSet<ByteString> broken(ByteString prefix) {
+    PageWalk walk = PageWalk.ofSortedRows();
+    ScanRequest rows =
+        ScanRequest.newBuilder().setPrefix(prefix).setLimit(KeyLimits.SCAN_ROWS_MAX).build();
+    ScanRequest keys = rows.toBuilder().setValueBytes(0).build();
+    // A view pauses the writers and needs checkpoints, which is too much for strings alone.
+    if (seams.await(CollectionLevel.isTooLow(client))
+        || scan(client::scan, keys, found -> found.stream().noneMatch(KeyValue::getCollection))) {
+      return walk.broken();
+    }
+    View view = seams.await(client.view());
+    try {
+      scan(
+          view::scan,
+          keys,
+          found -> {
+            spanOfHeads(rows, found).ifPresent(heads -> read(view, heads, walk));
+            return true;
+          });
+      read(
+          view, rows.toBuilder().setPrefix(PageKey.below(prefix)).setWithPages(true).build(), walk);
+      return walk.broken();
+    } finally {
+      seams.await(view.release());
+    }
+  }
+
+  /** The part of {@code all} from the first collection among {@code found} to the last. */
+  private static Optional<ScanRequest> spanOfHeads(ScanRequest all, List<KeyValue> found) {
+    List<KeyValue> heads = found.stream().filter(KeyValue::getCollection).toList();
+    if (heads.isEmpty()) {
+      return Optional.empty();
+    }
+    ByteString end = Iterables.getLast(heads).getKey().concat(ByteString.copyFrom(new byte[1]));
+    return Optional.of(all.toBuilder().setFrom(heads.get(0).getKey()).setTo(end).build());
+  }
+
+  private void read(View view, ScanRequest range, PageWalk walk) {
+    scan(
+        view::scan,
+        range,
+        found -> {
+          found.forEach(row -> walk.write(JsonLine.Change.of(row)));
+          return true;
+        });
+  }
+
+  /** Scans for as long as {@code goesOn} says so, and returns whether it always has. */
+  private boolean scan(
+      Function<ScanRequest, CompletableFuture<ScanResponse>> source,
+      ScanRequest first,
+      Predicate<List<KeyValue>> goesOn) {
+    ScanResponse found = seams.await(source.apply(first));
+    while (goesOn.test(found.getRowsList())) {
+      if (!found.getMore()) {
+        return true;
+      }
+      ByteString last = Iterables.getLast(found.getRowsList()).getKey();
+      found = seams.await(source.apply(first.toBuilder().setAfter(last).build()));
+    }
+    return false;
+  }
+}
