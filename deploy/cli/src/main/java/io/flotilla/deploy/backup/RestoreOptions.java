@@ -57,7 +57,9 @@ final class RestoreOptions {
 
   @Option(
       names = "--accept-incomplete",
-      description = "Accept a marked or partial backup, such as the directory of ctl recover.")
+      description =
+          "Accept a marked or partial backup, such as the directory of ctl recover. Over live"
+              + " keys, leave out the collections that are broken in the backup.")
   private boolean acceptsIncomplete;
 
   @Option(

@@ -386,7 +386,7 @@ final class CollectionRowsTest {
     }
 
     assertThat(file).hasContent(exported);
-    run("ctl", "restore", good, "--prefix=c/large").succeeded();
+    run("ctl", "restore", good, "--prefix=c/large", "--exact").succeeded();
     imported(Files.readAllLines(folder.resolve("export.incomplete"))).succeeded();
     run("ctl", "verify").succeeded();
     assertThat(eval(DIGEST)).isEqualTo(whole);

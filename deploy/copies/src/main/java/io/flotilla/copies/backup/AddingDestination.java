@@ -1,5 +1,6 @@
 package io.flotilla.copies.backup;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
@@ -15,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A running cluster that keeps its keys: the records fill a new prefix, or the gaps in one. */
 final class AddingDestination implements Destination {
+  private final FlotillaClient client;
+  private final ByteString prefix;
   private final CopySeams seams;
   private final LiveWriter writer;
   private final boolean isOnlyMissing;
@@ -24,6 +27,8 @@ final class AddingDestination implements Destination {
 
   AddingDestination(
       FlotillaClient client, CopySeams seams, LiveWriter writer, Restore.Options options) {
+    this.client = client;
+    this.prefix = options.into();
     this.writer = writer;
     this.seams = seams;
     this.isOnlyMissing = options.mode() == Restore.Mode.ONLY_MISSING;
@@ -56,7 +61,7 @@ final class AddingDestination implements Destination {
     added.addAndGet(seams.await(writer.finish(this::compare)));
     if (isOnlyMissing) {
       seams.say("added %s missing", Plural.of(added.get(), "key that was", "keys that were"));
-      kept.report(seams);
+      kept.report(client, seams, prefix);
     }
   }
 

@@ -25,6 +25,7 @@ final class PrefixDestination implements Destination {
   private final Range keys;
   private final SavedBackup backup;
   private final LiveWriter writer;
+  private final RestoredCollections collections;
   private final ShardMap map;
   private final Cut before;
   private long deleted;
@@ -37,7 +38,9 @@ final class PrefixDestination implements Destination {
       CopySeams seams,
       LiveWriter writer,
       Restore.Options options,
-      SavedBackup backup) {
+      SavedBackup backup,
+      RestoredCollections collections) {
+    this.collections = collections;
     this.writer = writer;
     this.client = client;
     this.seams = seams;
@@ -85,7 +88,7 @@ final class PrefixDestination implements Destination {
   private void deleteOld(List<KeyValue> rows) {
     List<CompletableFuture<Boolean>> deletions =
         rows.stream()
-            .filter(row -> row.getLease() == 0)
+            .filter(row -> row.getLease() == 0 && !collections.isLeftOut(row.getKey()))
             .filter(
                 row -> Rewrites.writtenVersion(row) <= before.position(map.shardOf(row.getKey())))
             .map(writer::deleteIfUnchanged)

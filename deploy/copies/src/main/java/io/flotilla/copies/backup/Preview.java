@@ -30,6 +30,7 @@ public final class Preview implements Destination {
   private final FlotillaClient client;
   private final CopySeams seams;
   private final LiveWriter writer;
+  private final RestoredCollections collections;
   private final Restore.Options options;
   private final BiConsumer<Effect, ByteString> listener;
   private final AtomicLongMap<Effect> counts = AtomicLongMap.create();
@@ -55,11 +56,13 @@ public final class Preview implements Destination {
       LiveWriter writer,
       Restore.Options options,
       SavedBackup backup,
+      RestoredCollections collections,
       BiConsumer<Effect, ByteString> listener) {
     this.client = client;
     this.seams = seams;
     this.writer = writer;
     this.options = options;
+    this.collections = collections;
     this.listener = listener;
     boolean deletes = options.mode() == Restore.Mode.REPLACE && !backup.manifest().lacksShards();
     this.shared = deletes ? Optional.of(newFilter()) : Optional.empty();
@@ -90,7 +93,7 @@ public final class Preview implements Destination {
         Plural.of(counts.get(Effect.ADD), "key"),
         counts.get(Effect.CHANGE),
         counts.get(Effect.DELETE));
-    kept.report(seams);
+    kept.report(client, seams, options.into());
   }
 
   @Override
@@ -128,7 +131,9 @@ public final class Preview implements Destination {
 
   private void reportUnshared(List<KeyValue> rows) {
     for (KeyValue row : rows) {
-      if (row.getLease() == 0 && !shared.orElseThrow().mightContain(row.getKey().toByteArray())) {
+      if (row.getLease() == 0
+          && !collections.isLeftOut(row.getKey())
+          && !shared.orElseThrow().mightContain(row.getKey().toByteArray())) {
         report(Effect.DELETE, row.getKey());
       }
     }

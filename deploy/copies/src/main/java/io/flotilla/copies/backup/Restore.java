@@ -55,6 +55,7 @@ public final class Restore {
   private final CopySeams seams;
   private final Options options;
   private final LiveWriter writer;
+  private final RestoredCollections collections;
   private final AtomicLong expired = new AtomicLong();
   private final AtomicLong shortened = new AtomicLong();
 
@@ -148,6 +149,7 @@ public final class Restore {
     this.client = client;
     this.seams = seams;
     this.options = options;
+    this.collections = new RestoredCollections(seams, options);
     this.writer = LiveWriter.of(client, seams, options.mode() == Mode.ONLY_MISSING);
   }
 
@@ -209,10 +211,11 @@ public final class Restore {
     // A dry run makes the real destination too, so that it is refused where the restore would be.
     Destination destination =
         preview.isPresent()
-            ? new Preview(client, seams, writer, options, backup, preview.get())
+            ? new Preview(client, seams, writer, options, backup, collections, preview.get())
             : real;
     check(backup);
     requireLevel(backup, sequel);
+    collections.check(backup, sequel);
     Sequel changes = reduced(backup, sequel, real);
     seams.say(
         "%s %s%s",
@@ -300,7 +303,7 @@ public final class Restore {
   private Destination destination(SavedBackup backup, Optional<Replay> replay) {
     return switch (options.mode()) {
       case CLUSTER -> new ClusterDestination(client, seams, writer, options, backup, replay);
-      case REPLACE -> new PrefixDestination(client, seams, writer, options, backup);
+      case REPLACE -> new PrefixDestination(client, seams, writer, options, backup, collections);
       case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, writer, options);
     };
   }
@@ -343,7 +346,7 @@ public final class Restore {
     whole(backup, sequel).write(refusing);
   }
 
-  private static Sequel whole(SavedBackup backup, Sequel sequel) {
+  static Sequel whole(SavedBackup backup, Sequel sequel) {
     return sink -> {
       for (List<BackupIndex.Run> part : backup.parts()) {
         backup.read(part, sink);
@@ -431,6 +434,7 @@ public final class Restore {
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
           if (options.chooses(saved.key())
               && (destination.isReserved() || !LockKeys.is(saved.key()))
+              && !collections.isLeftOut(saved.key())
               && !isReplaced.test(saved.key())) {
             add(saved.at(renamed(saved.key())), skipsExpired, batches);
           }

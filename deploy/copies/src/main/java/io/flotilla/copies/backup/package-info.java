@@ -4,6 +4,7 @@
  * <pre>
  * BackupJob                        chooses the place and the base of a backup
  * ├ BackupSeries, Retention        numbered backups below one directory; which of them stay
+ * │ ├ LastCopies                   which stay because the newer ones lack something
  * │ └ LinkedSeries, PooledSeries   share files by hard links; in an object store
  * ├ Backup, ShardChanges           copy every shard from a view; compare one with its last copy
  * ├ FirstPages                     reads ahead for the next shards
@@ -16,6 +17,7 @@
  * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
  * ├ LastChanges                    the last archived change of each key
  * ├ KeySearch                      whether any key is left, if those changes do not fit
+ * ├ RestoredCollections            keeps broken collections away from live keys
  * ├ KeptCollections                what a restore of missing keys must warn of
  * ├ LiveDeadlines                  what the keys with a sliding TTL keep
  * ├ Destination, Batches           where the records go; how they are sent

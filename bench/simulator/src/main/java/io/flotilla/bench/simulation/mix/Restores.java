@@ -80,7 +80,9 @@ final class Restores {
       if (!entry.name().startsWith(".")
           && backup.storage().list().stream().anyMatch(file -> file.name().equals("SHA256SUMS"))) {
         SavedBackup saved = SavedBackup.open(backup);
-        long records = verification.read(saved).records();
+        Verification.Contents contents = verification.read(saved);
+        Check.that(contents.broken().isEmpty(), "backups: %s has a broken collection", saved);
+        long records = contents.records();
         saved.cut().ifPresent(cut -> requireRecords(cut, records));
       }
     }

@@ -16,6 +16,7 @@ import io.flotilla.bench.simulation.workload.PagedRows;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.copies.LiveWriter;
@@ -25,8 +26,10 @@ import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.Restore.Mode;
 import io.flotilla.copies.backup.Risk;
+import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,6 +46,7 @@ final class CollectionCopiesTest {
   private static final ClusterConfig ONE_NODE = ClusterConfig.smallest().with(1, 2);
   private static final ByteString PREFIX = copyFromUtf8("p/");
   private static final ByteString SMALL = copyFromUtf8("p/small");
+  private static final ByteString LIST = copyFromUtf8("p/list");
   private static final int STEADY_KEYS = 32;
 
   private final CopyScene scene = new CopyScene(ONE_NODE);
@@ -205,6 +209,84 @@ final class CollectionCopiesTest {
     }
 
     assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
+  }
+
+  @Test
+  void theLastWholeCopyStaysUntilABrokenCollectionIsBack() {
+    scene.backUp();
+    scene.backUp();
+    loseAPage();
+    assertThat(restore(live, options(Mode.ONLY_MISSING, "p/", "p/"), Optional.empty()))
+        .anyMatch(line -> line.contains("'p/list' is broken in the cluster"));
+
+    scene.backUp();
+    scene.backUp();
+
+    scene.run(
+        (job, series) -> {
+          List<SavedBackup> kept = BackupSeries.good(series);
+          assertThat(kept).map(SavedBackup::notedBroken).containsExactly(List.of(LIST), List.of());
+          new Restore(job.client(), job.seams(), options(Mode.REPLACE, "p/list", "p/list"))
+              .run(kept.get(1), Restore.Sequel.NONE);
+        });
+    assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
+    scene.backUp();
+    scene.run((job, series) -> assertThat(BackupSeries.good(series)).hasSize(1));
+  }
+
+  @Test
+  void aBrokenCollectionNeitherReplacesNorDeletesALiveOne() {
+    JsonLine.Change page = loseAPage();
+    scene.backUp();
+    write(page);
+
+    assertLiveListIsSpared(Optional.empty());
+
+    SimCluster target = cluster(FeatureLevel.LATEST);
+    assertThat(restore(target, options(Mode.CLUSTER, "", ""), Optional.empty()))
+        .anyMatch(line -> line.contains("'p/list' is broken"));
+    assertThat(scene.await(target.operator().count(Range.all())))
+        .isEqualTo(MovingCollections.COUNT);
+  }
+
+  @Test
+  void aCollectionThatBreaksInTheArchiveReplacesNothingEither() {
+    scene.backUp();
+    JsonLine.Change page = loseAPage();
+    List<Instant> cuts = new ArrayList<>();
+    SimProcess archiver = startArchiver(cuts);
+    scene.until("a later cut", () -> cuts.size() > 1);
+    archiver.kill();
+    write(page);
+
+    assertLiveListIsSpared(Optional.of(Moment.LATEST));
+  }
+
+  private void assertLiveListIsSpared(Optional<Moment> moment) {
+    for (Mode mode : List.of(Mode.REPLACE, Mode.CLUSTER)) {
+      moving.ask(live, List.of("DEL p/small"));
+      SimProcess refused = start(live, options(mode, "", "", Risk.OVERWRITE), moment);
+      scene.until("the restore ends", () -> !refused.isRunning());
+      assertThat(refused.failure().orElseThrow()).hasMessageContaining("1 broken collection");
+      assertThat(moving.ask(live, List.of("EXISTS p/small"))).containsExactly("0");
+
+      restore(live, options(mode, "", "", Risk.OVERWRITE, Risk.INCOMPLETE_BACKUP), moment);
+      assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
+    }
+  }
+
+  /** Deletes a page of the list, as a recovery from rot may, and returns it. */
+  private JsonLine.Change loseAPage() {
+    ScanRequest.Builder last =
+        ScanRequest.newBuilder().setWithPages(true).setReverse(true).setLimit(1);
+    KeyValue page =
+        scene.await(scene.client.scan(last.setPrefix(PageKey.below(LIST)).build())).getRows(0);
+    write(new JsonLine.Change(page.getKey(), Optional.empty()));
+    return JsonLine.Change.of(page);
+  }
+
+  private void write(JsonLine.Change row) {
+    scene.await(scene.client.transact(Transaction.always().then(LiveWriter.writeOf(row))));
   }
 
   private SimCluster cluster(int level) {
