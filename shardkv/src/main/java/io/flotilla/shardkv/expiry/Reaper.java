@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.expiry;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
@@ -61,7 +62,10 @@ public final class Reaper {
   /** The deadline that the timer waits for; 0 if a step follows soon anyway. */
   private long sleepsUntil = ShardTime.NEVER;
 
-  /** Each new lifetime adds to the next entry's budget, so that removal keeps up with any load. */
+  /**
+   * Each new lifetime adds twice its cost to the next entry's budget, so that removal keeps up with
+   * any load.
+   */
   private int credit;
 
   public Reaper(
@@ -83,7 +87,7 @@ public final class Reaper {
         .listeners()
         .onKey(
             (shard, key, counter, previous, after, isExpired) ->
-                keyChanged(shard, after, isExpired));
+                keyChanged(shard, key, after, isExpired));
   }
 
   /** Looks for deadlines soon. Call it when the replica's role has changed. */
@@ -151,20 +155,21 @@ public final class Reaper {
 
   private void applied(KvCommand.Mutate operation) {
     if (operation.change() instanceof Change.OfLease) {
-      deadlineAdded(operation.shard());
+      deadlineAdded(operation.shard(), Limits.REAP_CURSOR_ROWS);
     }
   }
 
-  private void deadlineAdded(int shard) {
-    credit = Math.min(credit + 2, Limits.REAP_ROWS_MAX - ROWS_PER_ENTRY);
+  private void deadlineAdded(int shard, int rows) {
+    credit = Math.min(credit + 2 * rows, Limits.REAP_ROWS_MAX - ROWS_PER_ENTRY);
     if (dueOf(shard) < sleepsUntil) {
       wake();
     }
   }
 
-  private void keyChanged(int shard, Optional<Row> after, boolean isExpired) {
+  private void keyChanged(int shard, ByteString key, Optional<Row> after, boolean isExpired) {
     if (after.isPresent() && after.get().lifetime().isLimited()) {
-      deadlineAdded(shard);
+      int bytes = key.size() + after.get().value().size();
+      deadlineAdded(shard, 1 + bytes / Limits.REAP_BYTES_PER_ROW);
     } else if (isExpired) {
       meter.count("flotilla_expiry_keys_total", 1);
     }

@@ -33,6 +33,9 @@ public final class Limits {
   /** This many bytes of the values that a reap removes count as one more row. */
   public static final int REAP_BYTES_PER_ROW = 8 << 10;
 
+  /** Each shard and each lease of a reap needs a cursor, which counts as so many rows. */
+  public static final int REAP_CURSOR_ROWS = 4;
+
   /** The keys that one step of a range delete can look at. */
   public static final int RANGE_ROWS_MAX = KeyLimits.ATOMIC_DELETE_KEYS_MAX;
 

@@ -16,8 +16,6 @@ import java.util.Optional;
  * stays until the lock is gone, and so does its whole lease. Pure over states and rows.
  */
 final class ReapRules {
-  /** The cost of opening a cursor, in rows. */
-  private static final int CURSOR_COST = 4;
 
   private final ShardStates states;
   private final ShardRows rows;
@@ -105,7 +103,7 @@ final class ReapRules {
         break;
       }
       finished++;
-      left -= CURSOR_COST;
+      left -= Limits.REAP_CURSOR_ROWS;
     }
     return new KvResult.Reaped(finished);
   }
@@ -253,7 +251,7 @@ final class ReapRules {
     ShardState.Tally after = states.get(shard).tally();
     long removed =
         before.rows() - after.rows() + (before.bytes() - after.bytes()) / Limits.REAP_BYTES_PER_ROW;
-    return (int) removed + (due.lease() == 0 ? 0 : CURSOR_COST);
+    return (int) removed + (due.lease() == 0 ? 0 : Limits.REAP_CURSOR_ROWS);
   }
 
   private void expireIndexed(int shard, ByteString key) throws StoreDamage {

@@ -9,6 +9,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.scene.Noise;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Transaction;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.sim.SimDisk;
@@ -108,6 +109,23 @@ final class FreedSpaceTest {
         .filteredOn(file -> file.matches("wal/\\d+\\.log"))
         .isNotEmpty()
         .allMatch(file -> Long.parseLong(file.replaceAll("\\D", "")) <= lastSegment);
+  }
+
+  /** Each step leaves a tombstone, and half of them a lock and a decision. */
+  @Test
+  void diskBecomesLevelUnderTransactionsThatNeverReuseAKey() {
+    ByteString value = VALUE.substring(0, 10 * KIB);
+    int steps = 1_000;
+    long[] peaks = new long[3];
+    for (int i = 0; i < peaks.length * steps; i++) {
+      await(
+          client.transact(
+              Transaction.always()
+                  .then(Transaction.put(key(i + KEYS), value), Transaction.delete(key(i)))));
+      peaks[i / steps] = Math.max(peaks[i / steps], disk(0).used());
+      assertThat(simulation.meter().gauged("flotilla_txn_decisions")).isLessThan(100);
+    }
+    assertThat(peaks[2] - peaks[1]).isLessThan((long) steps * value.size() / 10);
   }
 
   /** Each life of the node gets one disk operation further than the last. */
