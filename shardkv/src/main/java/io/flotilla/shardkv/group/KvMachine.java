@@ -422,7 +422,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   }
 
   private GroupRules newRules() {
-    GroupRules made = new GroupRules(states, rows, sizes, listeners::keyChanged);
+    GroupRules made = new GroupRules(states, rows, sizes, listeners.keys());
     made.transactions().listen(listeners::transactionsChanged);
     return made;
   }

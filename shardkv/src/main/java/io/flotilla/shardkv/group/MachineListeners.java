@@ -75,16 +75,27 @@ public final class MachineListeners {
     }
   }
 
-  void keyChanged(
-      int shard,
-      ByteString key,
-      long counter,
-      long previous,
-      Optional<Row> after,
-      boolean isExpired) {
-    for (int i = 0; i < ofKeys.size(); i++) {
-      ofKeys.get(i).changed(shard, key, counter, previous, after, isExpired);
-    }
+  /** Passes the changes of keys on to all their listeners. */
+  KeyListener keys() {
+    return new KeyListener() {
+      @Override
+      public void changed(
+          int shard,
+          ByteString key,
+          long counter,
+          long previous,
+          Optional<Row> after,
+          boolean isExpired) {
+        for (int i = 0; i < ofKeys.size(); i++) {
+          ofKeys.get(i).changed(shard, key, counter, previous, after, isExpired);
+        }
+      }
+
+      @Override
+      public void collectionEnded(int shard, ByteString key) {
+        ofKeys.forEach(listener -> listener.collectionEnded(shard, key));
+      }
+    };
   }
 
   void transactionsChanged(int shard) {

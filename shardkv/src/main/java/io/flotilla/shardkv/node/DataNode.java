@@ -43,6 +43,7 @@ import io.flotilla.shardkv.watch.WatchService;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -68,6 +69,7 @@ public final class DataNode {
   private final UsageService usage;
   private final StoredBytes stored;
   private final Supplier<FlotillaClient> localClients;
+  private Consumer<OpenGroup> onOpened = group -> {};
 
   private DataNode(
       NodeAccess node,
@@ -222,6 +224,12 @@ public final class DataNode {
     return localClients.get();
   }
 
+  /** Sets the only listener to the replicas that are open here, now or later. */
+  public void onOpened(Consumer<OpenGroup> listener) {
+    onOpened = listener;
+    operations.groups().forEach(listener);
+  }
+
   /** What this node knows of drastic operations. */
   public JournalRecorder recorder() {
     return recorder;
@@ -329,6 +337,7 @@ public final class DataNode {
       watches.opened(group);
       settler.opened(group);
       cuts.opened(group);
+      onOpened.accept(group);
     }
 
     @Override

@@ -162,11 +162,10 @@ final class BranchRules {
       Lifetime lifetime = lifetime(shard, timed).ofCollection(write.isCollection());
       keys.put(shard, key, keys.get(shard, key), write.value(), lifetime);
     } else if (write.isCollection()) {
+      Optional<Row> before = keys.get(shard, key);
       Lifetime lifetime =
-          write.change() instanceof Change.Replace
-              ? Lifetime.of(keys.get(shard, key))
-              : Lifetime.FOREVER;
-      keys.put(shard, key, write.value(), lifetime.ofCollection(true));
+          write.change() instanceof Change.Replace ? Lifetime.of(before) : Lifetime.FOREVER;
+      keys.put(shard, key, before, write.value(), lifetime.ofCollection(true));
     } else {
       changes.apply(shard, key, write.change());
     }

@@ -24,4 +24,7 @@ public interface KeyListener {
       long previous,
       Optional<Row> after,
       boolean isExpired);
+
+  /** The key no longer holds the collection that it had, so any pages of that one are dead. */
+  default void collectionEnded(int shard, ByteString key) {}
 }

@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -53,6 +55,12 @@ final class KeyRules {
    */
   long put(int shard, ByteString key, Optional<Row> before, ByteString value, Lifetime lifetime)
       throws StoreDamage {
+    if (lifetime.isCollection() && isHead(key, Lifetime.of(before))) {
+      long id = CollectionRows.idOf(before.orElseThrow().value());
+      if (id != 0 && id != CollectionRows.idOf(value)) {
+        listener.collectionEnded(shard, key);
+      }
+    }
     // A write may keep the lifetime of a rewritten row, and must not look as old as that.
     return replace(shard, key, RowHead.of(before), value, lifetime.writtenAt(0));
   }
@@ -103,6 +111,9 @@ final class KeyRules {
     rows.put(namespace, RowKind.DATA, key, row);
     if (before.isPresent()) {
       unlink(namespace, before.get());
+      if (isHead(key, before.get().lifetime()) && !lifetime.isCollection()) {
+        listener.collectionEnded(shard, key);
+      }
     }
     leases.count(shard, lifetime, 1);
     commit(shard, key, state.with(index.add(namespace, tally, key, row)));
@@ -148,6 +159,13 @@ final class KeyRules {
     unlink(state.namespace(shard), before);
     commit(shard, key, state.with(tally));
     listener.changed(shard, key, tally.counter(), before.counter(), Optional.empty(), isExpired);
+    if (isHead(key, before.lifetime())) {
+      listener.collectionEnded(shard, key);
+    }
+  }
+
+  private static boolean isHead(ByteString key, Lifetime lifetime) {
+    return lifetime.isCollection() && !PageKey.is(key);
   }
 
   private void unlink(Namespace namespace, RowHead old) throws StoreDamage {

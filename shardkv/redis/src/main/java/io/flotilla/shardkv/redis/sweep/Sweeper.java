@@ -18,12 +18,16 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Sweeps the shards that this node leads, one after the other. It passes over a shard that has no
- * pages, or has not changed since it was found tidy. Owned by the loop.
+ * Gives each replica a {@link PageReaper}, and sweeps the shards that this node leads, one after
+ * the other. It passes over a shard that has no pages, or has not changed since it was found tidy.
+ * Owned by the loop.
  */
 public final class Sweeper implements NodeRole {
   /** The pause between two passes. It outlasts a command, so that no writer loses its note. */
   public static final long PAUSE_NANOS = 30_000_000_000L;
+
+  /** Ended collections gather for this part of the pause, so that they share a transaction. */
+  private static final int GATHER_SHARE = 100;
 
   private final DataRole data;
   private final long pauseNanos;
@@ -43,7 +47,7 @@ public final class Sweeper implements NodeRole {
   @Override
   public void start(NodeAccess node) {
     passes = Optional.of(new Passes(node.seams(), data.node().orElseThrow()));
-    passes.get().next();
+    passes.get().start();
   }
 
   @Override
@@ -57,6 +61,7 @@ public final class Sweeper implements NodeRole {
     private final DataNode node;
     private final Supplier<FlotillaClient> client = Suppliers.memoize(this::openClient);
     private final ArrayDeque<ShardSweep> waiting = new ArrayDeque<>();
+    private final Map<Integer, PageReaper> reapers = new TreeMap<>();
 
     /** What the last pass has found in each shard that may have pages. */
     private Map<Integer, Findings> findings = new TreeMap<>();
@@ -73,7 +78,19 @@ public final class Sweeper implements NodeRole {
       return opened;
     }
 
-    void next() {
+    void start() {
+      Backlog backlog = new Backlog(seams.meter());
+      node.onOpened(
+          group -> {
+            PageReaper reaper =
+                new PageReaper(scope, seams, client, group, backlog, pauseNanos / GATHER_SHARE);
+            reapers.put(group.raft().id().gid(), reaper);
+            group.machine().listeners().onKey(reaper);
+          });
+      next();
+    }
+
+    private void next() {
       if (waiting.isEmpty()) {
         scope.schedule(pauseNanos, this::begin);
       } else {
@@ -84,16 +101,17 @@ public final class Sweeper implements NodeRole {
     private void begin() {
       Map<Integer, Findings> before = findings;
       findings = new TreeMap<>();
-      for (OpenGroup group : node.operations().groups()) {
+      reapers.keySet().removeIf(gid -> node.operations().group(gid).isEmpty());
+      for (PageReaper reaper : reapers.values()) {
+        OpenGroup group = reaper.group();
         if (group.machine().isOpen()
             && group.isLedHere()
             && node.operations().level() >= FeatureLevel.SIXTH) {
           for (int shard : group.machine().servedShards()) {
-            // The tally counts pages together with the keys of locks.
-            if (group.machine().shard(shard).tally().lockKeys() != 0) {
+            if (new LocalShard(group, shard).mayHavePages()) {
               Findings known = before.getOrDefault(shard, new Findings());
               findings.put(shard, known);
-              waiting.add(new ShardSweep(scope, seams, client, group, shard, known));
+              waiting.add(new ShardSweep(scope, client, reaper, shard, known));
             }
           }
         }

@@ -52,8 +52,9 @@ class RedisSweeperTest {
     long before = redis.simulation.now();
     assertThat(paged.ask(2, "UNLINK deleted")).isEqualTo("1");
     assertThat(redis.simulation.now() - before).isLessThan(50 * MILLI);
-    assertThat(ended).allMatch(key -> paged.rowsOf(key).size() >= 5);
-    paged.awaitPasses(1);
+    assertThat(paged.rowsOf("deleted")).hasSizeGreaterThan(1_200);
+    // The next pass is still far off.
+    scene.pass(10 * PagedScene.SECOND);
 
     assertThat(ended.stream().map(key -> paged.rowsOf(key).size())).containsExactly(0, 0, 0, 0, 3);
     assertThat(paged.ask(3, "LRANGE saved 0 -1")).hasSize(5 * (JOB.length() + 1) + 1);
@@ -71,7 +72,7 @@ class RedisSweeperTest {
     links.forEach(link -> keepPushing(link, isBusy));
     scene.pass(100 * MILLI);
 
-    assertThat(scene.await(dead.remove(7))).isTrue();
+    assertThat(scene.await(dead.remove(7))).containsExactly(old);
 
     isBusy[0] = false;
     assertThat(paged.rowsOf("k")).doesNotContain(old);
@@ -92,7 +93,7 @@ class RedisSweeperTest {
             .build());
     orphan("k", 5);
 
-    assertThat(scene.await(new DeadPages(redis.library, List.of(page)).remove(7))).isFalse();
+    assertThat(scene.await(new DeadPages(redis.library, List.of(page)).remove(7))).isEmpty();
     paged.awaitPasses(1);
     assertThat(paged.rowsOf("k")).contains(page);
     paged.awaitPasses(1);
