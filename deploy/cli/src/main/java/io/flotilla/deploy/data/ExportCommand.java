@@ -107,12 +107,21 @@ public final class ExportCommand extends DataCommand {
         target = target.resolveSibling(target.getFileName() + ".incomplete");
         shell()
             .warn(named + " stays, because it may have what this export lacks; writing " + target);
+      } else if (records == 0 && Files.exists(target) && Files.size(target) > 0) {
+        keepAside(target);
       }
       draft.saveAs(target, StandardCopyOption.ATOMIC_MOVE);
       return records;
     } catch (IOException failure) {
       throw FileFailures.named(named, failure);
     }
+  }
+
+  /** After a wrong prefix or a loss of the keys, the earlier export may be their only copy. */
+  private void keepAside(Path earlier) throws IOException {
+    Path kept = earlier.resolveSibling(earlier.getFileName() + ".before-empty");
+    Files.move(earlier, kept, StandardCopyOption.ATOMIC_MOVE);
+    shell().warn("the export is empty, so the earlier file stays as " + kept);
   }
 
   private long write(FlotillaClient client, OutputStream out, Progress progress)

@@ -169,6 +169,18 @@ final class ImportTest {
   }
 
   @Test
+  void emptyExportsKeepTheLastOneWithRecords() throws IOException {
+    Path file = Files.writeString(temp.resolve("nightly.jsonl"), JSONL);
+
+    assertThat(node.run("export", "--file", file.toString()).succeeded().err())
+        .contains("nightly.jsonl.before-empty");
+    node.run("export", "--file", file.toString()).succeeded();
+
+    assertThat(file).isEmptyFile();
+    assertThat(temp.resolve("nightly.jsonl.before-empty")).content(UTF_8).isEqualTo(JSONL);
+  }
+
+  @Test
   void compressedFileIsNamedAsSuch() throws IOException {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
