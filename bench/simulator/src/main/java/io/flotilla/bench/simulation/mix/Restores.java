@@ -278,21 +278,21 @@ final class Restores {
             EnumSet.noneOf(Risk.class),
             /* withUsers= */ false,
             /* isExact= */ true);
-    SimProcess restore =
-        series.start(
-            "restore",
-            (command, place) ->
-                new Restore(target.client(command.name(), TIMEOUT), command, options)
-                    .to(moment, place));
-    run.await("a restore ends", () -> !restore.isRunning());
+    List<String> refusals = new ArrayList<>();
+    complete(
+        "restore",
+        (command, place) -> {
+          try {
+            new Restore(target.client(command.name(), TIMEOUT), command, options).to(moment, place);
+          } catch (CopyFailure refusal) {
+            refusals.add(refusal.toString());
+          }
+        });
     Check.that(
-        restore
-            .failure()
-            .filter(failure -> failure.toString().contains("--accept-empty"))
-            .isPresent(),
+        refusals.stream().anyMatch(refusal -> refusal.contains("--accept-empty")),
         "restore: the absent key %s is not refused: %s",
         absent.get().toStringUtf8(),
-        restore.failure());
+        refusals);
     run.reached("restore of an absent key refused", 1);
   }
 
