@@ -68,6 +68,7 @@ public final class RangeDelete {
   private volatile boolean isAtomic;
   private DeleteRangeRequest.Step origin = DeleteRangeRequest.Step.getDefaultInstance();
   private long id;
+  private boolean mustReachAllKeys;
 
   /** The next step in a shard, with a key of that shard, which routes it. */
   private record Place(ByteString route, DeleteRangeRequest step) {}
@@ -88,6 +89,16 @@ public final class RangeDelete {
   /** Gives all steps an id that no other delete of the client has. Call it before the start. */
   public RangeDelete withId(long unique) {
     id = unique;
+    return this;
+  }
+
+  /**
+   * Lets no step pass over a key that was written during the call, because such a list or counter
+   * still holds its old content. Each step asks for a new ceiling instead, as the second one does.
+   * Call it before the start.
+   */
+  public RangeDelete includingBusyKeys() {
+    mustReachAllKeys = true;
     return this;
   }
 
@@ -249,12 +260,16 @@ public final class RangeDelete {
 
     private void goOn(DeleteRangeResponse answer, int lanesMax) {
       boolean areFew = answer.getDeleted() <= FEW_KEYS;
-      boolean isSparse = areFew && step.getStep().getIfUnchanged() && !answer.getMore();
+      boolean isFirstInShard =
+          mustReachAllKeys
+              ? step.getFrom().equals(first.getFrom())
+              : step.getStep().getIfUnchanged();
+      boolean isSparse = areFew && isFirstInShard && !answer.getMore();
       boolean isSurplus = !areFew && lanes.get() > lanesMax;
       if (answer.getMore()) {
         isAtomic = false;
         // A first step whose keys had all expired goes on too, and the next one needs the ceiling.
-        step.getStepBuilder().setIfUnchanged(step.getStep().getCeiling() == 0);
+        step.getStepBuilder().setIfUnchanged(mustReachAllKeys || step.getStep().getCeiling() == 0);
         if (!answer.getNext().isEmpty()) {
           step.setFrom(answer.getNext()).clearAll();
         }
@@ -266,8 +281,8 @@ public final class RangeDelete {
         Optional<Place> next = isSurplus ? Optional.empty() : Optional.ofNullable(waiting.poll());
         route = next.map(Place::route);
         step = next.map(Place::step).orElse(first).toBuilder();
-        conflicts = 0;
       }
+      conflicts = 0;
       addLane(isSparse ? SPARSE_SHARDS_AT_ONCE : lanesMax);
     }
 

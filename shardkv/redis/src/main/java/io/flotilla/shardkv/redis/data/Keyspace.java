@@ -187,6 +187,7 @@ final class Keyspace {
     RangeDelete delete =
         new RangeDelete(store.client(), store.loop().newFuture())
             .withId(store.random().nextLong() | 1)
+            .includingBusyKeys()
             .onBehalfOf(access.name(), true, store.level().getAsInt());
     store.when(
         prefix.isEmpty() ? delete.startEverything() : delete.start(Range.prefix(prefix)),

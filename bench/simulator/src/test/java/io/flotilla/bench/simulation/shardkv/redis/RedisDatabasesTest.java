@@ -7,9 +7,12 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -30,6 +33,34 @@ class RedisDatabasesTest {
         .isEqualTo("1; [k]; [0 [k]]; [0 [k]]; k; 1");
     assertThat(ask("COPY k l DB 1; MGET k l; FLUSHDB; DBSIZE")).isEqualTo("1; [1 1]; OK; 0");
     assertThat(ask("RESET; MGET k redis-db10/k; DBSIZE")).isEqualTo("RESET; [0 10]; 2");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFlushRemovesTheOldElementsOfAListThatIsInUse() {
+    for (int first = 0; first < 3_000; first += 1_000) {
+      ask(
+          IntStream.range(first, first + 1_000)
+              .mapToObj(job -> " {mail}:" + job + " job")
+              .collect(Collectors.joining("", "MSET", "")));
+    }
+    ask("RPUSH {mail}:wait old");
+    CompletableFuture<List<String>> flush = redis.send(link, "FLUSHDB");
+    CompletableFuture<?> here = produce(redis.connect(1), flush);
+    CompletableFuture<?> elsewhere = produce(redis.connect(2), flush);
+    redis.scene.await(CompletableFuture.allOf(here, elsewhere).thenApply(any -> true));
+
+    assertThat(flush.join()).containsExactly("OK");
+    assertThat(ask("LPOS {mail}:wait old; KEYS *[0-9]")).isEqualTo("nil; []");
+  }
+
+  private CompletableFuture<List<String>> produce(
+      RedisLink producer, CompletableFuture<List<String>> until) {
+    return until.isDone()
+        ? until
+        : redis
+            .send(producer, "RPUSH redis-db1/{mail}:wait new")
+            .thenCompose(any -> produce(producer, until));
   }
 
   @Test
