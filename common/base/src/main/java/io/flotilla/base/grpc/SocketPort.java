@@ -11,24 +11,15 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import jdk.net.ExtendedSocketOptions;
 
 /** A listening port for a protocol other than gRPC. */
 public final class SocketPort implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
-
-  // The system would wait two hours, during which a vanished worker still takes a job from a list.
-  private static final int SILENT_SECONDS = 30;
-  private static final int PROBE_SECONDS = 10;
-  private static final int PROBES = 3;
 
   private final Channel listening;
 
@@ -51,7 +42,7 @@ public final class SocketPort implements AutoCloseable {
       throws IOException {
     ServerBootstrap server = new ServerBootstrap();
     loop.carry(server);
-    probeSilentPeers(server);
+
     return open(
         address,
         server,
@@ -89,21 +80,6 @@ public final class SocketPort implements AutoCloseable {
       throw new IOException("cannot listen on " + address + ": " + reason, bound.cause());
     }
     return new SocketPort(bound.channel());
-  }
-
-  private static void probeSilentPeers(ServerBootstrap server) {
-    server.childOption(ChannelOption.SO_KEEPALIVE, true);
-    if (Epoll.isAvailable()) {
-      server
-          .childOption(EpollChannelOption.TCP_KEEPIDLE, SILENT_SECONDS)
-          .childOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_SECONDS)
-          .childOption(EpollChannelOption.TCP_KEEPCNT, PROBES);
-    } else {
-      server
-          .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), SILENT_SECONDS)
-          .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS)
-          .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES);
-    }
   }
 
   /** The port that was really taken. */

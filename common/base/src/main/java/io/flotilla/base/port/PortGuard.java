@@ -30,6 +30,7 @@ public final class PortGuard {
 
   /** Takes charge of a new connection, and may close it at once. Call it on the channel's loop. */
   public InboundConnection accept(Channel channel, Tls tls) {
+    KeepAlive.watch(channel);
     InboundConnection connection = new InboundConnection(channel, this, limits, onRejected);
     if (!tls.isRequired() && connection.from().getAddress().isLoopbackAddress()) {
       return connection;

@@ -5,6 +5,7 @@
  * PortGuard             counts the connections of each address that have not logged in
  * ├ LoginLimits         its bounds
  * ├ InboundConnection   the bytes and the deadline of one connection
+ * ├ KeepAlive           ends a connection whose peer has vanished
  * └ Rejection           why a connection was closed
  * PortBudget            bounds the number and the memory of all connections
  * ├ PortLimits          its bounds
