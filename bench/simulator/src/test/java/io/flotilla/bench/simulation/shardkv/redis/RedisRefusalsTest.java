@@ -4,8 +4,16 @@ import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.shardkv.redis.data.WorkLimit;
+import io.flotilla.shardkv.redis.dump.DumpFormat;
+import io.flotilla.shardkv.redis.pages.Element;
+import io.flotilla.shardkv.redis.pages.Kind;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +56,58 @@ class RedisRefusalsTest {
       long before = counted(REFUSALS);
       String replies = redis.ask(link, commands).replace("QUEUED; ", "");
       assertThat(counted(REFUSALS)).as(replies).isGreaterThan(before);
+    }
+  }
+
+  @Test
+  void aRestoreThatIsTooLargeIsCountedAndReplacesNothing() {
+    redis.ask(link, "SET k old");
+    List<ByteString> payloads =
+        List.of(
+            DumpFormat.encode(RedisScene.bytes(HALF + HALF)),
+            listOf(1, HALF + HALF),
+            listOf(15, HALF),
+            listOf(30, HALF));
+    for (ByteString payload : payloads) {
+      long before = counted(REFUSALS);
+      List<ByteString> words = new ArrayList<>(Request.of("RESTORE", "k", "0", "REPLACE").words());
+      words.add(3, payload);
+      link.send(List.of(new Request(words)), replies -> {});
+
+      assertThat(redis.ask(link, "GET k")).isEqualTo("old");
+      assertThat(counted(REFUSALS)).isEqualTo(before + 1);
+    }
+  }
+
+  private static ByteString listOf(int count, String value) {
+    Element element = new Element(ByteString.EMPTY, RedisScene.bytes(value));
+    return DumpFormat.encode(Kind.LIST, Collections.nCopies(count, element));
+  }
+
+  @Test
+  void aRefusedCommandKeepsItsSourceAndItsDestination() {
+    RedisScene small = new RedisScene(node -> node.limitRedisWork(new WorkLimit(1 << 20)));
+    RedisLink user = small.connect(1);
+    for (int i = 0; i < 40; i++) {
+      String element = i + "x".repeat(40_000);
+      small.ask(user, "RPUSH list #; SADD set #; ZADD zset 1 #; SET to old".replace("#", element));
+    }
+    String sizes = "LLEN list; SCARD set; ZCARD zset; GET to";
+    for (String command :
+        List.of(
+            "RENAME list to",
+            "COPY set to REPLACE",
+            "SUNIONSTORE to set",
+            "ZUNIONSTORE to 1 zset",
+            "ZRANGESTORE to zset 0 -1",
+            "LPOP list 40",
+            "BLMPOP 0 1 list LEFT COUNT 40",
+            "SPOP set 40",
+            "ZPOPMIN zset 40",
+            "EVAL `redis.call('getdel', 'to') redis.pcall('lpop', 'list', 40)` 0")) {
+      assertThat(small.ask(user, command + "; " + sizes))
+          .as(command)
+          .matches("ERR .*; 40; 40; 40; old");
     }
   }
 
