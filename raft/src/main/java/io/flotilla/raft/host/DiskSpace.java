@@ -92,6 +92,16 @@ public final class DiskSpace {
     return state;
   }
 
+  /** Whether a disk is known to have room. Only the nodes that share a group report to this one. */
+  public boolean isKnownToHaveRoom(int other) {
+    return links.diskOf(other).state() == DiskState.ROOM
+        && (other == node || (isReachable.test(other) && sharesGroupWith(other)));
+  }
+
+  private boolean sharesGroupWith(int other) {
+    return replicas.values().stream().anyMatch(replica -> replica.followers().contains(other));
+  }
+
   /** The distance to the quota; negative above it. */
   public long headroomBytes() {
     return rules.headroom(usage());

@@ -40,6 +40,7 @@ public final class ConnectionMemory {
   static ConnectionMemory open(PortBudget budget, Channel channel, InboundConnection connection) {
     PortBudget.Account account =
         budget.open(
+            PortBudget.Port.CLIENT,
             (reason, detail) -> {
               channel.config().setAutoRead(false);
               channel.pipeline().addFirst(new NoReads());

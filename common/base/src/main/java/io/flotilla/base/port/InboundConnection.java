@@ -68,7 +68,9 @@ public final class InboundConnection {
       loggedIn();
     }
     PortBudget.Account account =
-        budget.open((reason, detail) -> channel.eventLoop().execute(() -> reject(reason, detail)));
+        budget.open(
+            PortBudget.Port.REDIS,
+            (reason, detail) -> channel.eventLoop().execute(() -> reject(reason, detail)));
     var unused = channel.closeFuture().addListener(closed -> account.ended());
     SocketStream stream = new SocketStream(account, this::loggedIn);
     Runnable begin =

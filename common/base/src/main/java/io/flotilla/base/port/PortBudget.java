@@ -1,9 +1,13 @@
 package io.flotilla.base.port;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
 import io.flotilla.base.rpc.CallerMemory;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -21,7 +25,8 @@ import java.util.Set;
  *
  * <p>A connection takes a place when a service first asks for room, which only calls on keys do.
  * Some connections of the port have no place. So other nodes and operators can connect, however
- * many clients there are.
+ * many clients there are. The client port and the Redis port share the places, but each gets a few
+ * even if the other has taken them all.
  */
 public final class PortBudget {
   /** The time between two calls of {@link #sweep}. */
@@ -35,7 +40,17 @@ public final class PortBudget {
   /** One in so many connections of a full port has no place. */
   private static final int SPARE_SHARE = 8;
 
+  /** Either port may always give a place to one in so many connections. */
+  private static final int ASSURED_SHARE = 32;
+
+  /** The ports that share a budget. */
+  enum Port {
+    CLIENT,
+    REDIS
+  }
+
   private final PortLimits limits;
+  private final Multiset<Port> placed = EnumMultiset.create(Port.class);
   private final Set<Account> open = new LinkedHashSet<>();
 
   /** The connections that have made no call, oldest first. */
@@ -59,6 +74,40 @@ public final class PortBudget {
   /** The open connections. */
   public synchronized int connections() {
     return open.size();
+  }
+
+  /** How many connections may use keys. */
+  public int places() {
+    return limits.connections() - limits.connections() / SPARE_SHARE;
+  }
+
+  /** How many more connections may use keys, on whichever port. */
+  public synchronized int freePlaces() {
+    return Math.max(0, places() - placed.size());
+  }
+
+  /** Says which port refuses new clients; empty if none does. */
+  public synchronized Optional<String> shortage() {
+    if (freePlaces() > 0) {
+      return Optional.empty();
+    }
+    String full = "the client port and the Redis port are";
+    if (hasPlaceAt(Port.CLIENT)) {
+      full = "the Redis port is";
+    } else if (hasPlaceAt(Port.REDIS)) {
+      full = "the client port is";
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "%s full, so new clients are refused: %d Redis connections and %d others are open",
+            full,
+            placed.count(Port.REDIS),
+            placed.count(Port.CLIENT)));
+  }
+
+  private boolean hasPlaceAt(Port port) {
+    return freePlaces() > 0 || placed.count(port) < limits.connections() / ASSURED_SHARE;
   }
 
   /** The bytes that connections hold above their allowances. */
@@ -85,8 +134,8 @@ public final class PortBudget {
    * A full port closes a connection without a place. It takes one from the larger set: silent
    * connections must not displace all callers, and a new one needs time for its first call.
    */
-  synchronized Account open(Closer closer) {
-    Account account = new Account(closer);
+  synchronized Account open(Port port, Closer closer) {
+    Account account = new Account(port, closer);
     open.add(account);
     silent.add(account);
     if (open.size() > limits.connections()) {
@@ -100,6 +149,7 @@ public final class PortBudget {
 
   /** The bytes of one connection. */
   final class Account implements CallerMemory {
+    private final Port port;
     private final Closer closer;
     private volatile long held;
     private volatile boolean isClosed;
@@ -108,7 +158,8 @@ public final class PortBudget {
     /** The lowest excess since the last sweep. */
     private long lowest;
 
-    private Account(Closer closer) {
+    private Account(Port port, Closer closer) {
+      this.port = port;
       this.closer = closer;
     }
 
@@ -149,9 +200,9 @@ public final class PortBudget {
 
     private boolean takePlace() {
       synchronized (PortBudget.this) {
-        int taken = open.size() - silent.size() - unplaced.size();
-        if (taken < limits.connections() - limits.connections() / SPARE_SHARE) {
+        if (!hasPlace && !isClosed && hasPlaceAt(port)) {
           hasPlace = true;
+          placed.add(port);
           leaveSpares();
         }
         return hasPlace;
@@ -178,7 +229,9 @@ public final class PortBudget {
 
     private void leave() {
       isClosed = true;
-      open.remove(this);
+      if (open.remove(this) && hasPlace) {
+        placed.remove(port);
+      }
       leaveSpares();
     }
 

@@ -85,6 +85,24 @@ class PortBudgetTest {
   }
 
   @Test
+  void aFullRedisPortIsNamedAndLeavesAFewPlacesForOtherClients() {
+    List<PortBudget.Account> leaked = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      assertThat(budget.shortage().isPresent()).isEqualTo(i >= 88);
+      leaked.add(budget.open(PortBudget.Port.REDIS, (reason, detail) -> {}));
+      assertThat(leaked.get(i).hasRoom(0)).isEqualTo(i < 88);
+    }
+    assertThat(budget.shortage().orElseThrow()).contains("the Redis port is full", "88 Redis");
+
+    for (int i = 0; i < 4; i++) {
+      assertThat(called("operator").hasRoom(0)).isEqualTo(i < 3);
+    }
+    leaked.forEach(PortBudget.Account::ended);
+    assertThat(budget.freePlaces()).isEqualTo(85);
+    assertThat(budget.shortage()).isEmpty();
+  }
+
+  @Test
   void silentConnectionsDisplaceOnlyEachOther() {
     called("node");
     open("oldest");
@@ -103,7 +121,7 @@ class PortBudgetTest {
   }
 
   private PortBudget.Account open(String name) {
-    return budget.open((reason, detail) -> closed.add(name + " " + reason));
+    return budget.open(PortBudget.Port.CLIENT, (reason, detail) -> closed.add(name + " " + reason));
   }
 
   private PortBudget.Account called(String name) {

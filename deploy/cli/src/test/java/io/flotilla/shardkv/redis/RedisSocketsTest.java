@@ -29,14 +29,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Redis port on real sockets: TLS, users, and clients that misbehave. */
@@ -114,6 +118,8 @@ final class RedisSocketsTest {
       assertThat(client.call("SET bob/k v")).startsWith("-NOPERM");
       user("remove bob");
       await(() -> client.call("EXISTS bob/k").startsWith("-NOAUTH"));
+      // The same check fails for a moment when a node cannot confirm its users.
+      assertThat(client.call("SELECT 1")).isEqualTo("+OK");
     }
   }
 
@@ -130,10 +136,38 @@ final class RedisSocketsTest {
         assertThat(worker.call(auth)).isEqualTo("+OK");
         assertThat(worker.call("CLIENT SETNAME worker")).isEqualTo("+OK");
         assertThat(clientList(lister))
-            .matches("id=.* name= .*\nid=\\d+ addr=127.0.0.1:\\d+ name=worker db=0 resp=2\n");
+            .matches(
+                "id=.* name= .*\nid=\\d+ addr=127.0.0.1:\\d+ name=worker db=0 resp=2 .* user=eve\n");
+        assertThat(lister.call("CLIENT KILL TYPE normal")).startsWith("-NOPERM");
+        assertThat(clientList(other)).contains("name=worker");
       }
       await(() -> !clientList(lister).contains("worker"));
+      assertThat(other.call("CLIENT KILL USER eve")).isEqualTo(":1");
+      assertThatThrownBy(lister::line).isInstanceOf(IOException.class);
     }
+  }
+
+  /** The timers are read as proc_net_tcp.rst describes them, in hundredths of a second. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theOtherPortsProbeASilentPeerToo() throws Exception {
+    for (String listening : List.of(plain.endpoints().get(0), plain.admins().get(0))) {
+      HostPort address = HostPort.parse(listening);
+      try (Socket silent = new Socket(address.host(), address.port())) {
+        Pattern timer =
+            Pattern.compile(
+                String.format(
+                    Locale.ROOT,
+                    ":%04X \\w+:%04X 01 \\S+ 02:00000[0-9AB]",
+                    address.port(),
+                    silent.getLocalPort()));
+        await(() -> isIn("/proc/net/tcp", timer) || isIn("/proc/net/tcp6", timer));
+      }
+    }
+  }
+
+  private static boolean isIn(String table, Pattern row) throws IOException {
+    return Files.exists(Path.of(table)) && row.matcher(Files.readString(Path.of(table))).find();
   }
 
   private static String clientList(Client client) throws IOException {

@@ -40,7 +40,7 @@ public record Bounds(String least, String greatest, String advice) {
           case PASSWORD_DELAY -> new Bounds("0s", "1m");
           case LOGIN_BYTES -> new Bounds("16KiB", SIZE_MAX, ", to fit a handshake");
           case LOGIN_TIMEOUT, FEED_HISTORY_AGE -> new Bounds("1s", DURATION_MAX);
-          case SLOW_OPERATION -> new Bounds("0s", DURATION_MAX);
+          case SLOW_OPERATION, REDIS_IDLE_TIMEOUT -> new Bounds("0s", DURATION_MAX);
           case REPLACE_AFTER ->
               new Bounds("1s", DURATION_MAX, "; 'placement.auto: false' turns it off");
           case GROUP_SIZE -> new Bounds("1MiB", SIZE_MAX, "; a large size turns it off");

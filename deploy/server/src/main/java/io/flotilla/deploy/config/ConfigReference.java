@@ -64,6 +64,7 @@ public final class ConfigReference {
       case ADVERTISE_ADMIN_HOSTS -> config.advertised().adminHosts();
       case REDIS_ORDERED_PIPELINES -> config.redis().isOrdered();
       case REDIS_FLUSH_ALL -> config.redis().mayFlushAll();
+      case REDIS_IDLE_TIMEOUT -> Durations.exact(config.redis().idleNanosMax());
       case CONTROLLERS -> List.copyOf(config.controllers().entrySet());
       case HEARTBEAT -> Durations.exact(raft.heartbeatNanos());
       case ELECTION ->

@@ -106,6 +106,12 @@ public enum Keys {
       "true",
       "Whether `FLUSHALL`, and `FLUSHDB` in database 0, may delete every key of the store. The"
           + " files for new installations set `false`."),
+  REDIS_IDLE_TIMEOUT(
+      "redis.idle-timeout",
+      Kind.DURATION,
+      "0s",
+      "The time after which an idle Redis connection is closed; `0s` for never. Subscribers and"
+          + " blocked clients stay."),
   CONTROLLERS(
       "controllers",
       Kind.LIST,

@@ -12,13 +12,15 @@ import java.util.stream.Stream;
  * @param advertised where cluster clients are sent; present if {@code cluster} is
  * @param isOrdered whether a connection's commands on different keys keep their order too
  * @param mayFlushAll whether a flush may delete the whole store
+ * @param idleNanosMax the time after which an idle connection is closed; 0 for never
  */
 public record RedisConfig(
     Optional<HostPort> single,
     Optional<HostPort> cluster,
     Optional<HostPort> advertised,
     boolean isOrdered,
-    boolean mayFlushAll) {
+    boolean mayFlushAll,
+    long idleNanosMax) {
 
   /**
    * @param clientHost the advertised host of the client port
@@ -44,7 +46,8 @@ public record RedisConfig(
                 advertised.orElse(
                     listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)),
         settings.flag(Keys.REDIS_ORDERED_PIPELINES),
-        settings.flag(Keys.REDIS_FLUSH_ALL));
+        settings.flag(Keys.REDIS_FLUSH_ALL),
+        settings.nanos(Keys.REDIS_IDLE_TIMEOUT, 0));
   }
 
   /** The addresses on which the node listens. */

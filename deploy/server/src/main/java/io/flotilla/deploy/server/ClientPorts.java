@@ -4,7 +4,6 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
@@ -23,7 +22,6 @@ import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardctrler.users.PasswordChecks;
 import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardkv.service.message.OperationRights;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -38,6 +36,7 @@ final class ClientPorts {
   final MethodRouter router;
   final GrpcServerHost grpc;
   final RedisPorts redis;
+  final ClientBudget budget;
 
   private final ServerConfig config;
   private final NetworkLoop loop;
@@ -67,7 +66,8 @@ final class ClientPorts {
     this.logins =
         new AuditedLogins(
             unaudited, name -> users.table().find(name).isPresent(), security.audit());
-    this.redis = new RedisPorts(config.redis(), logins, loops);
+    this.budget = new ClientBudget(config.process().nodes().size());
+    this.redis = new RedisPorts(config.redis(), logins, budget.shared, loops);
     AccessGuard guard =
         new AccessGuard(
             loop,
@@ -87,10 +87,9 @@ final class ClientPorts {
             loop);
   }
 
-  void open(Tls tls, PrometheusRegistry registry) throws IOException {
+  void open(Tls tls) throws IOException {
     grpc.limit(security.guard("client"));
-    PortBudget budget = ClientBudget.start(loop, registry, config.process().nodes().size());
-    grpc.limit(budget);
+    grpc.limit(budget.shared);
     grpc.acceptFrames(ClientSeams.BATCH);
     grpc.acceptFrames(RedisCommits.FORWARD.name());
     grpc.requireLogin(logins);
@@ -100,7 +99,7 @@ final class ClientPorts {
       grpc.reflect();
     }
     grpc.open();
-    redis.open(loop, tls, security, budget);
+    redis.open(loop, tls, security);
   }
 
   /** The login of the admin port, which has the same users. */

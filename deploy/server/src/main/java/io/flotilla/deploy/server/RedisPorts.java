@@ -26,14 +26,18 @@ final class RedisPorts implements AutoCloseable {
 
   private final RedisConfig config;
   private final Logins logins;
+  private final PortBudget budget;
   private final Function<String, EventLoop> loops;
   private final List<SocketPort> ports = new ArrayList<>();
   private Optional<RedisRole> role = Optional.empty();
 
   /**
+   * @param budget that of the client port, because both spend the same heap and open files
    * @param loops opens a loop that closes with the node
    */
-  RedisPorts(RedisConfig config, Logins logins, Function<String, EventLoop> loops) {
+  RedisPorts(
+      RedisConfig config, Logins logins, PortBudget budget, Function<String, EventLoop> loops) {
+    this.budget = budget;
     this.config = config;
     this.logins = logins;
     this.loops = loops;
@@ -51,15 +55,21 @@ final class RedisPorts implements AutoCloseable {
                   config.advertised(),
                   new DataCommands.Options(
                       config.isOrdered(), config.mayFlushAll(), new ScriptLanes(loops)),
-                  Resources.version(),
+                  new RedisRole.Host(
+                      Resources.version(),
+                      RedisPorts::heapBytes,
+                      budget.places(),
+                      config.idleNanosMax()),
                   LOG::warn));
     }
     return role;
   }
 
-  /** The budget is that of the client port, because both spend the same heap and open files. */
-  void open(NetworkLoop loop, Tls tls, SecurityWatch security, PortBudget budget)
-      throws IOException {
+  private static long heapBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
+  void open(NetworkLoop loop, Tls tls, SecurityWatch security) throws IOException {
     if (config.single().isPresent()) {
       HostPort address = config.single().get();
       ports.add(

@@ -280,7 +280,9 @@ public final class ServerNode implements AutoCloseable {
         "flotilla_port_framed_connections",
         "Open connections of clients and peers that carry native frames instead of gRPC.",
         () -> clients.grpc.framedConnections() + wire.framedConnections());
-    clients.open(tls, registry);
+    clients.budget.start(
+        loop, registry, line -> events.warn(Kind.NODE, "node %d: %s", config.node(), line));
+    clients.open(tls);
     LOG.info(
         "node {} listens: clients {}, peers {}, admin {}",
         config.node(),

@@ -96,7 +96,7 @@ public final class RedisCommands {
   private static final List<String> SUBCOMMANDS_OF_PORT =
       words(
           """
-          client|getname client|id client|list client|reply client|setinfo client|setname
+          client|getname client|id client|kill client|list client|reply client|setinfo client|setname
           cluster|info cluster|keyslot cluster|replicas cluster|slaves
           cluster|myid cluster|nodes cluster|shards cluster|slots command|count command|getkeys
           command|info command|list config|get function|flush memory|usage object|encoding

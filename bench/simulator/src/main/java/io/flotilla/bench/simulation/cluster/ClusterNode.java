@@ -307,6 +307,11 @@ public final class ClusterNode {
     redisPort.limitWork(limit);
   }
 
+  /** Sets {@code redis.idle-timeout} from its next start on. */
+  public void limitRedisIdleTime(long nanos) {
+    redisPort.limitIdleTime(nanos);
+  }
+
   /** Its setting {@code redis.ordered-pipelines}. */
   public boolean ordersPipelines() {
     return ordersPipelines;

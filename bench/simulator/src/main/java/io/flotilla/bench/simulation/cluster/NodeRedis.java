@@ -27,6 +27,10 @@ import java.util.random.RandomGenerator;
 
 /** Opens the Redis port of a simulated node, and keeps the lanes of its scripts. */
 final class NodeRedis {
+  // INFO shows these, and the real ones would differ from run to run.
+  private static final long HEAP_BYTES = 3 << 19;
+  private static final int CLIENTS_MAX = 10_000;
+
   private final Simulation simulation;
   private final SimNode process;
   private final String single;
@@ -35,6 +39,7 @@ final class NodeRedis {
   private int pageBytes = PagedMap.PAGE_BYTES;
   private long sweepPauseNanos = Sweeper.PAUSE_NANOS;
   private WorkLimit workLimit = WorkLimit.USUAL;
+  private long idleNanosMax;
 
   NodeRedis(Simulation simulation, SimNode process, String site, int id) {
     this.simulation = simulation;
@@ -46,6 +51,10 @@ final class NodeRedis {
   void usePages(int bytes, long pauseNanos) {
     pageBytes = bytes;
     sweepPauseNanos = pauseNanos;
+  }
+
+  void limitIdleTime(long nanos) {
+    idleNanosMax = nanos;
   }
 
   void limitWork(WorkLimit limit) {
@@ -71,7 +80,7 @@ final class NodeRedis {
                 new ScriptLanes(this::openScriptLane),
                 new PageCache(pageBytes),
                 workLimit),
-            "simulated",
+            new RedisRole.Host("simulated", () -> HEAP_BYTES, CLIENTS_MAX, idleNanosMax),
             warning -> simulation.meter().count("redis warnings", 1));
     SimNetwork ports = simulation.network();
     RandomGenerator random = process.random("redis");

@@ -55,7 +55,7 @@ final class RedisRefusals {
       List.of(
           script("-".repeat(65_537), "a script has"),
           command("GET ", "a key has"),
-          command("CLIENT KILL ID 9", "unknown subcommand"),
+          command("CLIENT PAUSE 9", "unknown subcommand"),
           command("CLIENT SETNAME " + "n".repeat(1_100), "a client name has"),
           new Refused(
               Stream.concat(Stream.of("MSETNX"), IntStream.range(0, 2_200).mapToObj(i -> "k" + i))

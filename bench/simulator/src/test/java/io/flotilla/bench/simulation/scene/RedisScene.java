@@ -19,6 +19,7 @@ import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.DiskRoom;
 import io.flotilla.shardkv.redis.data.ScriptLanes;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -171,6 +172,7 @@ public final class RedisScene {
               scene.cluster()::trueMillis,
               random,
               new HotKeys(loop),
+              new DiskRoom(Optional::empty, node -> false),
               missing -> {},
               new DataCommands.Options(
                   true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)));

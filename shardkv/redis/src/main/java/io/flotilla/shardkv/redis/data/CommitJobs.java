@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -105,13 +106,15 @@ final class CommitJobs {
     if (writes.filter(RowWrites::addsNothing).isPresent()) {
       return timed.addingNothing();
     }
+    Optional<Map<ByteString, Long>> moved = writes.flatMap(RowWrites::moved);
+    if (moved.isPresent()) {
+      // A move always passes the user's quota, but it may fill the disks of another group.
+      return store.disks().fits(moved.get()) ? timed.addingNothing() : timed;
+    }
     for (Job job : all) {
       Optional<String> reason = job.isRead() ? Optional.empty() : job.access().overQuota();
       if (reason.isPresent()) {
-        // A move may fill the disks of another group, so it passes only the user's quota.
-        return writes.filter(RowWrites::onlyMoves).isPresent()
-            ? timed
-            : timed.overQuota(reason.get());
+        return timed.overQuota(reason.get());
       }
     }
     return timed;

@@ -65,6 +65,7 @@ public final class DataCommands {
       LongSupplier epochMillis,
       RandomGenerator random,
       HotKeys hotKeys,
+      DiskRoom disks,
       Consumer<String> onMissing,
       Options options) {
     this.store =
@@ -80,6 +81,7 @@ public final class DataCommands {
             options.pages(),
             options.workLimit(),
             hotKeys,
+            disks,
             onMissing);
     this.queues = new KeyQueues(store);
     this.lines = new WaitLines(store);

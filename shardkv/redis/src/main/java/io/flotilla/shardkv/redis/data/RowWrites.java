@@ -13,6 +13,7 @@ import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,10 @@ record RowWrites(Rows rows) {
   /** So many heads with two full roots fit into a transaction. */
   private static final int SAFE_HEADS = 100;
 
-  private static final int NEW_LIST_KEY_BYTES_MAX = 256;
+  private static final int NEW_KEY_BYTES_MAX = 256;
+
+  /** The kinds between which queues move their jobs. */
+  private static final List<Kind> QUEUES = List.of(Kind.LIST, Kind.SET, Kind.ZSET);
 
   /** One write for each key that the commands have changed, as the feature level allows it. */
   List<Write> all(int level, PagePlan plan) {
@@ -94,31 +98,33 @@ record RowWrites(Rows rows) {
   }
 
   /**
-   * Whether the writes add nothing but what they take from other lists, as when a worker takes a
-   * job. Each element can so gain at most one short key.
+   * The bytes that each collection gains or loses, if the writes add nothing but what they take
+   * from other collections, as when a worker takes a job. Each element can so gain at most one
+   * short key.
    */
-  boolean onlyMoves() {
-    long bytes = 0;
+  Optional<Map<ByteString, Long>> moved() {
+    Map<ByteString, Long> gains = new LinkedHashMap<>();
     long elements = 0;
     for (Map.Entry<ByteString, Optional<Entry>> write : rows.written().entrySet()) {
       ByteString key = write.getKey();
-      Optional<Head> before = rows.comparedHead(key).filter(head -> head.kind() == Kind.LIST);
+      Optional<Head> before = rows.comparedHead(key).filter(head -> QUEUES.contains(head.kind()));
       // A renamed list gets new pages, while its old ones still count.
       Optional<Head> after =
           write
               .getValue()
               .flatMap(Entry::unsaved)
-              .filter(now -> now.head().kind() == Kind.LIST && now.home().equals(key))
-              .filter(now -> before.isPresent() || key.size() <= NEW_LIST_KEY_BYTES_MAX)
+              .filter(now -> QUEUES.contains(now.head().kind()) && now.home().equals(key))
+              .filter(now -> before.isPresent() || key.size() <= NEW_KEY_BYTES_MAX)
               .map(Unsaved::head);
       if (after.isPresent() || write.getValue().isEmpty()) {
-        bytes += after.map(Head::bytes).orElse(0L) - before.map(Head::bytes).orElse(0L);
+        gains.put(key, after.map(Head::bytes).orElse(0L) - before.map(Head::bytes).orElse(0L));
         elements += after.map(Head::size).orElse(0L) - before.map(Head::size).orElse(0L);
       } else if (!fits(key, write.getValue().get())) {
-        return false;
+        return Optional.empty();
       }
     }
-    return bytes <= 0 && elements <= 0;
+    long bytes = gains.values().stream().mapToLong(Long::longValue).sum();
+    return bytes <= 0 && elements <= 0 ? Optional.of(gains) : Optional.empty();
   }
 
   /** What to add to the message that the writes are too large, if their heads may be the cause. */

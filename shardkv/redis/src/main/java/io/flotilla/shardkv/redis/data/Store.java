@@ -37,6 +37,7 @@ record Store(
     PageCache pages,
     WorkLimit workLimit,
     HotKeys hotKeys,
+    DiskRoom disks,
     Consumer<String> onMissing) {
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
@@ -97,6 +98,7 @@ record Store(
         pages,
         workLimit,
         hotKeys,
+        disks,
         onMissing);
   }
 

@@ -5,7 +5,7 @@
  * functions, which are in {@code Strings}, {@code SetCommand}, {@code Counters}, {@code Bits},
  * {@code BitFields}, {@code CommonSubsequence}, {@code Expiries}, {@code Dumps} and {@code Keys}.
  * Those of collections are in the package {@code types}. {@code RowWrites} turns what they leave
- * into writes.
+ * into writes, and {@code DiskRoom} lets those that only move elements pass a full disk.
  *
  * <p>A {@code ConnectionState} holds a connection's MULTI and {@code WatchedKeys}. Its {@code
  * CommandOrder} is a {@code PipelineOrder}, which keeps all its commands in order, or a {@code

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Executes the commands that use no data, and holds what they set. Owned by the loop. */
 final class ConnectionCommands {
@@ -84,6 +83,10 @@ final class ConnectionCommands {
     return id;
   }
 
+  Login login() {
+    return login;
+  }
+
   int protocol() {
     return protocol;
   }
@@ -112,6 +115,9 @@ final class ConnectionCommands {
    * before it is known whether EXEC commits, so a SELECT must not change it.
    */
   private Reply tryOut(Command command, Request request) {
+    if (ClientCommands.isKill(request)) {
+      return Refusal.OTHER.error("CLIENT KILL is not allowed inside MULTI");
+    }
     ByteString oldName = name;
     int oldDatabase = database;
     Reply reply = execute(command, request);
@@ -249,31 +255,24 @@ final class ConnectionCommands {
   }
 
   private Reply client(Request request) {
+    if (ClientCommands.isKill(request)) {
+      return new ClientCommands(face.traffic(), this).kill(request);
+    }
     return switch (request.keyword(1) + "/" + request.size()) {
       case "id/2" -> Reply.of(id);
       case "getname/2" -> name.isEmpty() ? Reply.NIL : Reply.of(name);
       case "setname/3" -> rename(request.word(2));
       case "setinfo/4" -> Reply.OK;
-      case "list/2" -> list();
-      default -> unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME, SETINFO, LIST and REPLY");
+      case "list/2" -> new ClientCommands(face.traffic(), this).list();
+      default ->
+          unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME, SETINFO, LIST, KILL and REPLY");
     };
   }
 
-  /**
-   * Job queues find their workers by name in this list. It hides the connections of other users.
-   */
-  private Reply list() {
-    return new Reply.Verbatim(
-        face.traffic().listed.stream()
-            .filter(other -> other.login.isSameUser(login))
-            .map(ConnectionCommands::describe)
-            .collect(Collectors.joining()));
-  }
-
-  private String describe() {
+  String describe() {
     return String.format(
         Locale.ROOT,
-        "id=%d addr=%s name=%s db=%d resp=%d\n",
+        "id=%d addr=%s name=%s db=%d resp=%d",
         id,
         login.address(),
         name.toStringUtf8(),
@@ -307,7 +306,7 @@ final class ConnectionCommands {
         : Reply.of(face.server().followersInMajority());
   }
 
-  private static Optional<Long> integer(Request request, int index) {
+  static Optional<Long> integer(Request request, int index) {
     String text = request.text(index);
     return text.matches("0|-?[1-9][0-9]{0,17}")
         ? Optional.of(Long.parseLong(text))

@@ -31,6 +31,7 @@ final class Dispatcher {
   private static final int NO_SLOT = -1;
   private static final int SEVERAL_SLOTS = -2;
   private static final int HTTP_WORD_BYTES_MAX = 5;
+  private static final List<String> UNCHECKED = List.of("multi", "select");
   private static final Reply CROSS_SLOT =
       new Reply.Failure("CROSSSLOT Keys in request don't hash to the same slot");
   private static final Reply NO_RECEIVERS = Reply.of(0);
@@ -67,11 +68,11 @@ final class Dispatcher {
     this.onResumed = onResumed;
     this.onQuit = onQuit;
     this.login = new Login(stream, face.logins());
-    this.redirections = face.topology().map(Redirections::new);
+    this.redirections = face.topology().map(known -> new Redirections(known, face.warnings()));
     this.data = face.data().open(redirections.map(Masters.class::cast), stream.memory());
     this.connection = new ConnectionCommands(face, login, id);
     this.subscriptions = new Subscriptions(face, login, connection, replies, onQuit);
-    face.traffic().listed.add(connection);
+
     isWaiting = true;
     login.reset(
         () -> {
@@ -100,6 +101,14 @@ final class Dispatcher {
     return data.blocked();
   }
 
+  ConnectionCommands connection() {
+    return connection;
+  }
+
+  boolean isSubscribed() {
+    return subscriptions.isSubscribed();
+  }
+
   boolean isAnonymous() {
     return login.access().isEmpty();
   }
@@ -112,7 +121,7 @@ final class Dispatcher {
   void close() {
     isClosed = true;
     subscriptions.clear();
-    face.traffic().listed.remove(connection);
+
     data.reset();
   }
 
@@ -233,7 +242,8 @@ final class Dispatcher {
       return Optional.of(Failures.of(CallerMemory.FULL));
     }
     // After a refused MULTI, its commands would run one by one. They and EXEC are checked instead.
-    if (access instanceof Access.Unrestricted || command.name().equals("multi")) {
+    // After a refused SELECT, a DEL or FLUSHDB would hit the keys of another database.
+    if (access instanceof Access.Unrestricted || UNCHECKED.contains(command.name())) {
       return Optional.empty();
     }
     // This is the only check, because the port reaches the store with the rights of its node.
@@ -302,6 +312,9 @@ final class Dispatcher {
   }
 
   private void redirect(int slot, Command command, Request request, Place place) {
+    if (slot == NO_SLOT) {
+      redirections.orElseThrow().beforeKeyless(request);
+    }
     Optional<RedisNode> leader =
         slot == NO_SLOT ? Optional.empty() : redirections.orElseThrow().target(slot);
     if (leader.isPresent()) {
@@ -417,6 +430,9 @@ final class Dispatcher {
       place.answer(Subscriptions.pong(request), protocol);
     } else if (data.isQueuing()) {
       place.answer(connection.queue(command, request, data), protocol);
+    } else if (command.name().equals("client")) {
+      // An operator needs the list most when the port has no room for another client.
+      place.answer(connection.execute(command, request), protocol);
     } else {
       place.answerRead(connection.execute(command, request), protocol);
     }

@@ -25,6 +25,8 @@ record Face(
     Channels channels,
     MissingCommands missing,
     Refusals refusals,
+    Warnings warnings,
+    RedisRole.Host host,
     Traffic traffic,
     Consumer<String> log,
     Optional<Topology> topology) {

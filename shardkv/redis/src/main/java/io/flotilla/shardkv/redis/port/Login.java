@@ -50,6 +50,15 @@ final class Login {
     return stream.address();
   }
 
+  /** The name that CLIENT LIST shows. */
+  String user() {
+    return access
+        .map(Access::name)
+        .filter(name -> !name.isEmpty())
+        .map(name -> name.replaceFirst("^user:", ""))
+        .orElseGet(DEFAULT_USER::toStringUtf8);
+  }
+
   boolean isSameUser(Login other) {
     return access.map(Access::name).equals(other.access.map(Access::name));
   }

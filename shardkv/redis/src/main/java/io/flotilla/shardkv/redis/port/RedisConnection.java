@@ -1,13 +1,16 @@
 package io.flotilla.shardkv.redis.port;
 
 import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.shardkv.redis.BlockedCommand;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.RequestReader;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -39,6 +42,13 @@ final class RedisConnection implements ByteStream.Listener {
   private final RequestReader reader = new RequestReader();
   private final ReplyQueue replies;
   private final Dispatcher dispatcher;
+  private final Traffic traffic;
+  private final Alarm idleCheck;
+  private final long idleNanosMax;
+  private final long openedNanos;
+
+  /** When bytes last arrived, or a reply was ready. */
+  private long activeNanos;
 
   /** The bytes that arrived while no command could start. */
   private final ArrayDeque<ByteBuffer> backlog = new ArrayDeque<>();
@@ -66,10 +76,77 @@ final class RedisConnection implements ByteStream.Listener {
     this.warning = Optional.of(() -> face.log().accept(problem));
     this.replies = new ReplyQueue(loop, stream, face.meter(), face.refusals(), this::advanceSoon);
     this.dispatcher = new Dispatcher(face, stream, replies, id, this::advanceSoon, this::end);
+    this.traffic = face.traffic();
+    this.openedNanos = loop.nanoTime();
+    this.activeNanos = openedNanos;
+    this.idleNanosMax = face.host().idleNanosMax();
+    this.idleCheck = new Alarm(loop, this::closeIfIdle);
+    traffic.listed.add(this);
+    if (idleNanosMax > 0) {
+      idleCheck.ringIn(idleNanosMax);
+    }
+  }
+
+  long id() {
+    return dispatcher.connection().id();
+  }
+
+  Login login() {
+    return dispatcher.connection().login();
+  }
+
+  Duration age() {
+    return Duration.ofNanos(loop.nanoTime() - openedNanos);
+  }
+
+  Duration idleTime() {
+    return Duration.ofNanos(loop.nanoTime() - activeNanos);
+  }
+
+  boolean isSubscribed() {
+    return dispatcher.isSubscribed();
+  }
+
+  /** Whether its client waits for no reply and no message. */
+  boolean isUnused() {
+    return replies.isEmpty() && stream.isWritable() && !isSubscribed();
+  }
+
+  /** Its line in CLIENT LIST. */
+  String describe() {
+    String flags = (isSubscribed() ? "P" : "") + (dispatcher.blocked().isPresent() ? "b" : "");
+    return String.format(
+        Locale.ROOT,
+        "%s age=%d idle=%d flags=%s user=%s\n",
+        dispatcher.connection().describe(),
+        age().toSeconds(),
+        idleTime().toSeconds(),
+        flags.isEmpty() ? "N" : flags,
+        login().user());
+  }
+
+  /** Ends it as if its client had left. A client that reads still gets what it has popped. */
+  void kill() {
+    traffic.listed.remove(this);
+    isEnding = true;
+    onEnd();
+    if (!stream.isWritable()) {
+      stream.close();
+    }
+  }
+
+  private void closeIfIdle() {
+    long leftNanos = isUnused() ? idleNanosMax - idleTime().toNanos() : idleNanosMax;
+    if (leftNanos > 0) {
+      idleCheck.ringIn(leftNanos);
+    } else {
+      kill();
+    }
   }
 
   @Override
   public void onBytes(ByteBuffer bytes) {
+    activeNanos = loop.nanoTime();
     if (backlog.isEmpty()) {
       take(bytes);
     }
@@ -99,6 +176,8 @@ final class RedisConnection implements ByteStream.Listener {
     forgetStuck();
     backlog.clear();
     replies.discard();
+    idleCheck.cancel();
+    traffic.listed.remove(this);
     dispatcher.close();
     dispatcher.blocked().ifPresent(blocked -> blocked.release(ReplyQueue.LEFT));
     onClosed.accept(this);
@@ -157,6 +236,7 @@ final class RedisConnection implements ByteStream.Listener {
 
   private void advance() {
     isAdvanceQueued = false;
+    activeNanos = loop.nanoTime();
     replies.flush();
     while (!backlog.isEmpty() && canStart()) {
       take(backlog.element());

@@ -15,6 +15,7 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.DiskRoom;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.service.Operations;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -44,6 +46,16 @@ public final class RedisRole implements NodeRole {
       new Reply.Failure(
           "LOADING this node does not serve now; it belongs to no cluster yet, or is stopping");
 
+  /**
+   * What the port knows of its process.
+   *
+   * @param release the version that INFO shows
+   * @param heapBytes the part of the heap that is in use
+   * @param clientsMax the connections that may use keys, together with those of the client port
+   * @param idleNanosMax the time after which an idle connection is closed; 0 for never
+   */
+  public record Host(String release, LongSupplier heapBytes, int clientsMax, long idleNanosMax) {}
+
   private record Running(Seams seams, FlotillaClient client, Face single, Optional<Face> cluster) {}
 
   private final DataRole data;
@@ -51,7 +63,7 @@ public final class RedisRole implements NodeRole {
   private final Logins logins;
   private final Optional<HostPort> clusterAddress;
   private final DataCommands.Options options;
-  private final String release;
+  private final Host host;
   private final Consumer<String> log;
   private final Set<RedisConnection> open = new LinkedHashSet<>();
   private Optional<Running> running = Optional.empty();
@@ -61,7 +73,6 @@ public final class RedisRole implements NodeRole {
   /**
    * @param logins finds the users of connections over TLS
    * @param clusterAddress where clients reach the cluster face; empty if the node has none
-   * @param release the version that INFO shows
    * @param log takes the warnings for the node's log
    */
   public RedisRole(
@@ -70,14 +81,14 @@ public final class RedisRole implements NodeRole {
       Logins logins,
       Optional<HostPort> clusterAddress,
       DataCommands.Options options,
-      String release,
+      Host host,
       Consumer<String> log) {
     this.data = data;
     this.clock = clock;
     this.logins = logins;
     this.clusterAddress = clusterAddress;
     this.options = options;
-    this.release = release;
+    this.host = host;
     this.log = log;
   }
 
@@ -108,9 +119,9 @@ public final class RedisRole implements NodeRole {
                 operations::distanceNanos),
             log);
     MissingCommands missing = new MissingCommands(seams.meter(), log);
-    Refusals refusals = new Refusals(seams.meter(), seams.loop()::nanoTime, log);
+    Warnings warnings = new Warnings(seams.loop()::nanoTime, log);
     Function<Optional<Topology>, Face> faces =
-        its -> face(seams, operations, client, scripts, channels, missing, refusals, its);
+        its -> face(node, operations, client, scripts, channels, missing, warnings, its);
     Face single = faces.apply(Optional.empty());
     single.data().joinOthers(seams, node.identity().node());
     running =
@@ -149,14 +160,15 @@ public final class RedisRole implements NodeRole {
   }
 
   private Face face(
-      Seams seams,
+      NodeAccess node,
       Operations operations,
       FlotillaClient client,
       ScriptSources scripts,
       Channels channels,
       MissingCommands missing,
-      Refusals refusals,
+      Warnings warnings,
       Optional<Topology> topology) {
+    Seams seams = node.seams();
     EventLoop loop = seams.loop();
     Supplier<Optional<ShardMap>> map = operations::map;
     SiteRole role = new SiteRole(loop, operations, client);
@@ -173,15 +185,18 @@ public final class RedisRole implements NodeRole {
             clock::millis,
             seams.random(),
             operations.stats().hotKeys(),
+            new DiskRoom(map, node.host().space()::isKnownToHaveRoom),
             missing::countInScript,
             options),
-        new ServerCommands(loop, clock, release, topology.isPresent(), traffic, map),
+        new ServerCommands(loop, clock, host, topology.isPresent(), traffic, map),
         role,
         new BlockedClients(loop, seams.meter(), traffic, role, channels),
         scripts,
         channels,
         missing,
-        refusals,
+        new Refusals(seams.meter(), warnings),
+        warnings,
+        host,
         traffic,
         log,
         topology);

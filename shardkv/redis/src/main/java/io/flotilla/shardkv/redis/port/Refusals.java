@@ -2,11 +2,7 @@ package io.flotilla.shardkv.redis.port;
 
 import io.flotilla.base.Meter;
 import io.flotilla.shardkv.redis.resp.Refusal;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Counts and logs the refusals of what Redis would run. No library expects them, so many drop the
@@ -15,18 +11,12 @@ import java.util.function.LongSupplier;
 final class Refusals {
   private static final String METRIC = "flotilla_redis_refusals_total";
 
-  /** The least time between two warnings for one reason. */
-  private static final long QUIET_NANOS = 60_000_000_000L;
-
   private final Meter meter;
-  private final LongSupplier nanos;
-  private final Consumer<String> log;
-  private final Map<Refusal, Long> warnedNanos = new EnumMap<>(Refusal.class);
+  private final Warnings warnings;
 
-  Refusals(Meter meter, LongSupplier nanos, Consumer<String> log) {
+  Refusals(Meter meter, Warnings warnings) {
     this.meter = meter;
-    this.nanos = nanos;
-    this.log = log;
+    this.warnings = warnings;
   }
 
   void count(Refusal reason) {
@@ -34,7 +24,7 @@ final class Refusals {
         .ifPresent(
             what -> {
               meter.count(METRIC, reason.name(), 1);
-              warn(reason, what);
+              warn(what);
             });
   }
 
@@ -60,16 +50,12 @@ final class Refusals {
     };
   }
 
-  private void warn(Refusal reason, String what) {
-    long now = nanos.getAsLong();
-    if (now - warnedNanos.getOrDefault(reason, now - QUIET_NANOS) >= QUIET_NANOS) {
-      warnedNanos.put(reason, now);
-      log.accept(
-          "the Redis port has refused "
-              + what
-              + ". The client's library may hide this error; "
-              + METRIC
-              + " counts each");
-    }
+  private void warn(String what) {
+    warnings.warn(
+        "the Redis port has refused "
+            + what
+            + ". The client's library may hide this error; "
+            + METRIC
+            + " counts each");
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.port;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.KeyLimits;
@@ -7,9 +8,12 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.channels.Channels;
+import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.data.Glob;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,8 +40,7 @@ final class ServerCommands {
           "maxmemory-policy=noeviction",
           "notify-keyspace-events=",
           "proto-max-bulk-len=" + KeyLimits.VALUE_BYTES_MAX,
-          "save=",
-          "timeout=0");
+          "save=");
 
   /** COMMAND INFO and CONFIG GET do work for each argument. */
   private static final int WORDS_MAX = 256;
@@ -47,7 +50,7 @@ final class ServerCommands {
 
   private final EventLoop loop;
   private final WallClock clock;
-  private final String release;
+  private final RedisRole.Host host;
   private final boolean isCluster;
   private final Traffic traffic;
   private final Supplier<Optional<ShardMap>> map;
@@ -55,16 +58,19 @@ final class ServerCommands {
   private final Map<String, Command> commands = new LinkedHashMap<>();
   private long lastMicros;
 
+  /** The most memory that INFO has seen. */
+  private long peakBytes;
+
   ServerCommands(
       EventLoop loop,
       WallClock clock,
-      String release,
+      RedisRole.Host host,
       boolean isCluster,
       Traffic traffic,
       Supplier<Optional<ShardMap>> map) {
     this.loop = loop;
     this.clock = clock;
-    this.release = release;
+    this.host = host;
     this.isCluster = isCluster;
     this.traffic = traffic;
     this.map = map;
@@ -131,9 +137,17 @@ final class ServerCommands {
       return ConnectionCommands.unknownSubcommand(
           request, "only CONFIG GET, because its settings are in the node's file");
     }
-    List<String> patterns = keywords(request, 2);
+    List<Glob> patterns;
+    try {
+      patterns =
+          keywords(request, 2).stream().map(ByteString::copyFromUtf8).map(Glob::new).toList();
+    } catch (CommandError tooLong) {
+      return tooLong.reply();
+    }
     List<Reply> found = new ArrayList<>();
     List<String> settings = new ArrayList<>(SETTINGS);
+    settings.add("timeout=" + Duration.ofNanos(host.idleNanosMax()).toSeconds());
+    settings.add("maxclients=" + host.clientsMax());
     settings.add("databases=" + (isCluster ? 1 : Databases.COUNT));
     for (String setting : settings) {
       String[] parts = setting.split("=", 2);
@@ -166,6 +180,7 @@ final class ServerCommands {
   }
 
   Reply.Verbatim info(Request request, boolean isStandby) {
+    Duration uptime = Duration.ofNanos(loop.nanoTime() - startedNanos);
     Map<String, String> sections = new LinkedHashMap<>();
     sections.put(
         "Server",
@@ -174,13 +189,18 @@ final class ServerCommands {
             "redis_mode:" + Face.mode(isCluster),
             // Without it, Redisson unpacks the events of its scripts with the sizes of Windows.
             "os:JVM",
+            "arch_bits:64",
             "server_name:flotilla",
-            "flotilla_version:" + release,
-            "uptime_in_seconds:" + (loop.nanoTime() - startedNanos) / 1_000_000_000));
-    sections.put("Clients", traffic.clients());
-    sections.put("Memory", lines("maxmemory:0", "maxmemory_policy:noeviction"));
-    sections.put("Persistence", lines("loading:0", "aof_enabled:1"));
-    sections.put("Stats", traffic.stats());
+            "flotilla_version:" + host.release(),
+            "uptime_in_seconds:" + uptime.toSeconds(),
+            "uptime_in_days:" + uptime.toDays()));
+    sections.put("Clients", traffic.clients() + lines("maxclients:" + host.clientsMax()));
+    sections.put("Memory", memory());
+    sections.put(
+        "Persistence",
+        lines(
+            "loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"));
+    sections.put("Stats", traffic.stats() + lines("evicted_keys:0"));
     sections.put(
         "Replication", lines(isStandby ? "role:slave" : "role:master", "connected_slaves:0"));
     sections.put("Cluster", lines("cluster_enabled:" + (isCluster ? 1 : 0)));
@@ -193,11 +213,23 @@ final class ServerCommands {
     return new Reply.Verbatim(String.join("\r\n", texts));
   }
 
-  /** Libraries ask for a name, or for all names with some beginning. */
-  private static boolean matches(String pattern, String name) {
-    return pattern.endsWith("*")
-        ? name.startsWith(pattern.substring(0, pattern.length() - 1))
-        : name.equals(pattern);
+  private String memory() {
+    long used = host.heapBytes().getAsLong();
+    peakBytes = Math.max(peakBytes, used);
+    return size("used_memory", used)
+        + size("used_memory_peak", peakBytes)
+        + lines("maxmemory:0", "maxmemory_human:0B", "maxmemory_policy:noeviction");
+  }
+
+  private static String size(String field, long bytes) {
+    return lines(
+        field + ":" + bytes,
+        String.format(Locale.ROOT, "%s_human:%.2fM", field, bytes / (double) (1 << 20)));
+  }
+
+  private static boolean matches(Glob pattern, String name) {
+    ByteString bytes = ByteString.copyFromUtf8(name);
+    return bytes.startsWith(pattern.prefix()) && pattern.matches(bytes);
   }
 
   private Reply keysOf(Request request) {

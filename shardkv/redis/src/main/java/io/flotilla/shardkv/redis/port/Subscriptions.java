@@ -16,6 +16,10 @@ import java.util.Optional;
 /** Joins a connection to its {@link Subscriber}. Owned by the loop. */
 final class Subscriptions implements Subscriber.Connection {
   private static final List<String> WHILE_SUBSCRIBED = List.of("ping", "quit", "reset");
+  private static final ByteString KEY_EVENTS = ByteString.copyFromUtf8("__key");
+  private static final String NO_KEY_EVENTS =
+      "a Redis client has subscribed to keyspace notifications, which Flotilla never sends;"
+          + " follow the keys with a watch instead";
 
   private final Face face;
   private final Login login;
@@ -100,13 +104,26 @@ final class Subscriptions implements Subscriber.Connection {
     face.blocked().watchRole();
     try {
       place.confirm(subscriber.execute(request));
+      if (awaitsKeyEvents(request)) {
+        face.warnings().warn(NO_KEY_EVENTS);
+      }
     } catch (CommandError refusal) {
       place.answer(refusal.reply(), protocol());
     }
   }
 
+  /** Redis accepts this too while its notifications are off, so libraries expect no error. */
+  private static boolean awaitsKeyEvents(Request request) {
+    return !request.keyword(0).endsWith("unsubscribe")
+        && request.words().stream().anyMatch(name -> name.startsWith(KEY_EVENTS));
+  }
+
   void clear() {
     subscriber.clear();
+  }
+
+  boolean isSubscribed() {
+    return subscriber.isSubscribed();
   }
 
   long heldBytes() {

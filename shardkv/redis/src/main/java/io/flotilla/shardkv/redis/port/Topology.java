@@ -171,6 +171,12 @@ final class Topology {
     };
   }
 
+  /** Whether a shard's master has changed lately. The other nodes learn of the present ones. */
+  boolean haveMastersChanged() {
+    List<Integer> masters = tellMasters();
+    return !masters.equals(told.recent(loop.nanoTime()));
+  }
+
   /** The master of each shard. A client may rely on it from now on. */
   private List<Integer> tellMasters() {
     return tell(masters());

@@ -9,7 +9,7 @@ import java.util.Set;
  */
 final class Traffic {
   /** The open connections, the oldest first. */
-  final Set<ConnectionCommands> listed = new LinkedHashSet<>();
+  final Set<RedisConnection> listed = new LinkedHashSet<>();
 
   private long connections;
   private int open;

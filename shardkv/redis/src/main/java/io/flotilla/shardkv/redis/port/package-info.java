@@ -7,6 +7,7 @@
  * ├ Traffic               the connections and commands, for INFO
  * ├ MissingCommands       the calls of commands that the port lacks
  * ├ Refusals              the commands that exceed a limit which Redis lacks
+ * ├ Warnings              logs a lasting cause once a minute
  * ├ SiteRole              whether the cluster is a standby
  * ├ BlockedClients        the commands that wait for their keys, which a standby releases
  * ├ ScriptSources         the scripts by their SHA-1, which the nodes share
@@ -19,6 +20,7 @@
  *   ├ Redirections        the nodes to which this client may be sent
  *   ├ Subscriptions       its part in pub/sub
  *   ├ ConnectionCommands  HELLO, CLIENT, PING and the like
+ *   ├ ClientCommands      CLIENT LIST and CLIENT KILL
  *   ├ ServerCommands      COMMAND, CONFIG, INFO and ROLE
  *   └ ClusterCommands     CLUSTER
  * </pre>

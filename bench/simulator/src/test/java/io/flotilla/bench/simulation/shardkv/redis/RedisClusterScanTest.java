@@ -93,6 +93,38 @@ final class RedisClusterScanTest {
   }
 
   @Test
+  void aLibraryWithOldSlotsScansAllKeysAndItsCountIsWarnedOf() {
+    redis.scene.node(1).crash(false);
+    redis.scene.pass(300 * MILLI);
+    List<RedisLink> old = List.of(redis.connectToCluster(2), redis.connectToCluster(3));
+    old.forEach(link -> redis.ask(link, "CLUSTER SLOTS"));
+    redis.scene.restart(1);
+    redis.scene.pass(601_000 * MILLI);
+    lead(1, 1);
+    lead(2, 3);
+
+    old.forEach(link -> scan(link, "0"));
+    assertThat(found).containsExactlyInAnyOrderElementsOf(KEYS);
+    assertThat(warningsOf(old.get(0), "CLUSTER SLOTS; DBSIZE")).isZero();
+    assertThat(warningsOf(old.get(1), "DBSIZE")).isOne();
+  }
+
+  @Test
+  void aChangeOfMastersBetweenTwoListingsIsWarnedOf() {
+    assertThat(warningsOf(redis.connectToCluster(2), "KEYS *")).isZero();
+    redis.scene.moveTo(shardOf(2), 1);
+    redis.scene.pass(500 * MILLI);
+
+    assertThat(warningsOf(redis.connectToCluster(3), "KEYS *")).isOne();
+  }
+
+  private long warningsOf(RedisLink link, String commands) {
+    long before = redis.simulation.meter().counted("redis warnings");
+    redis.ask(link, commands);
+    return redis.simulation.meter().counted("redis warnings") - before;
+  }
+
+  @Test
   void aCursorThatTheNodeDoesNotKnowScansEverything() {
     String cursor = page(redis.connectToCluster(2), "0");
 

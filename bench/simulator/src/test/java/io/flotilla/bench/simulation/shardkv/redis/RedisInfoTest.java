@@ -29,6 +29,29 @@ final class RedisInfoTest {
   }
 
   @Test
+  void monitorsFindTheFieldsThatTheyRead() {
+    assertThat(redis.ask(link, "INFO"))
+        .contains("arch_bits:64", "uptime_in_days:0", "maxclients:10000", "evicted_keys:0")
+        .contains("used_memory:1572864", "used_memory_human:1.50M", "used_memory_peak_human:1.50M");
+  }
+
+  @Test
+  void settingsAreFoundByAGlob() {
+    assertThat(redis.ask(link, "CONFIG GET *MEMORY*; CONFIG GET s?v[a-e] maxc* x*"))
+        .isEqualTo("[maxmemory 0 maxmemory-policy noeviction]; [save  maxclients 10000]");
+    assertThat(redis.ask(link, "CONFIG GET " + "?".repeat(300))).startsWith("ERR a pattern has");
+  }
+
+  @Test
+  void aSubscriptionToKeyspaceEventsIsWarnedOf() {
+    redis.ask(link, "SUBSCRIBE news; PUNSUBSCRIBE __keyevent@0__:*");
+    assertThat(redis.simulation.meter().counted("redis warnings")).isZero();
+
+    redis.ask(link, "PSUBSCRIBE __keyevent@0__:*; SUBSCRIBE __keyspace@0__:k");
+    assertThat(redis.simulation.meter().counted("redis warnings")).isOne();
+  }
+
+  @Test
   void aUserWhoMayNotReadAllKeysGetsNoFigures() {
     redis.ask(link, "SET a 1");
     Access user = new PrefixUser(Access.Role.READ, "own");
