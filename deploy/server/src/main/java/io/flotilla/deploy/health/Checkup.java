@@ -90,6 +90,7 @@ public final class Checkup implements JsonText {
     siteCheck.ofRole().ifPresent(problems::add);
     sites.forEach(site -> siteCheck.of(site, health).ifPresent(problems::add));
     reports.byNode().values().forEach(this::checkSpace);
+    reports.byNode().values().forEach(this::checkConnections);
     reports.byNode().values().forEach(this::checkEarlierDamage);
     checkQuotas();
     checkBackups();
@@ -180,6 +181,16 @@ public final class Checkup implements JsonText {
           Urgency.WARNING,
           "the disk of node " + node.getNode() + " has only " + percent + "% of its space left",
           ClusterHealth.MAKE_ROOM);
+    }
+  }
+
+  private void checkConnections(NodeHealth node) {
+    if (!node.getPortFull().isEmpty()) {
+      add(
+          Urgency.WARNING,
+          "node " + node.getNode() + ": " + node.getPortFull(),
+          "close unused connections, or give the node more heap and open files; on the Redis port,"
+              + " use CLIENT LIST, CLIENT KILL IDLE 60 and the setting redis.idle-timeout");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.Caller;
 import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.tls.Tls;
@@ -83,7 +84,7 @@ final class Monitoring implements AutoCloseable {
   }
 
   /** Registers the metrics of the process and binds the Monitor service. */
-  void expose(Seams seams, PrometheusRegistry registry, AuditLog audit) {
+  void expose(Seams seams, PrometheusRegistry registry, AuditLog audit, PortBudget clients) {
     entries = new JournalLines(events, audit);
     seams.fileLoop().execute(() -> measureDisk(seams));
     SystemMetrics.register(registry, config, seams.disk(), () -> notReady().isEmpty());
@@ -97,7 +98,11 @@ final class Monitoring implements AutoCloseable {
     service.bind(
         seams.server(),
         seams.loop(),
-        version -> report(version).toBuilder().setStopReserved(stops.isReserved()).build(),
+        version ->
+            report(version).toBuilder()
+                .setStopReserved(stops.isReserved())
+                .setPortFull(clients.shortage().orElse(""))
+                .build(),
         events,
         new BundleFiles(logs, ConfigReference.effective(config), registry),
         seams.meter(),

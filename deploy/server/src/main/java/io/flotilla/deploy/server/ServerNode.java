@@ -245,7 +245,7 @@ public final class ServerNode implements AutoCloseable {
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
             meter);
-    monitoring.expose(seams, registry, security.audit());
+    monitoring.expose(seams, registry, security.audit(), clients.budget.shared);
     NodeConfig told =
         new NodeConfig(
                 config.node(),

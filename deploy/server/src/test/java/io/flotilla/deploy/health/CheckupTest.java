@@ -69,6 +69,17 @@ final class CheckupTest {
   }
 
   @Test
+  void aFullPortIsNamed() {
+    node.setPortFull("the Redis port is full");
+
+    assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
+    assertThat(checkup().problems())
+        .singleElement()
+        .asString()
+        .contains("node 1: the Redis port is full", "CLIENT KILL");
+  }
+
+  @Test
   void damageBecomesANoteAfterAnHour() {
     node.setDamages(1).setDamagedRecently(true);
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
