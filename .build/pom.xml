@@ -141,11 +141,13 @@
         <executions>
           <execution>
             <id>error-prone</id>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>compile</goal>
             </goals>
             <configuration>
+              <!-- The gate skips the compilers of the other modules, whose classes are in use. -->
+              <skipMain>false</skipMain>
               <compileSourceRoots>
                 <root>${project.basedir}/../common/base/src/main/java</root>
                 <root>${project.basedir}/../common/client/src/main/java</root>
