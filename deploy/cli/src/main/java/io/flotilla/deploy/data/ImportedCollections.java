@@ -12,7 +12,6 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.PageFault;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -24,11 +23,12 @@ final class ImportedCollections {
   private final PageWalk walk = PageWalk.ofChanges();
   private boolean hasAny;
 
+  /** Takes an expired record as a delete, so that its pages need not be there. */
   void add(JsonLine.Change record, long line) throws TextException {
     hasAny |= record.isCollection();
     heads.remove(record.key());
     walk.write(record);
-    if (record.pagesId() != 0 && record.isAlive(Instant.now())) {
+    if (record.pagesId() != 0) {
       try {
         Head.decode(record.value().orElseThrow());
         heads.put(record.key(), line);
