@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.client.View;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
@@ -123,13 +124,13 @@ final class WayBack {
       compare(found -> judge(found, past, recovered, fork.isFenced() && !past.hasForked()));
       return;
     }
+    // The permission covers both lists, and the end of the first one spends it.
+    LostList inherited = newList("may have");
     lost.finish(standby);
     if (fork.ofSuccessor().isEmpty()
         || changedBytes > CHANGED_BYTES_MAX
         || Link.gapOf(this::copyChanged).isPresent()) {
-      successor
-          .link()
-          .withView(view -> following.repair(view, newList("has"), listed -> Optional.empty()));
+      successor.link().withView(view -> repair(view, inherited, listed -> Optional.empty()));
     }
   }
 
@@ -202,8 +203,34 @@ final class WayBack {
         .withView(
             view -> {
               conflicts.readChanges();
-              following.repair(view, newList("may have"), judge);
+              repair(view, newList("may have"), judge);
             });
+  }
+
+  /** Also lists the rows that the successor has inherited, and may have lost since. */
+  private void repair(
+      View view, LostList lost, Function<Difference, Optional<LostLine.Write>> judge) {
+    Optional<SharedPast> kept =
+        parting
+            .flatMap(Parting::ofSuccessor)
+            .map(WatchToken::parse)
+            .map(
+                start ->
+                    SharedPast.of(successor.link(), start, known.getErasList(), view.cut(), false));
+    following.repair(
+        view,
+        lost,
+        found -> judge.apply(found).or(() -> kept.flatMap(past -> lostBySuccessor(found, past))));
+  }
+
+  private Optional<LostLine.Write> lostBySuccessor(Difference found, SharedPast kept) {
+    // SAFETY recovered-successors-may-lack-keys: the old primary may have their only copy
+    if (found.copy().isPresent() && !found.isOfServer() && !kept.isWhole(found.key())) {
+      return Optional.of(
+          new LostLine.Write(
+              found.undone(), parting.map(Parting::time), Optional.empty(), false, true));
+    }
+    return Optional.empty();
   }
 
   /**

@@ -57,6 +57,30 @@ final class RecoveredPrimaryTest extends TwoSites {
     assertThat(rows(west)).hasSize(KEYS);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOldPrimaryKeepsTheKeysThatItsSuccessorHasLost(boolean hasOwnWrite) {
+    commands.useDefaultDeadline();
+    putAll("only copy");
+    follow().kill();
+    await(commands.switchOver(east, west, this).end());
+    promoteWithout(west, east);
+    if (hasOwnWrite) {
+      put(west, "own", "lost");
+    }
+    east.nodes().subList(2, 5).forEach(node -> node.process().crash(true));
+    new RecoveryTool(east, "tool").run(true);
+    List<String> gone = new ArrayList<>(rows(west));
+    gone.removeAll(rows(east));
+    assertThat(gone).hasSizeGreaterThan(1);
+
+    assertRefused(commands.mirror(INTERVAL, this), "writes that its successor lacks");
+    mirrorAndUndo(east, west);
+    awaitCuts();
+
+    assertThat(lost).hasSameElementsAs(gone);
+  }
+
   /** Without eras, only the jump of the counters shows the recovery. */
   @Test
   void theStandbyOfAClusterAtLevelFourKeepsItsKeysToo() {
