@@ -139,6 +139,9 @@ final class OtherSitesCommandTest {
       run(west, "ctl promote").succeeded();
       east.restart(1);
       run(east, "put lost a").succeeded();
+      until(
+          () ->
+              get(east, "/primary").startsWith("503 a standby of this cluster has been promoted"));
 
       String demote = "ctl promote --from " + endpoint(east) + " --endpoints " + endpoint(west);
       CommandResult split = run(east, "ctl health");
@@ -164,6 +167,7 @@ final class OtherSitesCommandTest {
           .doesNotContain("both sites", "switch-over", "--if-demoted");
 
       run(east, "ctl promote --undo").succeeded();
+      until(() -> get(east, "/primary").startsWith("200"));
       assertThat(run(east, "ctl status").out()).contains("is demoted").doesNotContain("PROMOTED");
     }
   }

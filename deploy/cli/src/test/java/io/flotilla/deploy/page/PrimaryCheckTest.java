@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.Purpose;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +88,46 @@ final class PrimaryCheckTest {
         .hasCauseInstanceOf(FlotillaException.class);
     assertThat(await(PrimaryCheck.ask(client)))
         .isEqualTo(isStandby ? "this cluster is a standby" : "");
+  }
+
+  @Test
+  void aPrimaryThatHasMissedAPromotionIsNoPrimary() {
+    SimStandby commands = new SimStandby(cluster, ClusterConfig.smallest().with(1, 1));
+    SuccessorCheck successors = successors(commands);
+    assertThat(await(PrimaryCheck.ask(cluster.operator(), successors))).isEmpty();
+
+    SimStandby.Job<?> promotion =
+        commands.promote(commands.cluster(), false, false, new MirrorListener() {});
+    simulation.network().partition(List.of(promotion.machine()), cluster.machines());
+    await(promotion.end());
+
+    assertThat(await(PrimaryCheck.ask(cluster.operator(), successors))).contains("promoted");
+  }
+
+  @Test
+  void aLostStandbyOnlyDelaysOneProbe() {
+    SimStandby commands = new SimStandby(cluster, ClusterConfig.smallest().with(1, 1));
+    SuccessorCheck successors = successors(commands);
+    commands.cluster().machines().forEach(machine -> machine.crash(true));
+
+    for (long nanosMax : List.of(2 * SECOND, SECOND / 10, SECOND / 10)) {
+      long began = simulation.now();
+      assertThat(await(PrimaryCheck.ask(cluster.operator(), successors))).isEmpty();
+      assertThat(simulation.now() - began).isLessThan(nanosMax);
+    }
+  }
+
+  private SuccessorCheck successors(SimStandby commands) {
+    commands.mirror(Duration.ofSeconds(1), new MirrorListener() {});
+    simulation.runFor(3 * SECOND);
+    commands.killAll();
+    ClientConfig ofStandby =
+        ClientConfig.of(commands.cluster().addresses())
+            .withDeadline(SuccessorCheck.PATIENCE)
+            .withoutFollowing();
+    FlotillaClient standby = commands.cluster().client("asker", ofStandby, rpc -> rpc);
+    return new SuccessorCheck(
+        cluster.client("page", SuccessorCheck.PATIENCE), endpoints -> standby);
   }
 
   private ReservedWriter reserve(Purpose purpose) {

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Serves the status page, its two files, and {@code /api/status}, {@code nodes}, {@code moves},
@@ -56,6 +57,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   private final Map<ApiQuery, ResponseCache<byte[]>> answers = new ConcurrentHashMap<>();
   private final ResponseCache<String> objection = new ResponseCache<>();
   private Optional<FlotillaClient> client = Optional.empty();
+  private Optional<SuccessorCheck> successors = Optional.empty();
   private boolean isClosed;
 
   /**
@@ -94,23 +96,37 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   /** Why this node's cluster is not the primary; empty if it is. It never fails. */
   public CompletionStage<String> notPrimary() {
-    return objection.get(
-        () ->
-            client()
-                .map(PrimaryCheck::ask)
-                .orElseGet(() -> CompletableFuture.completedFuture("this node is stopping")));
+    return objection.get(this::askRoles);
+  }
+
+  private synchronized CompletableFuture<String> askRoles() {
+    return client()
+        .map(own -> PrimaryCheck.ask(own, successors()))
+        .orElseGet(() -> CompletableFuture.completedFuture("this node is stopping"));
+  }
+
+  private SuccessorCheck successors() {
+    if (successors.isEmpty()) {
+      Function<List<String>, FlotillaClient> brief =
+          endpoints -> connect(endpoints, SuccessorCheck.PATIENCE);
+      successors = Optional.of(new SuccessorCheck(brief.apply(List.of(endpoint)), brief));
+    }
+    return successors.get();
   }
 
   /** Closes the client. Pending requests get an error response. */
   @Override
   public void close() {
     Optional<FlotillaClient> last;
+    Optional<SuccessorCheck> check;
     synchronized (this) {
       isClosed = true;
       last = client;
+      check = successors;
       client = Optional.empty();
     }
     last.ifPresent(FlotillaClient::close);
+    check.ifPresent(SuccessorCheck::close);
     rpc.close();
   }
 
@@ -141,11 +157,14 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   private synchronized Optional<FlotillaClient> client() {
     if (client.isEmpty() && !isClosed) {
-      ClientConfig config =
-          ClientConfig.of(List.of(endpoint)).withTls(tls).withDeadline(DEADLINE).withoutFollowing();
-      client = Optional.of(FlotillaClient.connect(config));
+      client = Optional.of(connect(List.of(endpoint), DEADLINE));
     }
     return client;
+  }
+
+  private FlotillaClient connect(List<String> endpoints, Duration deadline) {
+    return FlotillaClient.connect(
+        ClientConfig.of(endpoints).withTls(tls).withDeadline(deadline).withoutFollowing());
   }
 
   private static byte[] text(String line) {

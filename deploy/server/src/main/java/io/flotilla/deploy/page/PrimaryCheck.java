@@ -21,6 +21,7 @@ public final class PrimaryCheck {
   private static final int SLOT_STEP = (int) (KeySlot.SLOTS * 0.618) | 1;
 
   private static final String SILENT = "no group says whether this cluster is the primary";
+  private static final String REPLACED = "a standby of this cluster has been promoted";
 
   private PrimaryCheck() {}
 
@@ -32,6 +33,14 @@ public final class PrimaryCheck {
         .role()
         .thenApply(PrimaryCheck::objection)
         .exceptionallyCompose(silent -> askOthers(shards));
+  }
+
+  /** The same for a cluster that may not know yet that it has been replaced. */
+  static CompletableFuture<String> ask(FlotillaClient client, SuccessorCheck successors) {
+    return ask(client)
+        .thenCombine(
+            successors.isReplaced(),
+            (own, isReplaced) -> own.isEmpty() && isReplaced ? REPLACED : own);
   }
 
   /** The loss of one group must not take the whole primary out of a load balancer. */
