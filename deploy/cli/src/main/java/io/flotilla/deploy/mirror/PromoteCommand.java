@@ -40,6 +40,12 @@ public final class PromoteCommand extends ClientCommand {
   private boolean force;
 
   @Option(
+      names = "--accept-loss",
+      description =
+          "Promote even if the standby cannot take the last writes of a primary that answers, such as for lack of space.")
+  private boolean acceptsLoss;
+
+  @Option(
       names = "--detach",
       description =
           "Make the standby a cluster of its own, and leave the primary and its clients alone.")
@@ -86,7 +92,14 @@ public final class PromoteCommand extends ClientCommand {
             from.map(named -> connect(named, timeout())),
             known -> connect(String.join(",", known), UNNAMED_DEADLINE));
     Promotion promotion =
-        new Promotion(client, others, new ShellSeams(shell()), force, detach, new Notices(shell()));
+        new Promotion(
+            client,
+            others,
+            new ShellSeams(shell()),
+            force,
+            detach,
+            acceptsLoss,
+            new Notices(shell()));
     try {
       if (dryRun) {
         StandbyRun.ends(() -> shell().out().println(Printable.of(preview(promotion))));

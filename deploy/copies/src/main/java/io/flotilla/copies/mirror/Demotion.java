@@ -1,6 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.CopySeams;
@@ -9,6 +10,10 @@ import java.util.Optional;
 
 /** Makes a primary refuse all writes. It can be repeated after any step. */
 public final class Demotion {
+  static final String UNDONE = "; the primary takes writes again";
+  static final String NOT_UNDONE =
+      "; if neither cluster takes writes, ctl promote --if-demoted opens the primary again";
+
   private Demotion() {}
 
   /** Demotes a cluster without naming a successor. A {@link Promotion} undoes that. */
@@ -53,6 +58,31 @@ public final class Demotion {
       requireStandby(seen.take(seen.nextWriter(true), Purpose.STANDBY), demoted);
     }
     demoted.link().await(writer.with(Lineages.withoutSuccessor(demoted.lineage())).release(0));
+  }
+
+  /**
+   * Opens the primary of a failed command again, unless somebody else has demoted it or is at work
+   * now. Returns whether it has.
+   *
+   * @param before the primary before {@code writer} demoted it
+   * @param isFenced whether the command has failed because another writer has come
+   */
+  static boolean undoOwn(Site before, ReservedWriter writer, Link successor, boolean isFenced) {
+    try {
+      Site now = before.again();
+      Site standby = successor.look();
+      boolean isOurs =
+          before.role() == ClusterRole.PRIMARY && now.standing().writer() == writer.id();
+      // A mirror fences a slow command too, but would not end the switch.
+      boolean hasRival = isFenced && standby.standing().hasBriefWriter();
+      if (!isOurs || hasRival) {
+        return false;
+      }
+      undo(now, Optional.of(standby));
+      return true;
+    } catch (FlotillaException | StandbyRefusal failure) {
+      return false;
+    }
   }
 
   /** Opens a demoted cluster whose successor is lost, with versions above any of that one's. */

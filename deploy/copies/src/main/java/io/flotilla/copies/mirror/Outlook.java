@@ -124,7 +124,7 @@ record Outlook(Optional<Site> primary, Optional<String> obstacle) {
       return "the primary has handed over to "
           + primary.get().name()
           + ", which takes writes; a promotion would first compare all keys with it, and copy its writes"
-          + " unless it lacks some of the standby's";
+          + "; if it lacks some of the standby's, the promotion needs --accept-loss and copies none";
     }
     return "the standby lacks "
         + primary.get().link().writesSince(state.getToken())

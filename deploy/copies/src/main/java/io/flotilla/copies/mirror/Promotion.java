@@ -1,12 +1,9 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
-import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.internal.v1.StandbyState;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,6 +16,7 @@ import java.util.function.Supplier;
  * @param force also promotes a standby whose keys are no moment of the primary, and a demoted
  *     cluster whose successor does not answer
  * @param detach makes the standby a cluster of its own, which replaces no other
+ * @param acceptsLoss also promotes a standby that cannot take the writes of a primary that answers
  */
 public record Promotion(
     FlotillaClient client,
@@ -26,6 +24,7 @@ public record Promotion(
     CopySeams seams,
     boolean force,
     boolean detach,
+    boolean acceptsLoss,
     MirrorListener listener) {
   private static final String OPEN = "the cluster takes writes already";
 
@@ -63,10 +62,15 @@ public record Promotion(
       return "the cluster has been promoted; the command would only finish that, and demote its predecessors";
     }
     check(site);
-    return detach
-        ? "the standby would keep its present keys, and the primary would lose no write"
-        : Outlook.of(site, others)
-            .preview(site.state().orElse(StandbyState.getDefaultInstance()), seams.now());
+    if (detach) {
+      return "the standby would keep its present keys, and the primary would lose no write";
+    }
+    Outlook outlook = Outlook.of(site, others);
+    return lastCopy(outlook)
+        .flatMap(copy -> copy.check(site))
+        .map(Outlook::blocked)
+        .orElse(outlook)
+        .preview(site.state().orElse(StandbyState.getDefaultInstance()), seams.now());
   }
 
   /**
@@ -139,6 +143,8 @@ public record Promotion(
     // A refusal comes before the reservation, so that it leaves the mirror running.
     check(site);
     Outlook outlook = survey.get();
+    Optional<LastCopy> lastCopy = lastCopy(outlook);
+    lastCopy.flatMap(copy -> copy.check(site)).ifPresent(listener::warn);
     // The survey may take long, and a mirror that starts anew meanwhile is a newer writer.
     Site seen = site.again();
     if (isPromoted(seen)) {
@@ -152,19 +158,13 @@ public record Promotion(
     }
     check(standby.site);
     boolean isMoment = finishInterval(standby) && seen.standing().isWhole();
-    try {
-      outlook
-          .primary()
-          .filter(any -> isMoment)
-          .ifPresent(primary -> catchUp(standby, primary, outlook.obstacle().isEmpty()));
-    } catch (FlotillaException | StandbyRefusal failure) {
-      if (failure instanceof FlotillaException known && known.code() == Code.RESERVED) {
-        throw failure;
-      }
+    Optional<String> failure =
+        lastCopy
+            .filter(any -> isMoment)
+            .flatMap(copy -> copy.run(standby, outlook.obstacle().isEmpty()));
+    if (failure.isPresent()) {
       // A call that has failed may still take effect, so another writer goes on.
-      promote(
-          standby.site.again(),
-          () -> Outlook.blocked("the standby cannot catch up (" + failure.getMessage() + ")"));
+      promote(standby.site.again(), () -> Outlook.blocked(failure.get()));
       return;
     }
     open(
@@ -175,33 +175,8 @@ public record Promotion(
             : Outlook.blocked("the keys of the standby are no moment of the primary"));
   }
 
-  /** The primary is demoted only when the standby is close, so that writers wait briefly. */
-  private void catchUp(Standby standby, Site primary, boolean demotes) {
-    listener.tell("copying the last writes of the primary " + primary.name());
-    boolean withUsers = !standby.state().getUsers().isEmpty();
-    MirrorSetting setting =
-        new MirrorSetting(
-            primary.link().client(),
-            client,
-            seams,
-            Duration.ZERO,
-            withUsers,
-            Optional.empty(),
-            listener);
-    standby.recover();
-    Following following = new Following(setting, standby, PrimaryFacts.of(setting));
-    following.turnTo(primary.name());
-    following.catchUpOrCompare();
-    if (demotes) {
-      Site now = primary.again();
-      if (!now.lineage().equals(primary.lineage())) {
-        throw new StandbyRefusal("another command has changed the role of the primary");
-      }
-      // If the standby is still ours after the look, no newer switch-over is fenced at the primary.
-      standby.record(standby.state());
-      Demotion.inFavourOf(standby.site, now, now.nextWriter(true));
-      new Following(setting, standby, PrimaryFacts.of(setting)).catchUpOrCompare();
-    }
+  private Optional<LastCopy> lastCopy(Outlook outlook) {
+    return outlook.primary().map(primary -> new LastCopy(primary, acceptsLoss, listener));
   }
 
   private void open(Standby standby, boolean isMoment, Outlook outlook) {

@@ -1,13 +1,18 @@
 package io.flotilla.copies.mirror;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.Standing;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** One cluster of a pair, as an admin has seen it in one look. Immutable. */
 record Site(Link link, String name, Standing standing) {
@@ -54,6 +59,19 @@ record Site(Link link, String name, Standing standing) {
           "the cluster %s needs feature level %d for this; finish its upgrade first",
           name(), FeatureLevel.FIFTH);
     }
+  }
+
+  /**
+   * Fails with NO_SPACE if any shard would refuse new data. It changes nothing, because a shard
+   * with space goes on to refuse the note of a writer that has not reserved it.
+   */
+  void requireSpace() {
+    ReservedWriter outsider = nextWriter(true);
+    List<CompletableFuture<Void>> probes =
+        IntStream.rangeClosed(1, standing.shards().size())
+            .mapToObj(note -> outsider.putNote(note, ByteString.EMPTY))
+            .toList();
+    probes.forEach(probe -> link.awaitUnless(failure -> failure.code() == Code.RESERVED, probe));
   }
 
   /** A writer that is newer than all in this look. */

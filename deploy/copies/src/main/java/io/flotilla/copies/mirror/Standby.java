@@ -110,17 +110,6 @@ final class Standby {
     record(state.toBuilder().setFinishedWriter(writer.id()).build());
   }
 
-  /** Fails with NO_SPACE if any shard would refuse new data. No interval may be open. */
-  void requireSpace() {
-    int shards = site.standing().shards().size();
-    link.await(
-        Futures.all(
-            IntStream.rangeClosed(1, shards)
-                .mapToObj(probe -> writer.putNote(probe, ByteString.EMPTY))
-                .toList()));
-    link.await(writer.dropNotes(shards));
-  }
-
   /** Makes all later versions higher than {@code floor}. */
   void raise(long floor) {
     link.await(writer.reserve(Purpose.STANDBY, floor));

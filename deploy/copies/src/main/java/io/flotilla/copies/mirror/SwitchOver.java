@@ -8,7 +8,6 @@ import io.flotilla.v1.ReservationResponse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /**
  * Makes a primary and its standby change places. The primary is demoted before the standby gets its
@@ -23,9 +22,6 @@ public final class SwitchOver {
   private static final long ROUND_NANOS_GOAL = 300_000_000;
 
   private static final long ROUND_NANOS_MAX = 10_000_000_000L;
-
-  private static final String UNFINISHED =
-      "; if neither cluster takes writes, ctl promote --if-demoted opens the primary again";
 
   private final MirrorSetting setting;
 
@@ -68,7 +64,7 @@ public final class SwitchOver {
 
   private void promote(Site from, Site to) {
     Mirror.requireTwo(from.name(), to);
-    advice = from.role() == ClusterRole.DEMOTED ? UNFINISHED : "";
+    advice = from.role() == ClusterRole.DEMOTED ? Demotion.NOT_UNDONE : "";
     if (to.succeeds(from)) {
       return;
     }
@@ -90,7 +86,7 @@ public final class SwitchOver {
     Standby standby = Standby.take(to, to.nextWriter(true));
     check(from, standby.site);
     standby.recover();
-    standby.requireSpace();
+    standby.site.requireSpace();
     getClose(standby);
     handOver(from.again(), standby);
   }
@@ -158,7 +154,10 @@ public final class SwitchOver {
     } catch (FlotillaException | StandbyRefusal failure) {
       boolean isFenced =
           failure instanceof FlotillaException known && known.code() == Code.RESERVED;
-      advice = reopens(from, writer, isFenced) ? "; the primary takes writes again" : UNFINISHED;
+      advice =
+          Demotion.undoOwn(from, writer, setting.target(), isFenced)
+              ? Demotion.UNDONE
+              : Demotion.NOT_UNDONE;
       throw failure;
     }
     double seconds = (setting.seams().nanoTime() - began) / 1e9;
@@ -167,24 +166,6 @@ public final class SwitchOver {
             ? String.format(Locale.ROOT, "writes paused for %.1f s", seconds)
             : "writes were paused since an earlier demotion";
     setting.listener().tell(standby.site.name() + " is the primary; " + pause);
-  }
-
-  /** Opens the primary again, unless somebody else has demoted it or is at work now. */
-  private boolean reopens(Site from, ReservedWriter writer, boolean isFenced) {
-    try {
-      Site now = from.again();
-      Site standby = setting.target().look();
-      boolean isOurs = from.role() == ClusterRole.PRIMARY && now.standing().writer() == writer.id();
-      // A mirror fences a slow command too, but would not end the switch.
-      boolean hasRival = isFenced && standby.standing().hasBriefWriter();
-      if (!isOurs || hasRival) {
-        return false;
-      }
-      Demotion.undo(now, Optional.of(standby));
-      return true;
-    } catch (FlotillaException | StandbyRefusal failure) {
-      return false;
-    }
   }
 
   private static void turn(MirrorSetting setting, Site old, Site successor) {

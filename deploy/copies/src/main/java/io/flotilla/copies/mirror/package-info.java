@@ -8,6 +8,7 @@
  * SwitchOver                             demotes, applies the last cut, promotes, and turns round
  * Promotion                              opens a standby, whether or not its primary answers
  * ├ Outlook, OtherClusters               what the primary can still give, and how to reach it
+ * ├ LastCopy                             gets those writes, or refuses to lose them
  * ├ Takeover, Fencing                    release the shards, and demote the predecessors
  * └ Reopening                            opens a demoted cluster again
  * Demotion                               closes a cluster to writers

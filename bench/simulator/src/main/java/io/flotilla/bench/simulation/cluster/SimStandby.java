@@ -33,6 +33,7 @@ public final class SimStandby {
   private final String site;
   private final List<SimProcess> processes = new ArrayList<>();
   private boolean withUsers;
+  private boolean acceptsLoss;
   private Optional<SimCluster> named = Optional.empty();
   private UnaryOperator<Rpc> wrapper = UnaryOperator.identity();
   private Duration deadline = DEADLINE;
@@ -102,6 +103,14 @@ public final class SimStandby {
     named = Optional.of(from);
     Job<?> job = promotion.get();
     named = Optional.empty();
+    return job;
+  }
+
+  /** Starts a promotion or its dry run with {@code --accept-loss}. */
+  public <T> Job<T> acceptingLoss(Supplier<Job<T>> promotion) {
+    acceptsLoss = true;
+    Job<T> job = promotion.get();
+    acceptsLoss = false;
     return job;
   }
 
@@ -187,6 +196,7 @@ public final class SimStandby {
         machine,
         force,
         detach,
+        acceptsLoss,
         listener);
   }
 

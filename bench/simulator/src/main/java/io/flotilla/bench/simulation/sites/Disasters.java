@@ -107,7 +107,11 @@ record Disasters(
     troubles.strike(first, successor);
     operator.awaitEnd(first);
     troubles.revive(successor);
-    Job<Optional<Promotion.Reached>> second = operator.promote(successor, false);
+    // This attempt must end, also if a slow primary fails to give its last writes in time.
+    Job<Optional<Promotion.Reached>> second =
+        fate == Fate.HEALTHY
+            ? operator.promoteWithLoss(successor)
+            : operator.promote(successor, false);
     befall(old, fate);
     operator.require(second);
     Check.that(successor.isOpen(), "promotion: it has ended before %s is open", successor);

@@ -76,9 +76,17 @@ final class Operator {
     return started(commands.promote(site.cluster, force, /* detach= */ false, new Lines()));
   }
 
+  Job<Optional<Promotion.Reached>> promoteWithLoss(Site site) {
+    return commands.acceptingLoss(() -> promote(site, false));
+  }
+
   Job<Optional<Promotion.Reached>> detach(Site site) {
     return started(
         commands.promote(site.cluster, /* force= */ false, /* detach= */ true, new Lines()));
+  }
+
+  Job<?> preview(Site site) {
+    return started(commands.preview(site.cluster));
   }
 
   Job<?> undoDemotion(Site site) {

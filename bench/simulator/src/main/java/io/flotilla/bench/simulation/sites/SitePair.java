@@ -24,6 +24,7 @@ public final class SitePair {
   private static final int EPISODES = 3;
   private static final int LIVING_PRIMARY_PERCENT = 40;
   private static final int THIRD_SITE_PERCENT = 18;
+  private static final int FULL_STANDBY_PERCENT = 50;
 
   private static final long ROOMY_HISTORY_BYTES = 1 << 20;
 
@@ -149,10 +150,11 @@ public final class SitePair {
     List<Situation> reached = new ArrayList<>();
     Switches switches = new Switches(random, judge, operator, troubles, applications, reached);
     Disasters disasters = new Disasters(random, judge, operator, troubles, applications, reached);
-    // These draws depend on the seed alone, so that no other change makes the two episodes rare.
+    // These draws depend on the seed alone, so that no other change makes their episodes rare.
     RandomGenerator plan = simulation.random("episodes of sites");
     boolean promotesBesideTheLiving = plan.nextInt(100) < LIVING_PRIMARY_PERCENT;
     boolean hasThird = plan.nextInt(100) < THIRD_SITE_PERCENT;
+    boolean isStandbyFilled = plan.nextInt(100) < FULL_STANDBY_PERCENT;
     for (int episode = 0; episode < (hasThird ? EPISODES - 1 : EPISODES); episode++) {
       switch (episode == 0 && promotesBesideTheLiving ? 0 : random.nextInt(1, 12)) {
         case 0 -> disasters.lostPrimary(Disasters.Fate.HEALTHY);
@@ -182,6 +184,9 @@ public final class SitePair {
     }
     if (!judge.primary().equals(home)) {
       switches.calm();
+    }
+    if (isStandbyFilled) {
+      new FullStandby(judge, operator, troubles, reached).play();
     }
     applications.finish();
     troubles.repair();

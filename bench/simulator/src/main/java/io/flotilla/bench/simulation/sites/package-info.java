@@ -6,6 +6,7 @@
  * SitePair                 a standby during the faults of a run, and the episodes after them
  * ├ Switches, Disasters    the planned episodes; those in which a site is lost
  * ├ HalfInterval           the episode that asks a standby for a cut within an interval
+ * ├ FullStandby            the episode that tries to promote a standby without space
  * ├ ThirdSite              the episode in which a second standby follows a switch
  * ├ Situation              what they count
  * ├ Operator               runs the commands, and keeps a mirror

@@ -117,6 +117,9 @@ final class MirroredCollectionsTest extends TwoSites {
     awaitCuts();
     write(east, PagedRows.writing(COPIED, 0));
     assertRefused(mirror, "the standby needs feature level 6 for collections");
+    assertRefused(commands.naming(east, () -> commands.preview(old)), "feature level 6");
+    assertRefused(commands.naming(east, () -> promote(old, false)), "--accept-loss");
+    assertThat(isOpen(east)).isTrue();
     assertThat(rows(old)).isEmpty();
   }
 

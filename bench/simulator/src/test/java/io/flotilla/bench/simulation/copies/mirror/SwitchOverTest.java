@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.Epochs;
-import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimStandby;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
-import io.flotilla.raft.host.DiskQuota;
-import io.flotilla.sim.SimDisk;
 import io.flotilla.v1.Purpose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -230,28 +227,6 @@ final class SwitchOverTest extends TwoSites {
     assertRefused(commands.switchOver(east, west, this), "too far behind");
 
     put(east, "a", "east");
-  }
-
-  @Test
-  void aFullStandbyRefusesASwitchButCanBePromoted() {
-    long margin = 1 << 20;
-    ClusterNode node = west.nodes().get(0);
-    node.configure(config -> config.withQuota(new DiskQuota("/data", margin)));
-    stop(west);
-    restart(west);
-    put(east, "a", "east");
-    follow().kill();
-    SimDisk disk = node.process().disk();
-    disk.capacity(disk.used() + margin / 2);
-    simulation.runFor(2 * SECOND);
-
-    assertThatThrownBy(() -> await(commands.switchOver(east, west, this).end()))
-        .hasMessageContaining("NO_SPACE");
-    assertThat(isOpen(east)).isTrue();
-    await(promote(west, false).end());
-
-    assertThat(isOpen(west)).isTrue();
-    assertThat(rows(west)).containsExactly("a=east");
   }
 
   private SimStandby.Job<Void> switchUntilDemoted() {

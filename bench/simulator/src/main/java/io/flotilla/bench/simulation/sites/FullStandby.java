@@ -1,0 +1,48 @@
+package io.flotilla.bench.simulation.sites;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.Liveness;
+import io.flotilla.raft.host.DiskQuota;
+import io.flotilla.sim.SimDisk;
+import java.util.List;
+
+/** The episode in which somebody promotes a standby without space, beside a healthy primary. */
+record FullStandby(
+    SitesJudge judge, Operator operator, Troubles troubles, List<Situation> reached) {
+  private static final long MARGIN_BYTES = 16 << 20;
+
+  /** The promotion and its dry run must refuse, and leave both sites in their roles. */
+  void play() {
+    Site primary = judge.primary();
+    Site standby = judge.standby();
+    List<ClusterNode> nodes = standby.cluster.nodes();
+    for (ClusterNode node : nodes) {
+      node.configureMore(config -> config.withQuota(new DiskQuota("/data", MARGIN_BYTES)));
+      node.process().crash(false);
+    }
+    troubles.repair();
+    for (ClusterNode node : nodes) {
+      SimDisk disk = node.process().disk();
+      disk.capacity(disk.used() + MARGIN_BYTES / 2);
+    }
+    operator.await(
+        "the standby notices that it lacks space",
+        () ->
+            nodes.stream()
+                .allMatch(
+                    node -> node.host().flatMap(host -> host.space().shortage()).isPresent()));
+    Check.that(
+        !operator.succeeds(operator.preview(standby)),
+        "promotion: its dry run accepts a full standby");
+    Check.that(
+        !operator.succeeds(operator.promote(standby, false))
+            && primary.isOpen()
+            && standby.isClosed(),
+        "promotion: a full standby has replaced a healthy primary");
+    troubles.repair();
+    Liveness.awaitSpace(standby.cluster);
+    operator.awaitCut(operator.keepMirror());
+    reached.add(Situation.PROMOTION_OF_A_FULL_STANDBY_REFUSED);
+  }
+}
