@@ -21,7 +21,8 @@
 {{- if and .Values.tls.issuerRef (ne .Values.tls.source "cert-manager") }}
   {{- fail "tls.issuerRef would have no effect; set tls.source to cert-manager, or remove the issuer" }}
 {{- end }}
-{{- if and (semverCompare "<1.35.0-0" .Capabilities.KubeVersion.Version) (not .Values.spread.skipZoneCheck) }}
+{{- /* An installed release must stay upgradable, so it only gets the warning of NOTES.txt. */}}
+{{- if and .Release.IsInstall (semverCompare "<1.35.0-0" .Capabilities.KubeVersion.Version) (not .Values.spread.skipZoneCheck) }}
   {{- $cause := printf "pods learn their zones only since Kubernetes 1.35, and this is %s" .Capabilities.KubeVersion.Version }}
   {{- $way := "set spread.skipZoneCheck if your pods get the label topology.kubernetes.io/zone in another way, or to go on without zones" }}
   {{- if .Values.leaderZones }}
