@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;

@@ -5,7 +5,9 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.line.LostLine;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
@@ -15,7 +17,6 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.data.LostReplay.OnConflict;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ public final class ImportCommand extends DataCommand {
       throw CommandFailure.usage("--into-prefix must not be empty");
     }
     try (RereadableInput input = new RereadableInput(file, shell())) {
-      ClusterClock clock = new ClusterClock(client, prefix(), InstantSource.system());
+      ClusterClock clock = new ClusterClock(client, prefix(), new ShellSeams(shell()));
       Checked checked = check(file, input, clock);
       if (checked.lost.isPresent()) {
         if (keepsLaterDeadlines) {

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.line.BadRecord;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;

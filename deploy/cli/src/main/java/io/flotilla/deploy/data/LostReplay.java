@@ -10,6 +10,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;

@@ -24,7 +24,6 @@
  * │ └ ImportRecord              a valid record
  * ├ ExpiredRecords              leaves out what would delete a live key
  * │ └ ReplacedRecords           the earlier lines of such keys
- * ├ ClusterClock                says whether a record has expired
  * ├ LaterDeadlines              the live keys that would outlast their records
  * ├ ForeignExports              recognizes the JSON of Consul and etcd
  * ├ LostFile, LostReplay        a file of lost writes; its replay

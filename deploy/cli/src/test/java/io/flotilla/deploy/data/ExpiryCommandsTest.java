@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.protobuf.ByteString;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -176,22 +173,6 @@ final class ExpiryCommandsTest {
     assertThat(node.run("import", file).succeeded().err()).contains("2 live keys expire sooner");
     assertThat(ttl("d/renewed").asLong()).isLessThan(2 * day);
     node.run("delete", "--prefix", "d/").succeeded();
-  }
-
-  @Test
-  void theClusterSaysWhetherARecordHasExpired() {
-    ByteString key = ByteString.copyFromUtf8("k");
-    long now = System.currentTimeMillis();
-    try (FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
-      for (long wrong : List.of(now / 2, now * 2)) {
-        ClusterClock clock =
-            new ClusterClock(client, ByteString.EMPTY, () -> Instant.ofEpochMilli(wrong));
-        assertThat(clock.isAlive(new ImportRecord(key, key, now + 3_600_000, false).change()))
-            .isTrue();
-        assertThat(clock.isAlive(new ImportRecord(key, key, now - 3_600_000, false).change()))
-            .isFalse();
-      }
-    }
   }
 
   private static CommandResult importWithTime(String key, String time) {

@@ -10,14 +10,16 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.ClusterClock;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.data.LostReplay.OnConflict;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -265,7 +267,7 @@ final class LostReplayTest {
   private static LostReplay checked(String text, OnConflict onConflict) throws IOException {
     byte[] bytes = text.replace('\'', '"').getBytes(UTF_8);
     TextLines lines = TextLines.of(new ByteArrayInputStream(bytes));
-    ClusterClock clock = new ClusterClock(client, ByteString.EMPTY, InstantSource.system());
+    ClusterClock clock = new ClusterClock(client, ByteString.EMPTY, new ShellSeams(Shell.real()));
     LostFile file =
         LostFile.read(lines.nextNonBlank(), lines, false, clock, page -> {}).orElseThrow();
     LostReplay replay = new LostReplay(client, clock, file, onConflict);

@@ -6,6 +6,7 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LiveWriter;
@@ -19,6 +20,7 @@ final class AddingDestination implements Destination {
   private final FlotillaClient client;
   private final ByteString prefix;
   private final CopySeams seams;
+  private final ClusterClock clock;
   private final LiveWriter writer;
   private final boolean isOnlyMissing;
   private final boolean overwrites;
@@ -26,11 +28,16 @@ final class AddingDestination implements Destination {
   private final KeptCollections kept = new KeptCollections();
 
   AddingDestination(
-      FlotillaClient client, CopySeams seams, LiveWriter writer, Restore.Options options) {
+      FlotillaClient client,
+      CopySeams seams,
+      ClusterClock clock,
+      LiveWriter writer,
+      Restore.Options options) {
     this.client = client;
     this.prefix = options.into();
     this.writer = writer;
     this.seams = seams;
+    this.clock = clock;
     this.isOnlyMissing = options.mode() == Restore.Mode.ONLY_MISSING;
     this.overwrites = !isOnlyMissing && options.accepts(Risk.OVERWRITE);
     Range first = options.target().keysOnly().pageSize(1);
@@ -52,8 +59,7 @@ final class AddingDestination implements Destination {
     if (!isOnlyMissing) {
       return writer.write(changes);
     }
-    return Futures.all(
-        changes.stream().filter(change -> change.isAlive(seams.now())).map(this::add).toList());
+    return Futures.all(changes.stream().filter(clock::isAlive).map(this::add).toList());
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
@@ -29,6 +30,7 @@ public final class Preview implements Destination {
 
   private final FlotillaClient client;
   private final CopySeams seams;
+  private final ClusterClock clock;
   private final LiveWriter writer;
   private final RestoredCollections collections;
   private final Restore.Options options;
@@ -53,6 +55,7 @@ public final class Preview implements Destination {
   Preview(
       FlotillaClient client,
       CopySeams seams,
+      ClusterClock clock,
       LiveWriter writer,
       Restore.Options options,
       SavedBackup backup,
@@ -60,6 +63,7 @@ public final class Preview implements Destination {
       BiConsumer<Effect, ByteString> listener) {
     this.client = client;
     this.seams = seams;
+    this.clock = clock;
     this.writer = writer;
     this.options = options;
     this.collections = collections;
@@ -107,13 +111,14 @@ public final class Preview implements Destination {
   }
 
   private CompletableFuture<Compared> compare(JsonLine.Change change) {
+    boolean isAlive = clock.isAlive(change);
     return writer
         .read(change.key())
-        .thenApply(live -> new Compared(change.key(), live.getFound(), effectOf(change, live)));
+        .thenApply(
+            live -> new Compared(change.key(), live.getFound(), effectOf(change, isAlive, live)));
   }
 
-  private Effect effectOf(JsonLine.Change change, GetResponse live) {
-    boolean isAlive = change.isAlive(seams.now());
+  private Effect effectOf(JsonLine.Change change, boolean isAlive, GetResponse live) {
     if (!live.getFound()) {
       return isAlive ? Effect.ADD : Effect.NONE;
     }

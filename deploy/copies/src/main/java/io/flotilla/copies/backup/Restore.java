@@ -11,6 +11,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CollectionLevel;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
@@ -55,6 +56,7 @@ public final class Restore {
   private final CopySeams seams;
   private final Options options;
   private final LiveWriter writer;
+  private final ClusterClock clock;
   private final RestoredCollections collections;
   private final AtomicLong expired = new AtomicLong();
   private final AtomicLong shortened = new AtomicLong();
@@ -150,6 +152,7 @@ public final class Restore {
     this.seams = seams;
     this.options = options;
     this.collections = new RestoredCollections(seams, options);
+    this.clock = new ClusterClock(client, ByteString.EMPTY, seams);
     this.writer = LiveWriter.of(client, seams, options.mode() == Mode.ONLY_MISSING);
   }
 
@@ -211,7 +214,7 @@ public final class Restore {
     // A dry run makes the real destination too, so that it is refused where the restore would be.
     Destination destination =
         preview.isPresent()
-            ? new Preview(client, seams, writer, options, backup, collections, preview.get())
+            ? new Preview(client, seams, clock, writer, options, backup, collections, preview.get())
             : real;
     check(backup);
     requireLevel(backup, sequel);
@@ -304,7 +307,7 @@ public final class Restore {
     return switch (options.mode()) {
       case CLUSTER -> new ClusterDestination(client, seams, writer, options, backup, replay);
       case REPLACE -> new PrefixDestination(client, seams, writer, options, backup, collections);
-      case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, writer, options);
+      case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, clock, writer, options);
     };
   }
 
@@ -484,6 +487,6 @@ public final class Restore {
   }
 
   private boolean hasExpired(JsonLine.Change change) {
-    return change.value().isPresent() && !change.isAlive(seams.now());
+    return change.value().isPresent() && !clock.isAlive(change);
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.copies.backup;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -11,6 +12,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.reserve.Reservations;
+import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.Risk;
@@ -18,6 +20,7 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.Purpose;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +76,34 @@ final class LiveRestoreTest {
     assertThat(failureOf(Restore.Mode.REPLACE, "p/", emptying)).contains("--accept-empty");
     assertThat(get("p/changed")).contains("later");
     assertThat(get("p/added")).contains("later");
+  }
+
+  @Test
+  void theClusterSaysWhetherARecordHasExpired() {
+    scene.await(
+        scene.client.put(
+            copyFromUtf8("p/session"), copyFromUtf8("saved"), PutOptions.ttl(Duration.ofHours(1))));
+    scene.backUp();
+    scene.await(scene.client.delete("p/session"));
+    ByteString prefix = copyFromUtf8("p/");
+    Restore.Options options =
+        new Restore.Options(Restore.Mode.ONLY_MISSING, prefix, prefix, Set.of(), false);
+
+    scene.run(
+        (job, series) -> {
+          Instant tomorrow = job.seams().now().plus(Duration.ofDays(1));
+          CopySeams ahead =
+              Reflection.newProxy(
+                  CopySeams.class,
+                  (proxy, method, arguments) ->
+                      method.getName().equals("now")
+                          ? tomorrow
+                          : method.invoke(job.seams(), arguments));
+          new Restore(job.client(), ahead, options)
+              .run(BackupSeries.choose(series), Restore.Sequel.NONE);
+        });
+
+    assertThat(get("p/session")).contains("saved");
   }
 
   @Test
