@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The search for a key that many deletes have left is exact, or it refuses. */
+@Tag("slow")
 final class KeySearchTest {
   /** All keys share these bytes, and a pass holds 255 of them. */
   private static final ByteString PADDING = ByteString.copyFrom(new byte[64 << 10]);
