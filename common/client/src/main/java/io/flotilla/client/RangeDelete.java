@@ -54,6 +54,9 @@ public final class RangeDelete {
   /** After the first conflict, the leader delays other writers of the range. */
   private static final int CONFLICTS_MAX = 100;
 
+  /** Even a small range may gain so many keys during a call that includes busy ones. */
+  private static final int NEW_KEYS_MIN = 10_000;
+
   private final KeyValueStore store;
   private final CompletableFuture<Long> result;
   private final Queue<Place> waiting = new ConcurrentLinkedQueue<>();
@@ -69,6 +72,7 @@ public final class RangeDelete {
   private DeleteRangeRequest.Step origin = DeleteRangeRequest.Step.getDefaultInstance();
   private long id;
   private boolean mustReachAllKeys;
+  private long deletedMax = Long.MAX_VALUE;
 
   /** The next step in a shard, with a key of that shard, which routes it. */
   private record Place(ByteString route, DeleteRangeRequest step) {}
@@ -96,8 +100,12 @@ public final class RangeDelete {
    * Lets no step pass over a key that was written during the call, because such a list or counter
    * still holds its old content. Each step asks for a new ceiling instead, as the second one does.
    * Call it before the start.
+   *
+   * @param keys how many the range has now. The call fails when it has removed far more, because it
+   *     could otherwise follow a fast writer and remove its new keys for ever.
    */
-  public RangeDelete includingBusyKeys() {
+  public RangeDelete includingBusyKeys(long keys) {
+    deletedMax = 2 * keys + NEW_KEYS_MIN;
     mustReachAllKeys = true;
     return this;
   }
@@ -253,6 +261,8 @@ public final class RangeDelete {
         if (++conflicts > CONFLICTS_MAX) {
           throw new FlotillaException(Code.BUSY, "other writers keep changing the range");
         }
+      } else if (answer.getMore() && deleted.get() > deletedMax) {
+        throw new FlotillaException(Code.BUSY, "other writers keep adding keys; stop them first");
       } else {
         goOn(answer, isIdle ? IDLE_SHARDS_AT_ONCE : BUSY_SHARDS_AT_ONCE);
       }

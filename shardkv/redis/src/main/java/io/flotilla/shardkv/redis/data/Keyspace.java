@@ -184,10 +184,17 @@ final class Keyspace {
           "this would delete every key of the store, and redis.flush-all is false;"
               + " keep a cache in one of the databases 1 to 15, and use FLUSHDB there");
     }
+    walk(ShardWalk.counting(prefix), done)
+        .count(
+            IntStream.range(0, shardCount()).boxed().toList(),
+            keys -> delete(prefix, keys, access, done));
+  }
+
+  private void delete(ByteString prefix, long keys, Access access, Consumer<Reply> done) {
     RangeDelete delete =
         new RangeDelete(store.client(), store.loop().newFuture())
             .withId(store.random().nextLong() | 1)
-            .includingBusyKeys()
+            .includingBusyKeys(keys)
             .onBehalfOf(access.name(), true, store.level().getAsInt());
     store.when(
         prefix.isEmpty() ? delete.startEverything() : delete.start(Range.prefix(prefix)),

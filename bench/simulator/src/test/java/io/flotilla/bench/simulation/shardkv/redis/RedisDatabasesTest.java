@@ -9,6 +9,7 @@ import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 class RedisDatabasesTest {
   private final RedisScene redis = new RedisScene();
   private final RedisLink link = redis.connect(1);
+  private int nextJob = 1_000_000;
 
   @BeforeEach
   void fill() {
@@ -38,29 +40,43 @@ class RedisDatabasesTest {
   @Test
   @Tag("slow")
   void aFlushRemovesTheOldElementsOfAListThatIsInUse() {
-    for (int first = 0; first < 3_000; first += 1_000) {
-      ask(
-          IntStream.range(first, first + 1_000)
-              .mapToObj(job -> " {mail}:" + job + " job")
-              .collect(Collectors.joining("", "MSET", "")));
-    }
+    IntStream.range(0, 3).forEach(any -> ask(addJobs("")));
     ask("RPUSH {mail}:wait old");
+    Supplier<String> push = () -> "RPUSH redis-db1/{mail}:wait new";
     CompletableFuture<List<String>> flush = redis.send(link, "FLUSHDB");
-    CompletableFuture<?> here = produce(redis.connect(1), flush);
-    CompletableFuture<?> elsewhere = produce(redis.connect(2), flush);
+    CompletableFuture<?> here = produce(redis.connect(1), push, flush);
+    CompletableFuture<?> elsewhere = produce(redis.connect(2), push, flush);
     redis.scene.await(CompletableFuture.allOf(here, elsewhere).thenApply(any -> true));
 
     assertThat(flush.join()).containsExactly("OK");
     assertThat(ask("LPOS {mail}:wait old; KEYS *[0-9]")).isEqualTo("nil; []");
   }
 
+  @Test
+  @Tag("slow")
+  void aFlushThatCannotCatchUpWithItsWritersFails() {
+    IntStream.range(0, 3).forEach(any -> ask(addJobs("")));
+    CompletableFuture<List<String>> flush = redis.send(link, "FLUSHDB");
+    int lastJob = nextJob + 200_000;
+    Supplier<String> add = () -> nextJob < lastJob ? addJobs("redis-db1/") : "PING";
+
+    assertThat(redis.scene.await(produce(redis.connect(2), add, flush)))
+        .singleElement()
+        .asString()
+        .contains("UNKNOWN", "other writers keep adding keys");
+  }
+
+  private String addJobs(String prefix) {
+    return IntStream.range(0, 1_000)
+        .mapToObj(any -> " " + prefix + "{mail}:" + nextJob++ + " job")
+        .collect(Collectors.joining("", "MSET", ""));
+  }
+
   private CompletableFuture<List<String>> produce(
-      RedisLink producer, CompletableFuture<List<String>> until) {
+      RedisLink producer, Supplier<String> command, CompletableFuture<List<String>> until) {
     return until.isDone()
         ? until
-        : redis
-            .send(producer, "RPUSH redis-db1/{mail}:wait new")
-            .thenCompose(any -> produce(producer, until));
+        : redis.send(producer, command.get()).thenCompose(any -> produce(producer, command, until));
   }
 
   @Test
