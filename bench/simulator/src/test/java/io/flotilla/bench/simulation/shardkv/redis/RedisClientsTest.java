@@ -39,6 +39,18 @@ final class RedisClientsTest {
   }
 
   @Test
+  void anOperatorWithoutRoomStillListsAndKills() {
+    for (int i = 0; i < 10; i++) {
+      redis.ask(redis.connect(1), "CLIENT SETNAME " + "n".repeat(1_000));
+    }
+    redis.scene.node(1).callerMemory().limit(-1);
+
+    assertThat(ask("GET k")).startsWith("TRYAGAIN");
+    assertThat(ask("CLIENT LIST")).hasLineCount(14);
+    assertThat(ask("CLIENT KILL TYPE normal")).isEqualTo("12");
+  }
+
+  @Test
   void aKilledWorkerTakesNoJob() {
     assertThat(ask("CLIENT KILL TYPE normal; RPUSH jobs a")).isEqualTo("2; 1");
     assertThat(closed()).containsExactly(leaked, worker);
