@@ -5,9 +5,13 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
+import io.flotilla.client.request.Requests;
+import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.Outcome;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -17,17 +21,29 @@ import java.util.TreeSet;
  * The deadlines and leases that the keys of a prefix had before its restore. A key with a lease
  * belongs to a living process, and stays as it is. A key with a sliding TTL is in use long after
  * its saved deadline, and must not be removed for it. They are read first, because the archive's
- * changes may overwrite a key several times. Any thread, once they are read.
+ * changes may overwrite a key several times. A deadline that does not fit in memory is read when it
+ * is needed. Any thread, once they are read.
  */
 final class LiveDeadlines {
   private final Map<ByteString, Long> deadlines = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Set<ByteString> leased = new TreeSet<>(KeyOrder.UNSIGNED);
-  private long bytes;
+  private final FlotillaClient client;
+  private final CopySeams seams;
+  private final long bytesMax;
+  private long deadlineBytes;
+  private long leasedBytes;
+  private boolean lacksDeadlines;
+
+  LiveDeadlines(FlotillaClient client, CopySeams seams, long bytesMax) {
+    this.client = client;
+    this.seams = seams;
+    this.bytesMax = bytesMax;
+  }
 
   /**
    * @param keepsLeases if not, a key that stayed for its lease would soon be gone with it
    */
-  void read(FlotillaClient client, CopySeams seams, Range keys, boolean keepsLeases) {
+  void read(Range keys, boolean keepsLeases) {
     Destination.scanKeys(
         client,
         seams,
@@ -42,12 +58,6 @@ final class LiveDeadlines {
               "key stays as it is, because its lease is",
               "keys stay as they are, because their leases are"));
     }
-    if (bytes > LastChanges.BYTES_MAX) {
-      seams.warn(
-          "only "
-              + (deadlines.size() + leased.size())
-              + " live keys with a TTL or lease can outlast their saved deadlines; restore longer prefixes to keep more");
-    }
   }
 
   boolean isLeased(ByteString key) {
@@ -56,11 +66,16 @@ final class LiveDeadlines {
 
   /** An expired record, with the deadline of its live key if that has one. */
   JsonLine.Change renewed(JsonLine.Change expired) {
-    return new JsonLine.Change(
-        expired.key(),
-        expired.value(),
-        deadlines.getOrDefault(expired.key(), expired.expiresAt()),
-        expired.isCollection());
+    long deadline = deadlines.getOrDefault(expired.key(), 0L);
+    if (deadline == 0 && lacksDeadlines) {
+      GetResponse live =
+          seams.await(
+              client.call(expired.key(), () -> Requests.exists(expired.key()), Outcome::getGet));
+      deadline = live.getLease() == 0 ? live.getExpiresAtMs() : 0;
+    }
+    return deadline == 0
+        ? expired
+        : new JsonLine.Change(expired.key(), expired.value(), deadline, expired.isCollection());
   }
 
   /** Whether the record's put makes its live key expire sooner. */
@@ -69,12 +84,20 @@ final class LiveDeadlines {
   }
 
   private void hold(KeyValue row) {
-    if (row.getExpiresAtMs() != 0 && bytes <= LastChanges.BYTES_MAX) {
-      bytes += row.getKey().size() + LastChanges.ENTRY_BYTES;
-      if (row.getLease() == 0) {
+    long bytes = row.getKey().size() + LastChanges.ENTRY_BYTES;
+    if (row.getLease() != 0) {
+      leasedBytes += bytes;
+      if (leasedBytes > bytesMax) {
+        throw CopyFailure.refused(
+            "over %d live keys have a lease, which is too many to spare; give a longer --prefix",
+            leased.size());
+      }
+      leased.add(row.getKey());
+    } else if (row.getExpiresAtMs() != 0) {
+      deadlineBytes += bytes;
+      lacksDeadlines = deadlineBytes > bytesMax;
+      if (!lacksDeadlines) {
         deadlines.put(row.getKey(), row.getExpiresAtMs());
-      } else {
-        leased.add(row.getKey());
       }
     }
   }

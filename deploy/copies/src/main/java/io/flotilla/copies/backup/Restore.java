@@ -64,7 +64,7 @@ public final class Restore {
   /** Whether a key with the prefix lives at the restored moment, even if it was left out. */
   private volatile boolean hasKey;
 
-  private final LiveDeadlines live = new LiveDeadlines();
+  private final LiveDeadlines live;
   private Optional<BiConsumer<Preview.Effect, ByteString>> preview = Optional.empty();
   private Consumer<OptionalLong> recorder = keys -> {};
   private Optional<Cut> reached = Optional.empty();
@@ -153,6 +153,7 @@ public final class Restore {
     this.options = options;
     this.collections = new RestoredCollections(seams, options);
     this.clock = new ClusterClock(client, ByteString.EMPTY, seams);
+    this.live = new LiveDeadlines(client, seams, LastChanges.BYTES_MAX);
     this.writer = LiveWriter.of(client, seams, options.mode() == Mode.ONLY_MISSING);
   }
 
@@ -236,7 +237,7 @@ public final class Restore {
       destination.begin();
       if (real.replacesLiveKeys()) {
         // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
-        live.read(client, seams, options.target(), real.keepsLeases());
+        live.read(options.target(), real.keepsLeases());
       }
       long records = load(backup, changes, destination);
       // The users of a whole cluster come last, and may lock this command out.
