@@ -242,14 +242,18 @@ final class CheckpointDirectory {
   }
 
   /**
-   * Refuses a checkpoint that does not fit, because the log needs the remaining space. A condemned
-   * checkpoint makes room first. The rows of the new one come from a leader, so an intact copy is
-   * known elsewhere.
+   * Deletes a condemned checkpoint if that makes a snapshot fit. The snapshot comes from a leader,
+   * so an intact copy is known elsewhere.
    */
-  void checkFreeSpace(long bytes) throws DiskException {
-    if (!isClosed && disk.freeSpace() < bytes) {
+  void makeRoomForSnapshot(long bytes) throws DiskException {
+    long lacking = bytes - disk.freeSpace();
+    if (!isClosed && lacking > 0 && (!isLost || lacking <= leftovers.unwantedBytes())) {
       leftovers.delete();
     }
+  }
+
+  /** Refuses files that do not fit, because the log needs the remaining space. */
+  void checkFreeSpace(long bytes) throws DiskException {
     if (disk.freeSpace() < bytes) {
       throw new DiskException.Full("no space for a checkpoint of " + bytes + " bytes");
     }

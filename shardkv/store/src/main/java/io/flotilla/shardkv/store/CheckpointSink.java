@@ -182,6 +182,7 @@ final class CheckpointSink implements SnapshotSink {
       }
     }
     arrived.keep(keptBytes);
+    directory.makeRoomForSnapshot(length - keptBytes);
     directory.checkFreeSpace(length - keptBytes);
     arrived.record();
     manifest = Optional.of(local);

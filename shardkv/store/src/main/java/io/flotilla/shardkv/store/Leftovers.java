@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskFile;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -46,6 +47,19 @@ final class Leftovers {
   /** A checkpoint of the store has the file now. */
   void adopted(String name) {
     kept.remove(name);
+  }
+
+  /** The bytes that {@link #delete} would free. */
+  long unwantedBytes() throws DiskException {
+    long bytes = 0;
+    for (String name : unwanted) {
+      if (disk.exists(directory + "/" + name)) {
+        try (DiskFile file = disk.open(directory + "/" + name)) {
+          bytes += file.size();
+        }
+      }
+    }
+    return bytes;
   }
 
   /** Deletes the unwanted files, and stops keeping the others. */

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,21 +8,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.Examination.Verdict;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.IoKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -148,6 +156,60 @@ final class CheckpointDamageTest {
     world.disk().capacity(world.disk().used() + source.length() / 2);
     send(source, StoreScript.open(world, "other"));
     script.verify(StoreScript.open(world, "other"));
+  }
+
+  @Test
+  void aCondemnedCheckpointStaysIfTheSnapshotWouldNotFitWithoutIt() throws Exception {
+    new StoreScript(world).run();
+    SnapshotSource source = StoreScript.open(world, StoreScript.PATH).openSnapshot();
+    CondemnedCheckpoint condemned = condemnedWithRows(1);
+    world.disk().capacity(world.disk().used() + 100);
+
+    assertThatThrownBy(() -> send(source, StoreScript.open(world, "other")))
+        .isInstanceOf(DiskException.Full.class);
+
+    assertThat(condemned.takeBack()).isTrue();
+  }
+
+  @Test
+  @Tag("slow")
+  void theRemainsOfATableCanBeReadWhicheverKeyOfItsIndexIsDamaged() throws Exception {
+    condemnedWithRows(300);
+    String table = "other/" + FileEntry.tableName(1);
+    assertThat(world.disk().files()).contains("other/" + FileEntry.tableName(2));
+    SortedFileStore store = StoreScript.open(world, "other");
+    Namespace namespace = new Namespace(1, 1);
+    for (long bit = 0; bit < 8 * 2_000; bit++) {
+      if (bit % 8 < 2 && Character.isDigit(world.disk().peek(table, bit / 8))) {
+        world.disk().flipBit(table, bit);
+        ReadableRemains left = store.salvage().orElseThrow();
+        Optional<KeyRange> gap = left.unreadable(namespace, DATA);
+        TreeSet<String> lost =
+            new TreeSet<>(IntStream.range(1000, 1300).mapToObj(i -> "k" + i).toList());
+        for (RowCursor rows = left.rows().scan(namespace, DATA, ByteString.EMPTY); rows.next(); ) {
+          lost.remove(rows.key().toStringUtf8());
+        }
+        assertThat(lost).allMatch(key -> gap.orElseThrow().contains(bytes(key)));
+        left.rows().close();
+        world.disk().flipBit(table, bit);
+      }
+    }
+  }
+
+  private CondemnedCheckpoint condemnedWithRows(int count) throws Exception {
+    SortedFileStore store = StoreScript.open(world, "other");
+    SplittableRandom random = new SplittableRandom(1);
+    byte[] value = new byte[400];
+    for (int i = 1000; i < 1000 + count; i++) {
+      random.nextBytes(value);
+      store.put(new Namespace(1, 1), DATA, bytes("k" + i), Row.of(ByteString.copyFrom(value), i));
+    }
+    world.checkpoint(store, 1, "");
+    store.close();
+    world.settle();
+    CondemnedCheckpoint condemned = new CondemnedCheckpoint(world.disk(), "other");
+    condemned.damaged(new LogPosition(4, 70));
+    return condemned;
   }
 
   private void send(SnapshotSource source, SortedFileStore to) throws Exception {

@@ -132,6 +132,7 @@ final class BlockRecords implements Records {
           byte[] first = block.start();
           byte[] end = block.end().length == 0 ? TableKey.aboveAll() : block.end();
           // An index that leads here from both ends does so for every key between them.
+          read(block, first, true, SHORT_WALK_BLOCKS);
           read(block, end, false, SHORT_WALK_BLOCKS);
           intact.put(first, end);
         } catch (StoreDamage damaged) {

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
@@ -71,7 +72,12 @@ public final class DamagedTables {
       start = start.length > 0 ? start : end;
     }
     TableFile file =
-        new TableFile(entry, table.mapped, values, new IntactRecords(records, gaps), start);
+        new TableFile(
+            entry,
+            table.mapped,
+            values,
+            new IntactRecords(records, gaps, ByteString.copyFrom(end)),
+            start);
     if (!hasAllValues) {
       gaps.putAll(damagedValues(file));
     }

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -14,8 +15,11 @@ import java.util.Optional;
  *
  * @param all empty if nothing of the table can be read
  * @param gaps the end of each range of keys that cannot be read, by its start; they do not overlap
+ * @param tableEnd where the next table starts. A lookup from there on would read the last block,
+ *     which may be damaged
  */
-record IntactRecords(Optional<Records> all, NavigableMap<byte[], byte[]> gaps) implements Records {
+record IntactRecords(Optional<Records> all, NavigableMap<byte[], byte[]> gaps, ByteString tableEnd)
+    implements Records {
   @Override
   public boolean mayContain(long fingerprint) {
     return true;
@@ -46,7 +50,8 @@ record IntactRecords(Optional<Records> all, NavigableMap<byte[], byte[]> gaps) i
 
     Walk(byte[] from, byte[] to) {
       this.at = from;
-      this.to = to;
+      byte[] end = tableEnd.toByteArray();
+      this.to = Arrays.compareUnsigned(end, to) < 0 ? end : to;
     }
 
     @Override
