@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The replicas of one node: opens and removes them, and gives each its turn. Owned by the loop. */
@@ -214,6 +215,20 @@ public final class RaftHost {
         seams.loop(),
         log ->
             then.accept(log.map(it -> GroupRecovery.tailAfter(checkpoint, it)).orElse(List.of())));
+  }
+
+  /**
+   * Reads all entries that the log still has, whether or not they follow a checkpoint. {@code then}
+   * also learns up to which position the log may have lost entries.
+   */
+  public void readLog(GroupId id, BiConsumer<List<Entry>, Optional<LogPosition>> then) {
+    wal.reread(
+        id,
+        seams.loop(),
+        log ->
+            then.accept(
+                log.map(RecoveredGroup::entries).orElse(List.of()),
+                log.flatMap(RecoveredGroup::lost)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.backup;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.InternalApi.Backup;
@@ -24,6 +25,7 @@ import io.flotilla.internal.v1.NotLeader;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
+import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.group.PinnedGroup;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Opens the backup of one group, and reads the pages of all backups. The backup of a group is a
@@ -136,7 +139,7 @@ public final class BackupService {
           .execute(
               () ->
                   left.ifPresentOrElse(
-                      pinned -> replayOldLog(group.raft().id(), pinned, reply),
+                      pinned -> replayOldLog(group, pinned, reply),
                       () -> salvageOpen(group, reply)));
     } catch (DiskException | StoreDamage failure) {
       reply.fail(RpcFailure.Code.UNAVAILABLE, String.valueOf(failure.getMessage()));
@@ -144,16 +147,16 @@ public final class BackupService {
   }
 
   /** The replica no longer knows which entries of that log were committed. */
-  private void replayOldLog(GroupId id, PinnedGroup pinned, Reply<BackupOpenResponse> reply) {
+  private void replayOldLog(OpenGroup group, PinnedGroup pinned, Reply<BackupOpenResponse> reply) {
     long commitIndex = pinned.position().index();
     node.host()
         .readLog(
-            id,
+            group.raft().id(),
             pinned.position(),
             log ->
                 node.seams()
                     .fileLoop()
-                    .execute(() -> replay(id.gid(), pinned, log, commitIndex, reply)));
+                    .execute(() -> replay(group, pinned, log, commitIndex, reply)));
   }
 
   private void salvageOpen(OpenGroup group, Reply<BackupOpenResponse> reply) {
@@ -164,12 +167,12 @@ public final class BackupService {
         pinned -> {
           List<Entry> log = node.host().probe(id).map(GroupProbe::window).orElse(List.of());
           long commitIndex = group.raft().status().commitIndex();
-          node.seams().fileLoop().execute(() -> replay(id.gid(), pinned, log, commitIndex, reply));
+          node.seams().fileLoop().execute(() -> replay(group, pinned, log, commitIndex, reply));
         });
   }
 
   private void replay(
-      int gid,
+      OpenGroup group,
       PinnedGroup pinned,
       List<Entry> log,
       long commitIndex,
@@ -177,16 +180,39 @@ public final class BackupService {
     try {
       long from = pinned.position().index();
       pinned.replay(log.stream().filter(entry -> entry.index() > from).toList(), commitIndex);
-      node.seams().loop().execute(() -> salvaged(gid, pinned, reply));
+      node.seams().loop().execute(() -> salvaged(group, pinned, reply));
     } catch (StoreDamage damage) {
       pinned.close();
       reply.fail(RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
     }
   }
 
-  private void salvaged(int gid, PinnedGroup pinned, Reply<BackupOpenResponse> reply) {
-    long id = pins.keepGroup(gid, pinned, /* isSalvage= */ true);
-    reply.answer(describe(pinned, pinned.complete()).setBackup(id).build());
+  /** The log of a damaged replica goes with it, also if no checkpoint is left to replay it on. */
+  private void salvaged(OpenGroup group, PinnedGroup pinned, Reply<BackupOpenResponse> reply) {
+    GroupId id = group.raft().id();
+    BackupOpenResponse.Builder response = describe(pinned, pinned.complete());
+    Runnable answer =
+        () ->
+            reply.answer(
+                response
+                    .setBackup(pins.keepGroup(id.gid(), pinned, /* isSalvage= */ true))
+                    .build());
+    if (!node.host().suspects().contains(id)) {
+      answer.run();
+      return;
+    }
+    Optional<LogPosition> promised = group.machine().lost();
+    node.host()
+        .readLog(
+            id,
+            (log, lost) -> {
+              pinned.keepLog(log);
+              Stream<LogPosition> held =
+                  Streams.concat(
+                      log.stream().map(Entry::position), lost.stream(), promised.stream());
+              response.setLogEnd(held.mapToLong(LogPosition::index).max().orElse(0));
+              answer.run();
+            });
   }
 
   private void allowed(OpenGroup group, ReadResult read, Reply<BackupOpenResponse> reply) {
@@ -278,12 +304,13 @@ public final class BackupService {
     BackupShard.Builder described = BackupShard.newBuilder();
     pinned.unreadable(shard).ifPresent(described::setUnreadable);
     // Only a recovery reads the eras. A copy with gaps is no moment of the shard's history.
-    if (!described.hasUnreadable()) {
+    if (!described.hasUnreadable() && !pinned.isShifted(shard)) {
       described.setEras(state.tally().eras().recoveredAt(state.tally().counter()).encode());
     }
     return described
         .setShard(shard)
         .setVersion(state.tally().counter())
+        .setShifted(pinned.isShifted(shard))
         .setEpoch(state.epoch())
         .setRows(state.tally().rows())
         .setExpireBefore(state.tally().expireBefore())
@@ -298,6 +325,7 @@ public final class BackupService {
         new Read<>(
             request.getBackup(),
             request.getShard(),
+            /* needsShard= */ true,
             request.getAfter(),
             group -> readPage(group, request));
     pages.add(
@@ -309,8 +337,17 @@ public final class BackupService {
     int shard = request.getShard();
     ByteString after = request.getAfter();
     RowKind kind = request.getSessions() ? RowKind.SESSION : RowKind.DATA;
+    PageReader<BackupRows> reader =
+        group -> {
+          if (request.getLog()) {
+            return group.log(after);
+          }
+          return request.getDoubtful()
+              ? group.doubtful(shard, after)
+              : group.rows(shard, kind, after);
+        };
     begin(
-        new Read<>(request.getBackup(), shard, after, group -> group.rows(shard, kind, after)),
+        new Read<>(request.getBackup(), shard, !request.getLog(), after, reader),
         reply,
         page -> {});
   }
@@ -329,13 +366,16 @@ public final class BackupService {
     }
   }
 
-  private record Read<R>(long backup, int shard, ByteString after, PageReader<R> reader) {}
+  private record Read<R>(
+      long backup, int shard, boolean needsShard, ByteString after, PageReader<R> reader) {}
 
   /** The backup is looked up only now, because it may have ended while the read waited. */
   private <R extends MessageLite> void begin(
       Read<R> read, Reply<R> reply, Consumer<MessageLite> over) {
     Optional<PinnedGroup> group = pins.groupOf(read.backup, read.shard);
-    if (group.isPresent() && group.get().holds(read.shard) && !KeyLimits.exceeds(read.after, 0)) {
+    if (group.isPresent()
+        && (!read.needsShard || group.get().holds(read.shard))
+        && !KeyLimits.exceeds(read.after, 0)) {
       node.seams().fileLoop().execute(() -> answer(group.get(), read.reader, reply, over));
       return;
     }

@@ -3,8 +3,10 @@ package io.flotilla.shardkv.group;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.BackupRows;
+import io.flotilla.internal.v1.DoubtfulRange;
 import io.flotilla.internal.v1.UncommittedChanges;
 import io.flotilla.internal.v1.UnreadableRows;
 import io.flotilla.raft.Entry;
@@ -22,6 +24,8 @@ import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.PieceCut;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.salvage.DamagedReplay;
+import io.flotilla.shardkv.salvage.ShardDoubts;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
@@ -33,8 +37,10 @@ import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -58,6 +64,10 @@ public final class PinnedGroup implements AutoCloseable {
   private final TreeMap<Integer, Long> committedCounters = new TreeMap<>();
 
   private LogPosition position;
+  private Optional<DamagedReplay> damaged = Optional.empty();
+
+  /** The commands of a damaged replica's log, by their index and term. */
+  private final TreeMap<ByteString, Optional<Row>> log = new TreeMap<>(KeyOrder.UNSIGNED);
 
   PinnedGroup(
       GroupId group, PinnedRows pinned, Optional<ReadableRemains> salvage, MoveSizes sizes) {
@@ -85,6 +95,8 @@ public final class PinnedGroup implements AutoCloseable {
           }
         };
     GroupRules rules = new GroupRules(states, rows, sizes, listener);
+    damaged =
+        salvage.map(left -> new DamagedReplay(states, rows, sizes, listener, left::unreadable));
     for (Entry entry : entries) {
       Check.that(entry.index() == position.index() + 1, "a gap in the log before %s", entry);
       Optional<KvCommand> command =
@@ -94,25 +106,35 @@ public final class PinnedGroup implements AutoCloseable {
       Check.that(
           entry.kind() != Entry.Kind.COMMAND || KvCommandCodec.isKnown(entry.data()),
           "the log has a command that this release does not know: install a newer one");
-      if (command.isPresent()) {
-        replay(rules, command.get());
+      if (command.isPresent() && damaged.isPresent()) {
+        damaged.get().apply(command.get());
+      } else if (command.isPresent()) {
+        rules.apply(command.get());
       }
       position = entry.position();
     }
+    if (damaged.isPresent()) {
+      damaged.get().finish();
+    }
   }
 
-  private void replay(GroupRules rules, KvCommand command) throws StoreDamage {
-    try {
-      rules.apply(command);
-    } catch (StoreDamage | RuntimeException | AssertionError broken) {
-      // The rules rely on rows that a damaged checkpoint may lack. Later commands still count.
-      if (salvage.isEmpty()) {
-        throw broken;
+  /** Keeps the log of a damaged replica for {@link #log}. Call it before any row is read. */
+  public void keepLog(List<Entry> entries) {
+    for (Entry entry : entries) {
+      if (entry.kind() == Entry.Kind.COMMAND) {
+        ByteBuffer key =
+            ByteBuffer.allocate(2 * Long.BYTES).putLong(entry.index()).putLong(entry.term());
+        log.put(ByteString.copyFrom(key.flip()), Optional.of(Row.of(entry.data(), 0)));
       }
     }
   }
 
-  /** What a damaged checkpoint lacks of a shard; empty if all of it can be read. */
+  /** Whether {@link #replay} may have given a shard other versions than the group did. */
+  public boolean isShifted(int shard) {
+    return damaged.filter(replay -> replay.doubts(shard).isShifted()).isPresent();
+  }
+
+  /** What a damaged checkpoint lacks of a shard; empty if no row of it is in doubt. */
   public Optional<UnreadableRows> unreadable(int shard) {
     if (salvage.isEmpty()) {
       return Optional.empty();
@@ -128,9 +150,20 @@ public final class PinnedGroup implements AutoCloseable {
         UnreadableRows.newBuilder()
             .setKeys(keys.isPresent())
             .setSessions(salvage.get().unreadable(namespace, RowKind.SESSION).isPresent());
-    salvage.get().missingFile().ifPresent(rows::setMissing);
+    if (rows.getKeys() || rows.getSessions()) {
+      salvage.get().missingFile().ifPresent(rows::setMissing);
+    }
     keys.ifPresent(range -> rows.setFrom(range.from()).setTo(range.to()));
-    return rows.getKeys() || rows.getSessions() ? Optional.of(rows.build()) : Optional.empty();
+    damaged.ifPresent(replay -> describe(replay.doubts(shard), rows));
+    return Optional.of(rows.build())
+        .filter(all -> !all.equals(UnreadableRows.getDefaultInstance()));
+  }
+
+  private static void describe(ShardDoubts doubts, UnreadableRows.Builder rows) {
+    rows.setDoubtfulKeys(doubts.keys().size()).addAllPartners(doubts.partners());
+    for (KeyRange range : doubts.ranges()) {
+      rows.addDoubtfulRanges(DoubtfulRange.newBuilder().setFrom(range.from()).setTo(range.to()));
+    }
   }
 
   /** The last entry it contains. */
@@ -252,6 +285,40 @@ public final class PinnedGroup implements AutoCloseable {
         isFull = !cut.take(new KvCommand.MovedRow(moved, cursor.key(), withDeadline(shard, row)));
       }
     }
+    return pageOf(cut, isFull);
+  }
+
+  /** The doubtful keys after {@code after}, with the rows that they had before. */
+  public BackupRows doubtful(int shard, ByteString after) {
+    return damaged
+        .map(replay -> firstOf(replay.doubts(shard).keys().tailMap(after, false)))
+        .orElse(BackupRows.getDefaultInstance());
+  }
+
+  /**
+   * The commands of the {@linkplain #keepLog kept log} after the one with the key {@code after}.
+   */
+  public BackupRows log(ByteString after) {
+    return firstOf(log.tailMap(after, false));
+  }
+
+  private BackupRows firstOf(Map<ByteString, Optional<Row>> all) {
+    PieceCut cut = new PieceCut(PieceCursor.START, sizes.pieceBytes());
+    for (Map.Entry<ByteString, Optional<Row>> each : all.entrySet()) {
+      KvCommand.MovedRow row =
+          each.getValue().isPresent()
+              ? new KvCommand.MovedRow(
+                  KvCommand.MovedRow.Kind.DATA, each.getKey(), each.getValue().get())
+              : new KvCommand.MovedRow(
+                  KvCommand.MovedRow.Kind.DELETED, each.getKey(), ByteString.EMPTY, 0);
+      if (!cut.take(row)) {
+        return pageOf(cut, true);
+      }
+    }
+    return pageOf(cut, false);
+  }
+
+  private static BackupRows pageOf(PieceCut cut, boolean isFull) {
     BackupRows.Builder page = BackupRows.newBuilder().setMore(isFull);
     cut.rows().forEach(row -> page.addRows(MoveMessages.toProto(row)));
     return page.build();

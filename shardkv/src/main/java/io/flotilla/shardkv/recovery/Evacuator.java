@@ -110,8 +110,11 @@ final class Evacuator {
   private void requireStillLost() {
     census.refresh(map);
     for (LostGroup lost : plan.getGroupsList()) {
-      Preconditions.find(lost, map)
-          .ifPresent(group -> Preconditions.requireUnchanged(lost, census.of(group)));
+      Optional<Prospect> now = Preconditions.find(lost, map).map(census::of);
+      if (now.isPresent()) {
+        Preconditions.requireUnchanged(lost, now.get());
+        Preconditions.requireDamagedRead(plan, now.get());
+      }
     }
   }
 

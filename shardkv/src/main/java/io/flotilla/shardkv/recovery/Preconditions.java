@@ -13,6 +13,7 @@ import io.flotilla.v1.MovesResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The checks that keep a recovery from losing data or touching a healthy group. Pure. */
 final class Preconditions {
@@ -67,7 +68,9 @@ final class Preconditions {
   /** A recovery deletes the replicas, so a file that was only moved away could not come back. */
   static void requireNothingMissing(RecoveryOrder order, RecoveryPlan plan) {
     List<SavedShard> lacking =
-        plan.getShardsList().stream()
+        Stream.concat(
+                plan.getShardsList().stream(),
+                plan.getOthersList().stream().filter(SavedShard::getNewer))
             .filter(shard -> !shard.getUnreadable().getMissing().isEmpty())
             .toList();
     if (!lacking.isEmpty() && !order.nothingLeft()) {
@@ -139,6 +142,20 @@ final class Preconditions {
           "node %d has more of group %d than was saved; run the command with a new directory",
           now.best().orElseThrow(),
           saved.getGid());
+    }
+  }
+
+  /** A damaged replica that has returned would be deleted, and may hold the newest writes. */
+  static void requireDamagedRead(RecoveryPlan plan, Prospect now) {
+    for (int node : now.damagedNodes()) {
+      if (Stream.concat(plan.getGroupsList().stream(), plan.getReplicasList().stream())
+          .noneMatch(read -> read.getGid() == now.gid() && read.getNode() == node)) {
+        throw new RecoveryException(
+            Kind.UNFINISHED,
+            "node %d has a damaged replica of group %d that was not saved; run the command with a new directory",
+            node,
+            now.gid());
+      }
     }
   }
 

@@ -108,6 +108,11 @@ public final class Prospect {
     return Stream.concat(best().stream(), damaged.stream()).distinct().toList();
   }
 
+  /** The nodes with damaged replicas, whose states say nothing about how much they hold. */
+  List<Integer> damagedNodes() {
+    return List.copyOf(damaged);
+  }
+
   /** Whether a running node cannot open its replica, whose files may hold all writes. */
   boolean hasClosedReplica() {
     return !closed.isEmpty();

@@ -1,23 +1,19 @@
 package io.flotilla.shardkv.recovery;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Plural;
-import io.flotilla.base.text.Printable;
 import io.flotilla.client.AdminClient;
 import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
-import io.flotilla.internal.v1.UnreadableRows;
 import io.flotilla.shardkv.recovery.RecoveryException.Kind;
 import io.flotilla.v1.NodeMessage;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -187,13 +183,14 @@ public final class Recovery {
       for (int node : lost.sources()) {
         listener.say("reading group " + lost.gid() + " from node " + node);
         LostGroup read = saver.read(lost.group(), census.address(node));
+        plan.addReplicas(read);
         int at = chosen.indexOf(lost.gid());
         if (at >= 0 && Saver.ADVANCED.compare(read, plan.getGroups(at)) > 0) {
           plan.setGroups(at, read);
         }
       }
     }
-    saver.passedOver().forEach(listener::say);
+    plan.addAllOthers(saver.others()).addAllLogs(saver.logs());
     Preconditions.requireNoSharedCopy(chosen, lost(map), saver.best().values(), map);
     for (int i = 0; i < plan.getShardsCount(); i++) {
       SavedShard none = plan.getShards(i);
@@ -218,9 +215,11 @@ public final class Recovery {
         "these shards were saved by a release before 0.4.0, so their last writes may have the"
             + " versions of lost writes",
         shard -> shard.getGid() != 0 && !shard.hasUncommitted());
-    plan.getShardsList().stream()
-        .filter(SavedShard::hasUnreadable)
-        .forEach(shard -> listener.say(unreadable(shard)));
+    if (savedShards.isPresent()) {
+      try (ReportFile file = savedShards.get().report(listener)) {
+        new LossReport(plan, savedShards.get(), file).write();
+      }
+    }
     long records =
         plan.getShardsList().stream().mapToLong(shard -> shard.getCounts().getRows()).sum();
     listener.say(
@@ -256,40 +255,6 @@ public final class Recovery {
               + "; replace them with flotilla ctl drain NODE");
     }
     return lost(after);
-  }
-
-  private static String unreadable(SavedShard shard) {
-    UnreadableRows rows = shard.getUnreadable();
-    List<String> parts = new ArrayList<>();
-    if (rows.getKeys()) {
-      parts.add(
-          "its keys"
-              + (rows.getFrom().isEmpty() ? "" : " from " + quoted(rows.getFrom()))
-              + endOf(rows.getTo()));
-    }
-    if (rows.getSessions()) {
-      parts.add("its leases, locks and recorded answers");
-    }
-    return "no replica can read all of shard "
-        + shard.getShard()
-        + ": "
-        + String.join(", and ", parts)
-        + " may be missing or outdated, and so may the last writes that depended on them";
-  }
-
-  /** The key that follows another directly ends with a zero byte. */
-  private static String endOf(ByteString to) {
-    if (to.isEmpty()) {
-      return "";
-    }
-    int last = to.size() - 1;
-    return to.byteAt(last) == 0
-        ? " up to " + quoted(to.substring(0, last))
-        : " below " + quoted(to);
-  }
-
-  private static String quoted(ByteString key) {
-    return "'" + Printable.of(key.toStringUtf8()) + "'";
   }
 
   private void warn(RecoveryPlan plan, String what, Predicate<SavedShard> test) {

@@ -11,6 +11,7 @@ import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.shardkv.recovery.RecoveryException.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 
@@ -125,6 +126,40 @@ public final class SavedShards implements AutoCloseable {
       throw damaged(name, ROWS);
     }
     return new Page(BackupRows.parseFrom(message).getRowsList(), offset + HEADER_BYTES + length);
+  }
+
+  /** Reads the rows between two offsets, without those of the session table. */
+  public Rows rows(long start, long stop) {
+    return new Rows(start, stop);
+  }
+
+  /** A cursor over saved rows. */
+  public final class Rows {
+    private final ArrayDeque<MovedRow> ahead = new ArrayDeque<>();
+    private final long stop;
+    private long offset;
+
+    private Rows(long start, long stop) {
+      this.offset = start;
+      this.stop = stop;
+    }
+
+    /** The next row; empty at the end. */
+    public Optional<MovedRow> next() throws IOException {
+      while (ahead.isEmpty() && offset < stop) {
+        Page page = read(offset);
+        page.rows().stream()
+            .filter(row -> row.getKind() != MovedRow.Kind.SESSION)
+            .forEach(ahead::add);
+        offset = page.next();
+      }
+      return Optional.ofNullable(ahead.poll());
+    }
+  }
+
+  /** Opens a file for the lines of a {@link LossReport}. */
+  ReportFile report(RecoveryListener listener) {
+    return new ReportFile(name, disk, listener);
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.flotilla.base.rpc.InternalApi.Backup;
 import io.flotilla.base.rpc.Method;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.base.text.Plural;
 import io.flotilla.internal.v1.BackupCloseRequest;
 import io.flotilla.internal.v1.BackupOpenRequest;
 import io.flotilla.internal.v1.BackupOpenResponse;
@@ -16,6 +15,7 @@ import io.flotilla.internal.v1.BackupShard;
 import io.flotilla.internal.v1.FinalCounts;
 import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.internal.v1.MovedRow;
+import io.flotilla.internal.v1.SavedLog;
 import io.flotilla.internal.v1.SavedShard;
 import io.flotilla.shardkv.recovery.RecoveryException.Kind;
 import java.io.IOException;
@@ -23,14 +23,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /**
  * Saves the best surviving copy of each shard that the given-up groups own. A surviving replica may
  * be behind its group, so the best copy of a shard that has just moved can be in another lost
  * group.
+ *
+ * <p>The recovery deletes the replicas. So it also saves each copy that may hold more than the best
+ * one, and the logs of damaged replicas.
  */
 final class Saver {
   /** The node first writes a checkpoint of the whole group. */
@@ -44,6 +49,7 @@ final class Saver {
   private static final Comparator<SavedShard> BETTER =
       Comparator.comparing(SavedShard::getComplete)
           .thenComparingLong(SavedShard::getEpoch)
+          .thenComparing(copy -> !copy.getUnreadable().getKeys())
           .thenComparing(copy -> !copy.hasUnreadable());
 
   private final RecoveryCalls calls;
@@ -52,13 +58,13 @@ final class Saver {
   private final IntPredicate isWanted;
   private final TreeMap<Integer, Copy> best = new TreeMap<>();
 
-  /** The highest version of each shard in a copy with gaps. */
-  private final TreeMap<Integer, Long> versionsWithGaps = new TreeMap<>();
+  private final List<Copy> others = new ArrayList<>();
+  private final List<SavedLog> logs = new ArrayList<>();
 
   private long records;
 
-  /** A copy of a shard, with its version and the replica that has it. */
-  private record Copy(SavedShard saved, long version, LostGroup replica) {}
+  /** A copy of a shard, with its version if that is known, and the replica that has it. */
+  private record Copy(SavedShard saved, OptionalLong version, LostGroup replica) {}
 
   /**
    * @param isWanted which shards to save; of the others it only notes the best copy
@@ -75,24 +81,23 @@ final class Saver {
     return new TreeMap<>(Maps.transformValues(best, Copy::saved));
   }
 
-  /** A line for each shard whose newest writes are only in a copy that cannot be read whole. */
-  List<String> passedOver() {
-    List<String> lines = new ArrayList<>();
-    versionsWithGaps.forEach(
-        (shard, version) -> {
-          Copy taken = Objects.requireNonNull(best.get(shard));
-          if (isWanted.test(shard) && version > taken.version) {
-            lines.add(
-                "shard "
-                    + shard
-                    + " is taken from node "
-                    + taken.replica.getNode()
-                    + ", because a newer copy is damaged; its last "
-                    + Plural.of(version - taken.version, "change is", "changes are")
-                    + " lost");
-          }
-        });
-    return lines;
+  /** The saved copies that are not the best ones, but may hold something that those lack. */
+  List<SavedShard> others() {
+    List<SavedShard> kept = new ArrayList<>();
+    for (Copy other : others) {
+      Copy taken = Objects.requireNonNull(best.get(other.saved.getShard()));
+      if (isWanted.test(other.saved.getShard()) && !covers(taken, other)) {
+        kept.add(
+            other.saved.toBuilder()
+                .setNewer(other.saved.getComplete() && hasLaterWrites(other, taken))
+                .build());
+      }
+    }
+    return kept;
+  }
+
+  List<SavedLog> logs() {
+    return List.copyOf(logs);
   }
 
   /** Reads the replica of {@code group} on {@code node}, and says how far its log went. */
@@ -121,11 +126,29 @@ final class Saver {
             .setIndex(opened.getIndex())
             .build();
     for (BackupShard shard : opened.getShardsList()) {
-      SavedShard copy = copyOf(group, shard).setComplete(true).build();
-      offer(node, opened.getBackup(), new Copy(copy, shard.getVersion(), replica));
+      SavedShard copy = copyOf(replica, shard).setComplete(true).build();
+      // A node of release 0.6.0 does not say whether its replay has shifted the versions.
+      boolean isExact = !shard.getShifted() && (opened.hasLogEnd() || !shard.hasUnreadable());
+      OptionalLong version = isExact ? OptionalLong.of(shard.getVersion()) : OptionalLong.empty();
+      offer(node, opened.getBackup(), new Copy(copy, version, replica));
     }
     for (BackupShard shard : opened.getPartialList()) {
-      offer(node, opened.getBackup(), new Copy(copyOf(group, shard).build(), 0, replica));
+      offer(
+          node,
+          opened.getBackup(),
+          new Copy(copyOf(replica, shard).build(), OptionalLong.empty(), replica));
+    }
+    if (opened.hasLogEnd()) {
+      SavedLog.Builder log =
+          SavedLog.newBuilder()
+              .setGid(group.gid())
+              .setNode(node.node())
+              .setStart(savedShards.end());
+      savePages(
+          node,
+          BackupRowsRequest.newBuilder().setBackup(opened.getBackup()).setLog(true),
+          row -> {});
+      logs.add(log.setEnd(savedShards.end()).setLastIndex(opened.getLogEnd()).build());
     }
     BackupCloseRequest close =
         BackupCloseRequest.newBuilder().setBackup(opened.getBackup()).build();
@@ -133,7 +156,7 @@ final class Saver {
     return replica;
   }
 
-  private static SavedShard.Builder copyOf(GroupMembers group, BackupShard shard) {
+  private static SavedShard.Builder copyOf(LostGroup replica, BackupShard shard) {
     SavedShard.Builder copy = SavedShard.newBuilder();
     if (shard.hasUncommitted()) {
       copy.setUncommitted(shard.getUncommitted());
@@ -142,7 +165,8 @@ final class Saver {
       copy.setUnreadable(shard.getUnreadable());
     }
     return copy.setShard(shard.getShard())
-        .setGid(group.gid())
+        .setGid(replica.getGid())
+        .setNode(replica.getNode())
         .setEpoch(shard.getEpoch())
         .setCounts(
             FinalCounts.newBuilder()
@@ -154,21 +178,42 @@ final class Saver {
 
   private void offer(NodeAddress node, long backup, Copy offered) throws IOException {
     int shard = offered.saved.getShard();
-    boolean hasGaps = offered.saved.hasUnreadable();
-    if (hasGaps) {
-      versionsWithGaps.merge(shard, offered.version, Math::max);
-    }
     Copy known = best.get(shard);
-    int order = known == null ? 1 : BETTER.compare(offered.saved, known.saved);
-    if (known == null || order > 0 || (order == 0 && !hasGaps && isNewer(offered, known))) {
+    if (known == null) {
       best.put(shard, save(node, backup, offered));
-    } else if (order == 0 && hasGaps) {
+    } else if (isBetter(offered, known) || !covers(known, offered)) {
       // Only reading them shows which of two damaged copies has more left.
       Copy read = save(node, backup, offered);
-      if (read.saved.getCounts().getRows() > known.saved.getCounts().getRows()) {
-        best.put(shard, read);
-      }
+      boolean isBetter = isBetter(read, known);
+      best.put(shard, isBetter ? read : known);
+      // SAFETY other-copies-are-saved: they may be the last ones with some writes
+      others.add(isBetter ? known : read);
     }
+  }
+
+  private static boolean isBetter(Copy offered, Copy known) {
+    int order = BETTER.compare(offered.saved, known.saved);
+    if (order == 0 && offered.saved.getUnreadable().getKeys()) {
+      order = Long.compare(offered.saved.getCounts().getRows(), known.saved.getCounts().getRows());
+    }
+    return order > 0 || (order == 0 && isNewer(offered, known));
+  }
+
+  /** Whether {@code taken} is known to have every write that {@code other} has. */
+  private static boolean covers(Copy taken, Copy other) {
+    return taken.saved.getComplete()
+        && !taken.saved.hasUnreadable()
+        && !hasLaterWrites(other, taken);
+  }
+
+  private static boolean hasLaterWrites(Copy other, Copy taken) {
+    // The leaders of two terms may have given one version to different writes.
+    boolean isSame =
+        other.version.isPresent()
+            && other.version.equals(taken.version)
+            && (other.replica.getTerm() == taken.replica.getTerm()
+                || taken.saved.getUncommitted().getCount() == 0);
+    return other.saved.getEpoch() > taken.saved.getEpoch() || (isNewer(other, taken) && !isSame);
   }
 
   private static boolean isNewer(Copy offered, Copy known) {
@@ -187,17 +232,28 @@ final class Saver {
     save(node, first.toBuilder(), copy.getCountsBuilder());
     // Without the sessions, a client's retry would take effect a second time.
     save(node, first.toBuilder().setSessions(true), copy.getCountsBuilder());
-    return new Copy(copy.setEnd(savedShards.end()).build(), offered.version, offered.replica);
+    copy.setEnd(savedShards.end());
+    if (copy.getUnreadable().getDoubtfulKeys() > 0) {
+      savePages(node, first.toBuilder().setDoubtful(true), row -> {});
+    }
+    return new Copy(
+        copy.setDoubtfulEnd(savedShards.end()).build(), offered.version, offered.replica);
   }
 
   private void save(NodeAddress node, BackupRowsRequest.Builder request, FinalCounts.Builder counts)
+      throws IOException {
+    savePages(node, request, row -> count(row, counts));
+  }
+
+  private void savePages(
+      NodeAddress node, BackupRowsRequest.Builder request, Consumer<MovedRow> saved)
       throws IOException {
     BackupRows page;
     do {
       page = ask(node, Backup.ROWS, request.build(), RecoveryCalls.CALL_NANOS);
       if (page.getRowsCount() > 0) {
         savedShards.append(page);
-        page.getRowsList().forEach(row -> count(row, counts));
+        page.getRowsList().forEach(saved);
         request.setAfter(page.getRows(page.getRowsCount() - 1).getKey());
       }
       progressed();

@@ -7,6 +7,7 @@
  *   <li>{@code Census} asks the nodes for their replicas; {@code Prospect} judges one group.
  *   <li>{@code Preconditions} refuses what would lose data.
  *   <li>{@code Saver} copies the surviving replicas into the {@code SavedShards}.
+ *   <li>{@code LossReport} names what may be lost, in a {@code ReportFile}.
  *   <li>{@code Evacuator} has the controller move the shards; a {@code ShardCopy} sends one.
  *   <li>{@code KeptDemotion} demotes the shards that have lost the demotion of their cluster.
  *   <li>{@code RecoveryCalls} asks and waits; {@code StallWatch} ends a wait without progress.

@@ -6,13 +6,11 @@ import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.backup.PartialBackup;
-import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.DirectoryStorage;
 import io.flotilla.copies.storage.Encoding;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.internal.v1.MovedRow;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
 import io.flotilla.shardkv.recovery.SaveDirectory;
@@ -23,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -70,6 +67,7 @@ public final class RecoveryDirectory implements SaveDirectory {
 
   @Override
   public void export(SavedShards savedShards, RecoveryPlan plan, ShardMap map) throws IOException {
+    new RecoveryExtras(directory, savedShards).write(plan);
     Place place = new Place(new DirectoryStorage(directory), Encoding.PLAIN);
     if (PartialBackup.isSealed(place)) {
       return;
@@ -86,29 +84,10 @@ public final class RecoveryDirectory implements SaveDirectory {
           backup.add(
               shard.getShard(),
               shard.getCounts().getCounter(),
-              run -> export(savedShards, shard, run));
+              run -> RecoveryExtras.copy(savedShards.rows(shard.getStart(), shard.getEnd()), run));
         }
       }
       backup.seal(plan.getCluster(), map, List.copyOf(without(plan, map)));
-    }
-  }
-
-  private static void export(SavedShards savedShards, SavedShard shard, JsonLine.Sink run)
-      throws IOException {
-    long offset = shard.getStart();
-    while (offset < shard.getEnd()) {
-      SavedShards.Page page = savedShards.read(offset);
-      for (MovedRow row : page.rows()) {
-        if (row.getKind() == MovedRow.Kind.DATA) {
-          run.write(
-              new JsonLine.Change(
-                  row.getKey(),
-                  Optional.of(row.getValue()),
-                  row.getExpiresAtMs(),
-                  row.getCollection()));
-        }
-      }
-      offset = page.next();
     }
   }
 
@@ -120,6 +99,10 @@ public final class RecoveryDirectory implements SaveDirectory {
         .forEach(shards::add);
     plan.getShardsList().stream()
         .filter(shard -> shard.getComplete() && !shard.getUnreadable().getKeys())
+        .filter(
+            shard ->
+                shard.getUnreadable().getDoubtfulKeys() == 0
+                    && shard.getUnreadable().getDoubtfulRangesCount() == 0)
         .map(SavedShard::getShard)
         .forEach(shards::remove);
     return shards;

@@ -93,6 +93,35 @@ final class RecoverySeedsTest {
     judge();
   }
 
+  /** Node 3 is damaged like the others, or is dead, or is intact and has missed the last writes. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyKeyThatRotHasCostIsNamed(long seed) {
+    DamageScene scene = new DamageScene(seed);
+    MixedWrites writes = new MixedWrites(scene);
+    for (int layers = scene.random.nextInt(1, 3); layers > 0; layers--) {
+      writes.run(40);
+      scene.checkpoint();
+    }
+    int damaged = seed % 4 < 2 ? 3 : 2;
+    if (damaged == 2) {
+      scene.stop(3);
+    }
+    writes.run(scene.random.nextInt(20, 300));
+    scene.remember();
+    double share = scene.random.nextDouble();
+    for (int node = 1; node <= damaged; node++) {
+      scene.rot(node, scene.random.nextInt(5) == 0 ? scene.random.nextDouble() : share);
+    }
+    if (seed % 4 == 2) {
+      scene.restart(1, 2);
+    } else {
+      scene.restart(1, 2, 3);
+    }
+
+    assertThat(scene.recover()).as("the lost keys of seed %d", seed).allMatch(scene.named());
+  }
+
   private void start(long seed) {
     outage = new Outage(seed);
     outage.cluster.awaitLatestLevel();

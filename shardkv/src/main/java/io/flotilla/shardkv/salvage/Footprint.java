@@ -1,0 +1,99 @@
+package io.flotilla.shardkv.salvage;
+
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.ReservedStep;
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a command of the log uses. Pure.
+ *
+ * @param shards those that it acts on even without a key
+ * @param reads the keys and ranges whose rows decide its outcome
+ * @param writes those of both branches
+ * @param resolves the locks that it may resolve
+ */
+public record Footprint(
+    List<Integer> shards, List<Part.Claim> reads, List<Part.Write> writes, List<Lock.Id> resolves) {
+
+  public static Footprint of(KvCommand command) {
+    KvCommand bare = command.bare();
+    if (bare instanceof KvCommand.Mutate one) {
+      Part.Key key = new Part.Key(one.shard(), one.key());
+      return ofWrites(one.shard(), List.of(new Part.Write(key, one.change())));
+    } else if (bare instanceof KvCommand.DeleteRange step) {
+      return new Footprint(List.of(step.shard()), List.of(step.claim()), List.of(), List.of());
+    } else if (bare instanceof KvCommand.Prepare prepare) {
+      return ofPart(prepare.shard(), prepare.part(), List.of());
+    } else if (bare instanceof KvCommand.Decide decide) {
+      TransactionId id = TransactionId.of(decide.shard(), decide.id());
+      return ofPart(
+          decide.shard(),
+          decide.part(),
+          decide.participants().stream().map(each -> new Lock.Id(each.shard(), id)).toList());
+    } else if (bare instanceof KvCommand.Settle settle) {
+      List<Lock.Id> locks =
+          settle.steps().stream()
+              .filter(Step.Resolve.class::isInstance)
+              .map(step -> ((Step.Resolve) step).lock())
+              .toList();
+      return new Footprint(List.of(), List.of(), List.of(), locks);
+    } else if (bare instanceof KvCommand.Reserved reserved) {
+      return ofReserved(reserved);
+    } else if (bare instanceof KvCommand.ReapKey reap) {
+      return ofWrites(reap.shard(), List.of());
+    }
+    List<Integer> shards = bare instanceof KvCommand.Reap reap ? reap.shards() : List.of();
+    return new Footprint(shards, List.of(), List.of(), List.of());
+  }
+
+  /** Every use of a key or a range. */
+  List<Part.Claim> claims() {
+    return Stream.concat(reads.stream(), writes.stream().map(Footprint::claimOf)).toList();
+  }
+
+  static Part.Claim claimOf(Part.Write write) {
+    return new Part.Claim(write.key(), true);
+  }
+
+  private static Footprint ofReserved(KvCommand.Reserved reserved) {
+    List<Part.Write> writes = new ArrayList<>();
+    if (reserved.step() instanceof ReservedStep.Write write) {
+      for (ReservedStep.Entry entry : write.entries()) {
+        Change change = entry.value().<Change>map(Change.Put::new).orElse(new Change.Delete());
+        writes.add(
+            new Part.Write(
+                new Part.Key(reserved.shard(), entry.key()), change, entry.isCollection()));
+      }
+    }
+    return ofWrites(reserved.shard(), writes);
+  }
+
+  private static Footprint ofWrites(int shard, List<Part.Write> writes) {
+    return ofPart(shard, new Part(List.of(), writes, List.of(), List.of()), List.of());
+  }
+
+  private static Footprint ofPart(int shard, Part part, List<Lock.Id> resolves) {
+    List<Part.Write> writes =
+        Stream.concat(part.then().stream(), part.otherwise().stream()).toList();
+    List<Part.Claim> reads =
+        Stream.concat(
+                part.claims().stream().filter(claim -> !claim.isWrite()),
+                writes.stream().filter(write -> !isBlind(write.change())).map(Footprint::claimOf))
+            .toList();
+    return new Footprint(List.of(shard), reads, writes, resolves);
+  }
+
+  /** Whether a change leaves the same row, whatever the key held before. */
+  private static boolean isBlind(Change change) {
+    return change instanceof Change.Put
+        || change instanceof Change.Delete
+        || (change instanceof Change.PutWith put && put.ifVersion().isEmpty());
+  }
+}
