@@ -3,6 +3,7 @@ package io.flotilla.copies;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.View;
@@ -13,6 +14,7 @@ import io.flotilla.v1.ScanResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -24,14 +26,14 @@ import java.util.function.Predicate;
 public record LiveCollections(FlotillaClient client, CopySeams seams) {
   /** The keys of the broken collections that start with {@code prefix}. */
   public SortedSet<ByteString> broken(ByteString prefix) {
-    PageWalk walk = PageWalk.ofSortedRows();
+    SortedSet<ByteString> broken = new TreeSet<>(KeyOrder.UNSIGNED);
     ScanRequest rows =
         ScanRequest.newBuilder().setPrefix(prefix).setLimit(KeyLimits.SCAN_ROWS_MAX).build();
     ScanRequest keys = rows.toBuilder().setValueBytes(0).build();
     // A view pauses the writers and needs checkpoints, which is too much for strings alone.
     if (seams.await(CollectionLevel.isTooLow(client))
         || scan(client::scan, keys, found -> found.stream().noneMatch(KeyValue::getCollection))) {
-      return walk.broken();
+      return broken;
     }
     View view = seams.await(client.view());
     try {
@@ -39,25 +41,34 @@ public record LiveCollections(FlotillaClient client, CopySeams seams) {
           view::scan,
           keys,
           found -> {
-            spanOfHeads(rows, found).ifPresent(heads -> read(view, heads, walk));
+            List<ByteString> heads =
+                found.stream().filter(KeyValue::getCollection).map(KeyValue::getKey).toList();
+            if (!heads.isEmpty()) {
+              broken.addAll(brokenAmong(view, rows, heads));
+            }
             return true;
           });
-      read(
-          view, rows.toBuilder().setPrefix(PageKey.below(prefix)).setWithPages(true).build(), walk);
-      return walk.broken();
+      return broken;
     } finally {
       seams.await(view.release());
     }
   }
 
-  /** The part of {@code all} from the first collection among {@code found} to the last. */
-  private static Optional<ScanRequest> spanOfHeads(ScanRequest all, List<KeyValue> found) {
-    List<KeyValue> heads = found.stream().filter(KeyValue::getCollection).toList();
-    if (heads.isEmpty()) {
-      return Optional.empty();
+  /** Each page of keys gets a walk of its own, so that the memory does not grow with the store. */
+  private SortedSet<ByteString> brokenAmong(View view, ScanRequest all, List<ByteString> heads) {
+    PageWalk walk = PageWalk.ofSortedRows();
+    ByteString end = Iterables.getLast(heads).concat(ByteString.copyFrom(new byte[1]));
+    read(view, all.toBuilder().setFrom(heads.get(0)).setTo(end).build(), walk);
+    SortedSet<ByteString> paged = walk.broken();
+    // The pages of a key follow those of the longer keys that begin with it.
+    Optional<ByteString> endOfPages =
+        paged.stream().map(head -> new PageKey(head, -1, 0).end()).max(KeyOrder.UNSIGNED);
+    if (endOfPages.isPresent()) {
+      ScanRequest.Builder pages =
+          all.toBuilder().setPrefix(PageKey.below(all.getPrefix())).setWithPages(true);
+      read(view, pages.setFrom(PageKey.below(heads.get(0))).setTo(endOfPages.get()).build(), walk);
     }
-    ByteString end = Iterables.getLast(heads).getKey().concat(ByteString.copyFrom(new byte[1]));
-    return Optional.of(all.toBuilder().setFrom(heads.get(0).getKey()).setTo(end).build());
+    return walk.broken();
   }
 
   private void read(View view, ScanRequest range, PageWalk walk) {

@@ -17,6 +17,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.v1.Purpose;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -86,7 +87,7 @@ final class VerifyCommand extends ListingCommand {
     return hasChecked ? Exit.DONE : Exit.UNAVAILABLE;
   }
 
-  /** Ends the command if one is broken. Returns false if they could not be read. */
+  /** Ends the command if one is broken. Returns false if a fault has kept them from being read. */
   private boolean checkCollections(FlotillaClient client, boolean retries) {
     LiveCollections collections = new LiveCollections(client, new ShellSeams(shell()));
     while (true) {
@@ -95,12 +96,24 @@ final class VerifyCommand extends ListingCommand {
         return true;
       } catch (FlotillaException failure) {
         shell().warn("the collections were not checked: " + Reasons.of(failure));
-        if (!retries) {
+        if (isReserved(client)) {
+          return true;
+        } else if (!retries) {
           return false;
         }
       }
       Await.pause(RETRY_MILLIS);
     }
+  }
+
+  /** A standby, a demoted cluster or one that is being restored may give no view for good. */
+  private static boolean isReserved(FlotillaClient client) {
+    return Await.end(
+        client
+            .reservations()
+            .role()
+            .thenApply(role -> role.getPurpose() != Purpose.PURPOSE_UNSPECIFIED)
+            .exceptionally(silence -> false));
   }
 
   private void requireNone(Set<ByteString> broken) {

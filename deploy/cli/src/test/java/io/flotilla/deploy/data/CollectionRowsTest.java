@@ -23,6 +23,8 @@ import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -32,6 +34,7 @@ import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ScanRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -390,6 +393,32 @@ final class CollectionRowsTest {
     imported(Files.readAllLines(folder.resolve("export.incomplete"))).succeeded();
     run("ctl", "verify").succeeded();
     assertThat(eval(DIGEST)).isEqualTo(whole);
+  }
+
+  @Test
+  void verifyFindsThePagesOfKeysThatBeginWithEachOtherInALargeStore() {
+    for (int part = 0; part < 11; part++) {
+      assertThat(
+              eval(
+                  "for i = 1, 1000 do redis.call('set', 'c/large"
+                      + part
+                      + "-' .. i, '') end return {ok = 'OK'}"))
+          .isEqualTo("+OK");
+    }
+    assertThat(eval("return redis.call('copy', 'c/large', 'c/larger')")).isEqualTo(":1");
+    run("ctl", "verify").succeeded();
+  }
+
+  @Test
+  void verifyDoesNotWaitForTheEndOfARestore() {
+    Reservations shards = client.reservations();
+    ReservedWriter writer = shards.reserve(shards.look().join(), Purpose.RESTORE, 0).join();
+    try {
+      assertThat(run("ctl", "verify", "--wait", "--timeout=3s").succeeded().err())
+          .contains("the collections were not checked");
+    } finally {
+      writer.release(0).join();
+    }
   }
 
   private static ByteString firstPageOf(ByteString key) {

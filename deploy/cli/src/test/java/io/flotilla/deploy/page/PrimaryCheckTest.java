@@ -102,6 +102,8 @@ final class PrimaryCheckTest {
     await(promotion.end());
 
     assertThat(await(PrimaryCheck.ask(cluster.operator(), successors))).contains("promoted");
+    commands.cluster().machines().forEach(machine -> machine.crash(true));
+    assertThat(await(PrimaryCheck.ask(cluster.operator(), successors))).contains("promoted");
   }
 
   @Test

@@ -15,7 +15,6 @@ import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CollectionLevel;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
-import io.flotilla.copies.Gaps;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Replay;
@@ -174,22 +173,12 @@ public final class Restore {
         Replay.to(
             moment, series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
     reached = Optional.of(replay.reached());
-    // SAFETY latest-is-of-this-history: the restore would bring back writes that were undone
-    if (moment.equals(Moment.LATEST) && isUndone(replay.reached())) {
-      throw CopyFailure.refused(
-          "%s: ends with writes that this cluster lost when it went back to older data, so nothing"
-              + " was changed; --to %s brings them back, and a new backup leaves them behind",
-          series, replay.reached().time());
+    if (moment.equals(Moment.LATEST)) {
+      new UndoneWrites(client, seams, options).check(series, replay.reached());
     }
     replay.doubt().ifPresent(seams::warn);
     run(Objects.requireNonNull(backups.get(replay.base())), replay::write, Optional.of(replay));
     return replay.reached();
-  }
-
-  /** Only the series' own cluster can tell, until a backup of its new history exists. */
-  private boolean isUndone(Cut cut) {
-    return seams.await(client.admin().clusterId()).equals(cut.cluster())
-        && seams.await(Gaps.isUndone(client, options.into(), cut.token()));
   }
 
   /** The cut that {@link #to} has chosen. It is known before the first write. */

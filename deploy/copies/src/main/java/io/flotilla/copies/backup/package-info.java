@@ -16,6 +16,7 @@
  * └ SavedRecords                   merges a shard's runs; the newest record wins
  * Restore, Risk                    checks a backup and loads it; what needs a flag of its own
  * ├ LastChanges                    the last archived change of each key
+ * ├ UndoneWrites                   notices that the archive ends in a lost history
  * ├ KeySearch                      whether any key is left, if those changes do not fit
  * ├ RestoredCollections            keeps broken collections away from live keys
  * ├ KeptCollections                what a restore of missing keys must warn of

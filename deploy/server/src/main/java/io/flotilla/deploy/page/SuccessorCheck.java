@@ -25,6 +25,7 @@ final class SuccessorCheck {
   private CompletableFuture<Finding> round =
       CompletableFuture.completedFuture(new Finding(false, true));
   private final Map<Address, FlotillaClient> standbys = new ConcurrentHashMap<>();
+  private final Map<Address, SiteRecord> lastAnswers = new ConcurrentHashMap<>();
   private volatile boolean isClosed;
   private volatile Finding last = new Finding(false, true);
 
@@ -78,6 +79,7 @@ final class SuccessorCheck {
   private void closeAllBut(List<Address> known) {
     for (Address at : List.copyOf(standbys.keySet())) {
       if (!known.contains(at)) {
+        lastAnswers.remove(at);
         Optional.ofNullable(standbys.remove(at)).ifPresent(FlotillaClient::close);
       }
     }
@@ -104,12 +106,21 @@ final class SuccessorCheck {
             .toList());
   }
 
-  /** For a silent standby, its record says what the cluster has found out earlier. */
+  /** For a silent standby, this node or the cluster may have found out earlier. */
   private CompletableFuture<Finding> ask(SiteRecord standby) {
     return CompletableFuture.completedFuture(standby)
         .thenCompose(this::corrected)
-        .thenApply(now -> new Finding(isPromoted(now), true))
-        .exceptionally(silence -> new Finding(isPromoted(standby), false));
+        .thenApply(
+            now -> {
+              lastAnswers.put(Address.of(standby), now);
+              return new Finding(isPromoted(now), true);
+            })
+        .exceptionally(
+            silence ->
+                new Finding(
+                    isPromoted(standby)
+                        || isPromoted(lastAnswers.getOrDefault(Address.of(standby), standby)),
+                    false));
   }
 
   private CompletableFuture<SiteRecord> corrected(SiteRecord standby) {

@@ -103,9 +103,13 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
 
   /** Whether a dry run at the series' own cluster refuses {@code moment} as undone. */
   public boolean isRefusedAsUndone(Moment moment) {
+    return isRefusedAsUndone(moment, Restore.Mode.REPLACE);
+  }
+
+  /** The same for any kind of restore. */
+  public boolean isRefusedAsUndone(Moment moment, Restore.Mode mode) {
     Restore.Options options =
-        new Restore.Options(
-            Restore.Mode.REPLACE, EnumSet.of(Risk.EMPTY_BACKUP), /* withUsers= */ false);
+        new Restore.Options(mode, EnumSet.of(Risk.EMPTY_BACKUP), /* withUsers= */ false);
     SimProcess dryRun =
         start(
             (command, place) -> {

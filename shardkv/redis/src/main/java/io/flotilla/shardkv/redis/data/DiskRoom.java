@@ -35,7 +35,7 @@ public record DiskRoom(Supplier<Optional<ShardMap>> map, IntPredicate hasRoom) {
   private static Stream<Integer> nodesOf(ByteString key, ShardMap map) {
     ShardEntry shard = map.shard(map.shardOf(key));
     return Stream.of(shard.owner(), shard.target())
-        .map(map.groups()::get)
+        .map(gid -> map.groups().get(gid))
         .filter(Objects::nonNull)
         .flatMap(group -> group.nodeIds().stream())
         .distinct();

@@ -30,6 +30,7 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Moment;
+import io.flotilla.copies.backup.Restore;
 import io.flotilla.shardkv.rules.Eras;
 import io.flotilla.sim.Simulation;
 import java.lang.reflect.Proxy;
@@ -293,6 +294,7 @@ final class OtherHistoryTest {
         assertThat(series.isRefusedAsUndone(Moment.LATEST)).isTrue();
         site.put(KEY, "new");
       }
+      assertThat(series.isRefusedAsUndone(Moment.LATEST, Restore.Mode.ONLY_MISSING)).isFalse();
       assertThat(series.isRefusedAsUndone(new Moment(undone.time()))).isFalse();
       series.backUp();
       assertThat(series.isRefusedAsUndone(Moment.LATEST)).isFalse();
