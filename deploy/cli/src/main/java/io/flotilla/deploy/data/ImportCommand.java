@@ -100,6 +100,7 @@ public final class ImportCommand extends DataCommand {
             client, clock, file, input, into.isPresent() ? lost.beside(prefix(), clock) : lost);
       }
       checked.collections.requireLevel(client);
+      checked.collections.nameMissingHeads(shell()::warn);
       RecordReader records = checked.expired.filter(reread(file, input));
       LaterDeadlines deadlines = new LaterDeadlines(client, keepsLaterDeadlines);
       try {

@@ -1,6 +1,8 @@
 package io.flotilla.deploy.data;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.BrokenCollections;
@@ -13,12 +15,18 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.PageFault;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** Checks the collections of a file before any record is imported. */
 final class ImportedCollections {
   /** The last line of each key, if that names pages. */
   private final Map<ByteString, Long> heads = new LinkedHashMap<>();
+
+  /** The keys that have had a page since their last line. */
+  private final Set<ByteString> paged = new LinkedHashSet<>();
 
   private final PageWalk walk = PageWalk.ofChanges();
   private boolean hasAny;
@@ -28,6 +36,11 @@ final class ImportedCollections {
     hasAny |= record.isCollection();
     heads.remove(record.key());
     walk.write(record);
+    if (!PageKey.is(record.key())) {
+      paged.remove(record.key());
+    } else if (record.value().isPresent()) {
+      paged.add(PageKey.ownerOf(record.key()));
+    }
     if (record.pagesId() != 0) {
       try {
         Head.decode(record.value().orElseThrow());
@@ -49,6 +62,16 @@ final class ImportedCollections {
                 + BrokenCollections.quoted(key)
                 + "; give all lines that 'export' or the mirror has written, or remove this one");
       }
+    }
+  }
+
+  /** The heads come last in an export, so a file that was cut off loses them first. */
+  void nameMissingHeads(Consumer<String> warn) {
+    for (ByteString key : Sets.difference(paged, heads.keySet())) {
+      warn.accept(
+          "the collection "
+              + BrokenCollections.quoted(key)
+              + " is left out, because the file has only its pages; the file may be cut off");
     }
   }
 

@@ -356,6 +356,15 @@ final class CollectionRowsTest {
   }
 
   @Test
+  void aFileThatIsCutOffNamesTheCollectionThatItLacks() {
+    List<String> lines = run("export").succeeded().out().lines().toList();
+    assertThat(imported(lines.subList(0, lines.size() - 1)).succeeded().err())
+        .contains("'c/ranks' is left out")
+        .doesNotContain("c/large");
+    assertThat(eval(DIGEST)).isEqualTo(whole);
+  }
+
+  @Test
   void everyCheckAndCopyNamesABrokenCollection(@TempDir Path folder) throws IOException {
     String series = folder.resolve("series").toString();
     Path file = folder.resolve("export");

@@ -116,7 +116,7 @@ record Outlook(Optional<Site> primary, Optional<String> obstacle) {
   }
 
   /** The answer to a dry run. */
-  String preview(StandbyState state, Instant now) {
+  String preview(StandbyState state, Instant now, boolean acceptsLoss) {
     if (primary.isEmpty()) {
       return loss(state, now).orElseThrow();
     }
@@ -126,9 +126,12 @@ record Outlook(Optional<Site> primary, Optional<String> obstacle) {
           + ", which takes writes; a promotion would first compare all keys with it, and copy its writes"
           + "; if it lacks some of the standby's, the promotion needs --accept-loss and copies none";
     }
+    // The standby may run out of space during the copy, which only --accept-loss gets past.
+    String outcome =
+        acceptsLoss ? ", and lose them if the standby cannot take them all" : ", and lose none";
     return "the standby lacks "
         + primary.get().link().writesSince(state.getToken())
         + " of the primary; a promotion would copy them first"
-        + obstacle.map(why -> ", and lose later ones, because " + why).orElse(", and lose none");
+        + obstacle.map(why -> ", and lose later ones, because " + why).orElse(outcome);
   }
 }

@@ -70,7 +70,7 @@ public record Promotion(
         .flatMap(copy -> copy.check(site))
         .map(Outlook::blocked)
         .orElse(outlook)
-        .preview(site.state().orElse(StandbyState.getDefaultInstance()), seams.now());
+        .preview(site.state().orElse(StandbyState.getDefaultInstance()), seams.now(), acceptsLoss);
   }
 
   /**

@@ -50,6 +50,9 @@ final class FullStandbyTest extends TwoSites {
 
   @Test
   void anAcceptedLossIsStated() {
+    assertThat(await(commands.acceptingLoss(() -> commands.preview(west)).end()))
+        .contains("lose them if")
+        .doesNotContain("lose none");
     leaveSpace(MARGIN / 2);
 
     assertThat(await(commands.acceptingLoss(() -> commands.preview(west)).end()))
