@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.recovery;
 
-
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -84,7 +84,7 @@ final class LiveDeadlines {
   }
 
   private void hold(KeyValue row) {
-    long bytes = row.getKey().size() + LastChanges.ENTRY_BYTES;
+    long bytes = (long) row.getKey().size() + LastChanges.ENTRY_BYTES;
     if (row.getLease() != 0) {
       leasedBytes += bytes;
       if (leasedBytes > bytesMax) {

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.store;
 
-
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
