@@ -57,6 +57,7 @@ judge_queue() {
     unset "helpers[$worker]"
   done
   read -r all lost again < <(tally "$1")
+  awk 'FILENAME ~ /ran$/ { ran[$1]; next } !($1 in ran) { print "job " $1 " has not run" }' "$work/$1".{ran,acknowledged} >&2
   ((lost + again == 0)) || fail "$1-1" "of $all acknowledged jobs, $lost were lost and $again ran again"
   [[ -e $work/$1.failed ]] || fail "$1-1" "no job was retried"
   [[ $(cut -d' ' -f2 "$work/$1.ran" | sort -u | wc -l) == 2 ]] || fail "$1-2" "only one worker got jobs"

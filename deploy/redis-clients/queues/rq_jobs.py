@@ -2,10 +2,11 @@
 import sys
 import time
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 
 import redis
 from rq import Queue, Retry, Worker
+from rq.job import JobStatus
 
 import ledger
 
@@ -14,7 +15,10 @@ queue = Queue(connection=redis.from_url(ledger.URL))
 
 def add(number: int, delay: int) -> Callable[[], object]:
     if delay:
-        job = queue.enqueue_in(timedelta(seconds=delay), ledger.perform, number)
+        # enqueue_in lists a job before it saves it, and the scheduler drops one that falls due in between.
+        job = queue.create_job(ledger.perform, args=(number,), status=JobStatus.SCHEDULED)
+        job.save()
+        queue.schedule_job(job, datetime.now(timezone.utc) + timedelta(seconds=delay))
     else:
         job = queue.enqueue(ledger.perform, number, retry=Retry(max=1))
     return lambda: job.latest_result(timeout=60).return_value
