@@ -1,6 +1,5 @@
 package io.flotilla.copies;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
@@ -57,7 +56,7 @@ public record LiveCollections(FlotillaClient client, CopySeams seams) {
   /** Each page of keys gets a walk of its own, so that the memory does not grow with the store. */
   private SortedSet<ByteString> brokenAmong(View view, ScanRequest all, List<ByteString> heads) {
     PageWalk walk = PageWalk.ofSortedRows();
-    ByteString end = Iterables.getLast(heads).concat(ByteString.copyFrom(new byte[1]));
+    ByteString end = heads.get(heads.size() - 1).concat(ByteString.copyFrom(new byte[1]));
     read(view, all.toBuilder().setFrom(heads.get(0)).setTo(end).build(), walk);
     SortedSet<ByteString> paged = walk.broken();
     // The pages of a key follow those of the longer keys that begin with it.
@@ -91,7 +90,7 @@ public record LiveCollections(FlotillaClient client, CopySeams seams) {
       if (!found.getMore()) {
         return true;
       }
-      ByteString last = Iterables.getLast(found.getRowsList()).getKey();
+      ByteString last = found.getRows(found.getRowsCount() - 1).getKey();
       found = seams.await(source.apply(first.toBuilder().setAfter(last).build()));
     }
     return false;

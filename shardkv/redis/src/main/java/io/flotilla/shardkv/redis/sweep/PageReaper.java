@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.redis.sweep;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Scope;
@@ -189,7 +188,7 @@ final class PageReaper implements KeyListener {
   /** Skips the rest of an id whose pages stay. A key that has ended again starts from the front. */
   private void goOn(Found found, Set<PageKey> gone) {
     Cursor cursor = found.cursor();
-    PageKey last = Iterables.getLast(found.pages());
+    PageKey last = found.pages().get(found.pages().size() - 1);
     KeyRange rest = cursor.rest().after(gone.contains(last) ? last.bytes() : last.end());
     Cursor next = new Cursor(cursor.shard(), cursor.key(), rest, GROWTH * cursor.rows());
     put(waiting.getOrDefault(cursor.key(), next).withRows(next.rows()));
