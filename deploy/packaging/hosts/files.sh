@@ -2,7 +2,7 @@
 # What `prepare` makes. Read from the root of the checkout.
 
 # deploy/release sets this commit.
-latest_release=c2c95392246ae70431e2a29f1e68f62ba8189dfa
+latest_release=f302b1692c79fb15e5fc651d0b583bccaaa7d12d
 
 # The last release with a lower feature level. Move it on when a new level begins.
 previous_level=c6e08ab74632599662fbc985f2ec30d12665f5fe
