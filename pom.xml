@@ -28,7 +28,7 @@
     <module>shardkv</module>
     <module>shardkv/lua</module>
     <module>shardkv/redis</module>
-    <module>deploy/copies</module>
+    <module>shardkv/copies</module>
     <module>deploy/server</module>
     <module>bench/simulator</module>
     <module>bench/load</module>

@@ -158,7 +158,7 @@
                 <root>${project.basedir}/../shardkv/src/main/java</root>
                 <root>${project.basedir}/../shardkv/lua/src/main/java</root>
                 <root>${project.basedir}/../shardkv/redis/src/main/java</root>
-                <root>${project.basedir}/../deploy/copies/src/main/java</root>
+                <root>${project.basedir}/../shardkv/copies/src/main/java</root>
                 <root>${project.basedir}/../deploy/server/src/main/java</root>
                 <root>${project.basedir}/../deploy/cli/src/main/java</root>
                 <root>${project.basedir}/../deploy/testkit/src/main/java</root>

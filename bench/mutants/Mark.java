@@ -28,7 +28,7 @@ record Mark(String rule, String module, Path file, int line) {
           "shardkv/redis",
           "shardctrler",
           "common/client",
-          "deploy/copies");
+          "shardkv/copies");
 
   private static final Pattern COMMENT = Pattern.compile("\\s*// SAFETY ([a-z0-9-]+): .*");
   private static final Pattern CONDITION =

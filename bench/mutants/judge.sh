@@ -34,7 +34,7 @@ build -pl bench/simulator -am test-compile dependency:build-classpath -Dmdep.out
 build -f "$here/pom.xml" dependency:build-classpath "-Dmdep.outputFile=$copy/libraries"
 
 # Work on a copy, so that edits and builds in the checkout do not disturb the run.
-modules=(common/base common/client common/sim raft shardkv{,/store,/lua,/redis} shardctrler deploy/copies
+modules=(common/base common/client common/sim raft shardkv{,/store,/lua,/redis,/copies} shardctrler
   bench/simulator)
 for module in "${modules[@]}"; do
   built=${module/client/client-unshaded}/target

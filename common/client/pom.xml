@@ -250,8 +250,8 @@
                   <shadedPattern>io.flotilla.shaded.base.port</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>io.flotilla.base.rpc.InternalApi</pattern>
-                  <shadedPattern>io.flotilla.base.rpc.ShadedInternalApi</shadedPattern>
+                  <pattern>io.flotilla.base.call.InternalApi</pattern>
+                  <shadedPattern>io.flotilla.base.call.ShadedInternalApi</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>io.flotilla.base.tls.</pattern>

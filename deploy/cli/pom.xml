@@ -128,7 +128,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>../copies/src/model/java</source>
+                <source>../../shardkv/copies/src/model/java</source>
               </sources>
             </configuration>
           </execution>

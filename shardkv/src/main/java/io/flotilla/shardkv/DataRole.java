@@ -10,7 +10,7 @@ import io.flotilla.raft.host.NodeRole;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.usage.StoredBytes;
 import java.util.List;
 import java.util.Map;

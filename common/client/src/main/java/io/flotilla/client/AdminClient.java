@@ -2,11 +2,11 @@ package io.flotilla.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Endpoints;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.Retry;
-import io.flotilla.base.rpc.Retry.Next;
-import io.flotilla.base.rpc.Retry.Time;
+import io.flotilla.base.call.Endpoints;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.Retry;
+import io.flotilla.base.call.Retry.Next;
+import io.flotilla.base.call.Retry.Time;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;

@@ -1,6 +1,6 @@
 package io.flotilla.client;
 
-import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.call.Endpoints;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig.OnSuccessor;
@@ -206,7 +206,7 @@ final class ClientCore {
   CompletableFuture<Views.Opened> openView(PinRequest pins, CallOptions options) {
     // SAFETY views-are-of-the-primary: the view would lack what the successor has acknowledged
     if (chooser.isPresent()) {
-      return Probes.openView(this, pins, options);
+      return PrimaryProbes.openView(this, pins, options);
     }
     return views.open(pins, options.deadlineNanos(), opened -> opened);
   }
@@ -241,7 +241,7 @@ final class ClientCore {
       isShuttingDown = true;
       failCalls();
       var unusedRevokes =
-          LastRevokes.send(seams.loop(), calls, coordination.leases()).thenRun(this::disconnect);
+          RevokesOnClose.send(seams.loop(), calls, coordination.leases()).thenRun(this::disconnect);
       views.close(
           () -> {
             var unused = disconnected.thenRun(() -> stopLoop.ifPresent(Runnable::run));

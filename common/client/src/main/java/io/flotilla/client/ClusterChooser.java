@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * Decides which cluster a client uses, and takes it to the successor. Owned by the loop.
  *
  * <p>A client whose endpoints are all of one cluster asks nothing, until a refusal names a
- * successor. Its calls then wait, while a {@link SiteSurvey} looks for the cluster that takes
+ * successor. Its calls then wait, while a {@link ClusterDiscovery} looks for the cluster that takes
  * writes again. A client that knows two sites keeps looking, because a dead primary sends no
  * refusal.
  */
@@ -36,11 +36,11 @@ final class ClusterChooser implements MapWatch.Guide {
   private final ClientCore core;
   private final Calls calls;
   private final Scope scope;
-  private final SiteSurvey survey;
+  private final ClusterDiscovery survey;
   private final Alarm alarm;
   private final boolean isNamed;
   private final CallOptions options;
-  private Ancestry home;
+  private ClusterLineage home;
   private CompletableFuture<?> lastProbe = CompletableFuture.completedFuture(true);
   private State state = new Choosing(Optional.empty());
 
@@ -63,7 +63,7 @@ final class ClusterChooser implements MapWatch.Guide {
    *
    * @param former the cluster that the calls went to last
    */
-  private record Choosing(Optional<Ancestry> former) implements State {}
+  private record Choosing(Optional<ClusterLineage> former) implements State {}
 
   /** The calls go to the home cluster. */
   private record Serving() implements State {}
@@ -78,11 +78,11 @@ final class ClusterChooser implements MapWatch.Guide {
     this.core = core;
     this.calls = calls;
     this.scope = new Scope(core.seams.loop());
-    this.survey = new SiteSurvey(core.seams, scope, this::decide);
+    this.survey = new ClusterDiscovery(core.seams, scope, this::decide);
     this.alarm = new Alarm(scope, this::look);
     this.options = CallOptions.of(config);
     this.isNamed = !config.cluster().isEmpty();
-    this.home = new Ancestry(config.cluster());
+    this.home = new ClusterLineage(config.cluster());
     survey.add(config.endpoints());
   }
 
@@ -96,7 +96,7 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   /** The cluster that the calls went to last. */
-  private Optional<Ancestry> used() {
+  private Optional<ClusterLineage> used() {
     return state instanceof Choosing choosing ? choosing.former() : Optional.of(home);
   }
 
@@ -135,7 +135,7 @@ final class ClusterChooser implements MapWatch.Guide {
     survey.dismissScouts();
     // SAFETY named-clients-keep-their-cluster: any cluster may answer at an address
     if (!isNamed && !home.isRelated(cluster, Lineage.getDefaultInstance())) {
-      home = new Ancestry(cluster);
+      home = new ClusterLineage(cluster);
     }
     return true;
   }
@@ -148,7 +148,7 @@ final class ClusterChooser implements MapWatch.Guide {
   @Override
   public void suspectSuccessor() {
     if (lastProbe.isDone()) {
-      lastProbe = Probes.send(core, options);
+      lastProbe = PrimaryProbes.send(core, options);
     }
   }
 
@@ -243,7 +243,7 @@ final class ClusterChooser implements MapWatch.Guide {
     }
   }
 
-  private Optional<Scout> successor() {
+  private Optional<RoleReader> successor() {
     return survey
         .scouts()
         .filter(
@@ -255,9 +255,9 @@ final class ClusterChooser implements MapWatch.Guide {
   /**
    * A client that names no cluster takes an unrelated one, if its own is only a copy or is gone.
    */
-  private Optional<Scout> stranger() {
+  private Optional<RoleReader> stranger() {
     boolean isGone = isHomeSilent() && (!isSettled() || survey.endpointsOf(home.cluster).isEmpty());
-    if (isNamed || !(isGone || homeRole().filter(Ancestry::isCopy).isPresent())) {
+    if (isNamed || !(isGone || homeRole().filter(ClusterLineage::isCopy).isPresent())) {
       return Optional.empty();
     }
     return survey
@@ -265,7 +265,8 @@ final class ClusterChooser implements MapWatch.Guide {
         .filter(
             scout -> scout.role().isPresent() && !home.isRelated(scout.cluster, lineageOf(scout)))
         .filter(
-            scout -> !Ancestry.isCopy(scout.role().orElseThrow()) || survey.hasOnly(scout.cluster))
+            scout ->
+                !ClusterLineage.isCopy(scout.role().orElseThrow()) || survey.hasOnly(scout.cluster))
         .findFirst();
   }
 
@@ -273,9 +274,9 @@ final class ClusterChooser implements MapWatch.Guide {
     if (!isSettled()) {
       core.watch
           .mapOf(home.cluster)
-          .or(() -> survey.scout(home.cluster).flatMap(Scout::map))
+          .or(() -> survey.scout(home.cluster).flatMap(RoleReader::map))
           .ifPresent(map -> settle(map, used()));
-    } else if (homeRole().filter(role -> !Ancestry.isSuperseded(role)).isPresent()) {
+    } else if (homeRole().filter(role -> !ClusterLineage.isSuperseded(role)).isPresent()) {
       state = new Serving();
       calls.unpause();
     } else if (state instanceof Draining) {
@@ -283,7 +284,7 @@ final class ClusterChooser implements MapWatch.Guide {
     }
   }
 
-  private void leaveFor(Scout next) {
+  private void leaveFor(RoleReader next) {
     pauseFor(next.cluster);
     long sinceNanos = state instanceof Draining draining ? draining.sinceNanos() : scope.nanoTime();
     // SAFETY open-writes-are-asked-for: only the old cluster knows whether it has taken them
@@ -291,8 +292,8 @@ final class ClusterChooser implements MapWatch.Guide {
       state = new Draining(sinceNanos);
       return;
     }
-    Optional<Ancestry> left = used();
-    home = new Ancestry(next.cluster);
+    Optional<ClusterLineage> left = used();
+    home = new ClusterLineage(next.cluster);
     home.learn(lineageOf(next));
     if (isSettled()) {
       core.leaveCluster();
@@ -300,11 +301,11 @@ final class ClusterChooser implements MapWatch.Guide {
     settle(next.map().orElseThrow(), left);
   }
 
-  private void settle(ShardMap map, Optional<Ancestry> left) {
+  private void settle(ShardMap map, Optional<ClusterLineage> left) {
     state = new Serving();
     if (!isNamed
         && !survey.hasOnly(home.cluster)
-        && homeRole().filter(Ancestry::isCopy).isPresent()) {
+        && homeRole().filter(ClusterLineage::isCopy).isPresent()) {
       ClientCore.log(
           Level.WARNING,
           "no primary answers at the endpoints, so the client reads the standby "
@@ -337,14 +338,14 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private Optional<ReservationResponse> homeRole() {
-    return survey.scout(home.cluster).flatMap(Scout::role);
+    return survey.scout(home.cluster).flatMap(RoleReader::role);
   }
 
   private boolean isHomeSilent() {
-    return survey.scout(home.cluster).filter(Scout::isSilent).isPresent();
+    return survey.scout(home.cluster).filter(RoleReader::isSilent).isPresent();
   }
 
-  private static Lineage lineageOf(Scout scout) {
+  private static Lineage lineageOf(RoleReader scout) {
     return scout.role().orElseThrow().getLineage();
   }
 }

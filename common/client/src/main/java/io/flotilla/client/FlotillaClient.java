@@ -1,9 +1,9 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.loop.NetworkLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
@@ -323,17 +323,17 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<Map<ByteString, VersionedValue>> getAll(Collection<ByteString> keys) {
-    return bulk("get_all", Bulk.get(keys));
+    return bulk("get_all", BulkCall.get(keys));
   }
 
   @Override
   public CompletableFuture<Void> putAll(Map<ByteString, ByteString> rows) {
-    return bulk("put_all", Bulk.put(rows));
+    return bulk("put_all", BulkCall.put(rows));
   }
 
   @Override
   public CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
-    return bulk("delete_all", Bulk.delete(keys));
+    return bulk("delete_all", BulkCall.delete(keys));
   }
 
   @Override
@@ -360,7 +360,7 @@ public final class FlotillaClient implements KeyValueStore {
         : listeners.observe(name, core.seams.loop(), trace -> call.apply(options.within(trace)));
   }
 
-  private <T> CompletableFuture<T> bulk(String name, Bulk<?, T> bulk) {
+  private <T> CompletableFuture<T> bulk(String name, BulkCall<?, T> bulk) {
     return observed(
         name,
         own -> core.keys.bulk(own, bulk, new FlotillaClient(core, own.forParts(CallOptions.BULK))));

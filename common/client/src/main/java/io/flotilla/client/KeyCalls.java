@@ -79,7 +79,7 @@ final class KeyCalls {
   /**
    * @param parts makes the calls for the single keys
    */
-  <T> CompletableFuture<T> bulk(CallOptions options, Bulk<?, T> bulk, KeyValueStore parts) {
+  <T> CompletableFuture<T> bulk(CallOptions options, BulkCall<?, T> bulk, KeyValueStore parts) {
     CompletableFuture<T> result = seams.loop().newFuture();
     try {
       admission.check(options);

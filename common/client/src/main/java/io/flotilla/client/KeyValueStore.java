@@ -337,7 +337,7 @@ public interface KeyValueStore extends AutoCloseable {
    * the given order.
    */
   default CompletableFuture<Map<ByteString, VersionedValue>> getAll(Collection<ByteString> keys) {
-    return Bulk.get(keys).run(this);
+    return BulkCall.get(keys).run(this);
   }
 
   /**
@@ -345,12 +345,12 @@ public interface KeyValueStore extends AutoCloseable {
    * atomic: after UNKNOWN_OUTCOME any of them may be set. If one is invalid, none is set.
    */
   default CompletableFuture<Void> putAll(Map<ByteString, ByteString> rows) {
-    return Bulk.put(rows).run(this);
+    return BulkCall.put(rows).run(this);
   }
 
   /** Removes keys in the way of {@link #putAll}. The result is the number that existed. */
   default CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
-    return Bulk.delete(keys).run(this);
+    return BulkCall.delete(keys).run(this);
   }
 
   /**

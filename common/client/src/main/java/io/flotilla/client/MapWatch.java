@@ -2,10 +2,10 @@ package io.flotilla.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.Endpoints;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.Endpoints;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.request.PublicApi.Controller;

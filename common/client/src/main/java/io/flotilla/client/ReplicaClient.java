@@ -4,12 +4,12 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.PatientRpc;
-import io.flotilla.base.rpc.Portion;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.rpc.AdaptiveBatchSize;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.TimeoutExtendingRpc;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.handoff.PendingWork;
@@ -53,7 +53,7 @@ public final class ReplicaClient {
   private final ClientSeams seams;
   private final Caller caller;
   private final Caller pageCaller;
-  private final Portion pages = Portion.growingTo(PAGE_BYTES_MAX);
+  private final AdaptiveBatchSize pages = AdaptiveBatchSize.growingTo(PAGE_BYTES_MAX);
   private final PendingWork pending;
   private final long deadlineNanos;
 
@@ -64,7 +64,7 @@ public final class ReplicaClient {
     this.seams = seams;
     this.caller = Caller.on(seams.loop(), seams.rpc()).whenConnected();
     this.pageCaller =
-        Caller.on(seams.loop(), new PatientRpc(seams.loop(), seams.rpc())).whenConnected();
+        Caller.on(seams.loop(), new TimeoutExtendingRpc(seams.loop(), seams.rpc())).whenConnected();
     this.pending = pending;
     this.deadlineNanos = deadlineNanos;
   }

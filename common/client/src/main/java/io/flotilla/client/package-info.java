@@ -53,8 +53,9 @@ package io.flotilla.client;
 // The map for contributors. ClientCore assembles the subpackages for all variants of one client,
 // and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
 // start the calls that CallAdmission has room for. Flushes waits for the writes, and Listeners
-// reports the calls of a variant that is observed. LastRevokes frees the locks of a client that
-// closes. ClusterChooser chooses the cluster, by the rules of Ancestry and by what SiteSurvey, its
+// reports the calls of a variant that is observed. RevokesOnClose frees the locks of a client that
+// closes. ClusterChooser chooses the cluster, by the rules of Ancestry and by what
+// ClusterDiscovery, its
 // Scouts and Probes find out. Bulk and RangeDelete make one call out of many calls of a
 // KeyValueStore.
 //

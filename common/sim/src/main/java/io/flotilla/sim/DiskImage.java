@@ -7,15 +7,15 @@ import java.util.TreeMap;
 public final class DiskImage {
   private final SortedMap<String, SimInode> inodes = new TreeMap<>();
 
-  DiskImage(SimNames names) {
+  DiskImage(SimNamespace names) {
     names.all().forEach((path, inode) -> inodes.put(path, inode.durableCopy()));
   }
 
-  void copyTo(SimNames names) {
+  void copyTo(SimNamespace names) {
     inodes.forEach(
         (path, inode) -> {
           names.add(path, inode.durableCopy());
-          names.sync(SimNames.parent(path));
+          names.sync(SimNamespace.parent(path));
         });
   }
 }

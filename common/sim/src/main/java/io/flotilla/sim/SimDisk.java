@@ -22,9 +22,9 @@ public final class SimDisk implements Disk {
   private final Simulation simulation;
   private final SimNode node;
   private final RandomGenerator random;
-  private final DiskCalls calls;
+  private final DiskFaultInjector calls;
   private final SimMappings mappings;
-  private final SimNames names = new SimNames();
+  private final SimNamespace names = new SimNamespace();
   private final Map<String, ProcessRun> locks = new TreeMap<>();
   private long capacity = 1L << 40;
   private long used;
@@ -36,7 +36,7 @@ public final class SimDisk implements Disk {
     this.simulation = simulation;
     this.node = node;
     this.random = simulation.random(node.name() + "/disk");
-    this.calls = new DiskCalls(simulation, node, random);
+    this.calls = new DiskFaultInjector(simulation, node, random);
     this.mappings = new SimMappings(simulation);
   }
 
@@ -67,17 +67,17 @@ public final class SimDisk implements Disk {
   public boolean exists(String path) throws DiskException {
     String name = plain(path);
     calls.admit(DiskCall.EXISTS, name);
-    return name.equals(SimNames.ROOT) || names.find(name).isPresent();
+    return name.equals(SimNamespace.ROOT) || names.find(name).isPresent();
   }
 
   @Override
   public void createDirectories(String path) throws DiskException {
     String name = plain(path);
-    if (name.equals(SimNames.ROOT) || names.isDirectory(name)) {
+    if (name.equals(SimNamespace.ROOT) || names.isDirectory(name)) {
       calls.alive();
       return;
     }
-    createDirectories(SimNames.parent(name));
+    createDirectories(SimNamespace.parent(name));
     calls.admit(DiskCall.CREATE, name);
     calls.begin(IoKind.NAME, name.hashCode(), 0);
     requireNew(name);
@@ -114,7 +114,7 @@ public final class SimDisk implements Disk {
     calls.admit(DiskCall.RENAME, target);
     calls.begin(IoKind.NAME, target.hashCode(), 0);
     SimInode inode = file(source);
-    if (!names.isDirectory(SimNames.parent(target)) || names.isDirectory(target)) {
+    if (!names.isDirectory(SimNamespace.parent(target)) || names.isDirectory(target)) {
       throw broken("cannot rename to " + to);
     }
     if (!source.equals(target)) {
@@ -151,7 +151,7 @@ public final class SimDisk implements Disk {
 
   @Override
   public long freeSpace() throws DiskException {
-    calls.admit(DiskCall.FREE_SPACE, SimNames.ROOT);
+    calls.admit(DiskCall.FREE_SPACE, SimNamespace.ROOT);
     return Math.max(0, capacity - used);
   }
 
@@ -322,7 +322,7 @@ public final class SimDisk implements Disk {
 
   // --- for files and nodes ---
 
-  DiskCalls calls() {
+  DiskFaultInjector calls() {
     return calls;
   }
 
@@ -392,7 +392,7 @@ public final class SimDisk implements Disk {
   }
 
   private String plain(String path) throws DiskException {
-    if (!SimNames.isPlain(path)) {
+    if (!SimNamespace.isPlain(path)) {
       throw broken("not a plain relative path: " + path);
     }
     return path;
@@ -407,10 +407,10 @@ public final class SimDisk implements Disk {
   }
 
   private void requireNew(String name) throws DiskException {
-    if (name.equals(SimNames.ROOT) || names.find(name).isPresent()) {
+    if (name.equals(SimNamespace.ROOT) || names.find(name).isPresent()) {
       throw broken("exists: " + name);
     }
-    if (!names.isDirectory(SimNames.parent(name))) {
+    if (!names.isDirectory(SimNamespace.parent(name))) {
       throw broken("no directory for " + name);
     }
   }

@@ -2,7 +2,7 @@ package io.flotilla.sim;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.CallerMemory;
-import io.flotilla.base.rpc.Discarding;
+import io.flotilla.base.rpc.DiscardingListener;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 
@@ -87,7 +87,7 @@ final class SimStream {
     @Override
     public void ended(ProcessRun dead, boolean silently) {
       // The survivor may keep its end, and would keep all objects of the dead process with it.
-      listener = Discarding.LISTENER;
+      listener = DiscardingListener.LISTENER;
       End survivor = peer;
       long wait = silently ? network.keepaliveNanos() : network.delayNanos(0);
       simulation.schedule(
@@ -218,7 +218,7 @@ final class SimStream {
   }
 
   private void accept(SimRpcServer server, String method) {
-    End accepted = new End(server.node(), Discarding.LISTENER);
+    End accepted = new End(server.node(), DiscardingListener.LISTENER);
     accepted.peer = client;
     accepted.ready = true;
     client.peer = accepted;

@@ -1,7 +1,7 @@
 package io.flotilla.sim;
 
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.Trickle;
+import io.flotilla.base.rpc.SlowTransferDetector;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,7 +83,8 @@ public final class ThinLink {
     private final ArrayDeque<Flow> line;
     private final ArrayDeque<Message> messages = new ArrayDeque<>();
     private long slowUntilNanos;
-    private final Trickle trickle = new Trickle(nanos -> slowUntilNanos = simulation.now() + nanos);
+    private final SlowTransferDetector trickle =
+        new SlowTransferDetector(nanos -> slowUntilNanos = simulation.now() + nanos);
     private long sentOfFirst;
     private int underWay;
 

@@ -25,10 +25,10 @@
  * │ ├ ProcessRun, SimCrash             one run of the process; its death within a task
  * │ ├ SimClock, SimEventLoop           its clock and loops
  * │ └ SimDisk, DiskImage               its disk; a copy of all files
- * │   ├ SimNames, SimFile, SimInode    names, open files, synced and unsynced bytes
+ * │   ├ SimNamespace, SimFile, SimInode    names, open files, synced and unsynced bytes
  * │   ├ SimMappings                    mapped files, whose reads can fail
  * │   ├ DiskOutage, DiskCall           calls that keep failing, and why
- * │   └ DiskCalls, DiskTiming, IoKind  duration and failures of disk calls
+ * │   └ DiskFaultInjector, DiskTiming, IoKind  duration and failures of disk calls
  * └ SimNetwork                         delays, drops, doubles and reorders
  *   ├ SimLinks, NetworkTiming          partitions and delays
  *   ├ SimZones                         the distances between zones

@@ -2,6 +2,7 @@ package io.flotilla.raft.core;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.Entry;
+import io.flotilla.raft.core.log.RaftLog;
 
 /**
  * Advances a leader's commit index (5.3, 5.4.2). An entry of the current term that is durable on a
@@ -10,12 +11,12 @@ import io.flotilla.raft.Entry;
 final class Commitment {
   private final Replica replica;
   private final RaftLog log;
-  private final PeerSet peers;
+  private final ProgressTracker peers;
   private final long startIndex;
   private final boolean isVoteDurable;
 
   /** Begins the term; see {@link Replica#lead}. */
-  Commitment(Replica replica, PeerSet peers, boolean isVoteDurable) {
+  Commitment(Replica replica, ProgressTracker peers, boolean isVoteDurable) {
     this.replica = replica;
     this.log = replica.log();
     this.peers = peers;

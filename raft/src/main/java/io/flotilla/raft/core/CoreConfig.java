@@ -16,7 +16,7 @@ import io.flotilla.raft.RaftConfig;
  * @param maxInflightBytes unacknowledged entry bytes to one follower
  * @param maxUnappliedBytes bytes of entries that are not yet applied, or not yet durable here;
  *     beyond it a leader refuses proposals, and a follower takes no entries
- * @param maxCommittedBytes bytes of committed entries handed out in one {@link Ready}
+ * @param maxCommittedBytes bytes of committed entries handed out in one {@code Ready}
  * @param tailBytes entry bytes kept in memory behind what is applied and durable, most of them for
  *     two ticks only
  * @param leases whether a voter must refuse other candidates for the shortest election timeout

@@ -3,6 +3,7 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.core.log.RaftLog;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
@@ -17,6 +18,8 @@ import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
 import io.flotilla.raft.core.message.Message.Wake;
+import io.flotilla.raft.core.ready.ReadGrant;
+import io.flotilla.raft.core.ready.ReceivedChunk;
 import java.util.Optional;
 
 /**

@@ -9,12 +9,12 @@ import io.flotilla.raft.core.message.Message.Quiesce;
  */
 final class Heartbeats {
   private final Replica replica;
-  private final PeerSet peers;
+  private final ProgressTracker peers;
   private final Quiescence quiescence;
   private long dueNanos;
   private boolean isWanted;
 
-  Heartbeats(Replica replica, PeerSet peers, Quiescence quiescence) {
+  Heartbeats(Replica replica, ProgressTracker peers, Quiescence quiescence) {
     this.replica = replica;
     this.peers = peers;
     this.quiescence = quiescence;

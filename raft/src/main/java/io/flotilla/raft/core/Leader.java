@@ -8,6 +8,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.TransferResult;
+import io.flotilla.raft.core.log.RaftLog;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
@@ -35,7 +36,7 @@ final class Leader implements Role {
   private final RaftLog log;
   private final Replicator replicator;
   private final ReadQueue reads = new ReadQueue();
-  private final PeerSet peers;
+  private final ProgressTracker peers;
   private final LeaderChanges changes;
   private final Quiescence quiescence;
 
@@ -49,7 +50,7 @@ final class Leader implements Role {
     this.replica = replica;
     this.log = replica.log();
     this.replicator = new Replicator(replica);
-    this.peers = new PeerSet(replica);
+    this.peers = new ProgressTracker(replica);
     this.changes = new LeaderChanges(replica, peers);
     this.quiescence = new Quiescence(replica, peers, reads, changes);
     this.heartbeats = new Heartbeats(replica, peers, quiescence);

@@ -15,11 +15,11 @@ import java.util.Optional;
  */
 final class LeaderChanges {
   private final Replica replica;
-  private final PeerSet peers;
+  private final ProgressTracker peers;
   private final Reconfiguration reconfiguration;
   private final LeadershipTransfer transfer;
 
-  LeaderChanges(Replica replica, PeerSet peers) {
+  LeaderChanges(Replica replica, ProgressTracker peers) {
     this.replica = replica;
     this.peers = peers;
     this.reconfiguration = new Reconfiguration(replica, peers);

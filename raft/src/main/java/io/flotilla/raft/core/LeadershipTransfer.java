@@ -14,7 +14,7 @@ final class LeadershipTransfer {
   private static final int NO_TARGET = 0;
 
   private final Replica replica;
-  private final PeerSet peers;
+  private final ProgressTracker peers;
   private int target = NO_TARGET;
 
   /** The target of the last transfer that timed out, until it is heard from. */
@@ -24,7 +24,7 @@ final class LeadershipTransfer {
   private boolean isTold;
   private long settledAt;
 
-  LeadershipTransfer(Replica replica, PeerSet peers) {
+  LeadershipTransfer(Replica replica, ProgressTracker peers) {
     this.replica = replica;
     this.peers = peers;
   }

@@ -1,6 +1,7 @@
 package io.flotilla.raft.core;
 
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.core.log.RaftLog;
 import java.util.List;
 import java.util.Optional;
 

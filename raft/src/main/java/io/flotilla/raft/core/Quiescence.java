@@ -1,5 +1,7 @@
 package io.flotilla.raft.core;
 
+import io.flotilla.raft.core.log.RaftLog;
+
 /**
  * Makes an idle group quiescent. The leader sends offers instead of heartbeats. Each follower with
  * the whole log goes quiescent and confirms. The leader goes quiescent last, so no follower is left
@@ -13,7 +15,7 @@ final class Quiescence {
   private static final int QUIET_BEATS = 5;
 
   private final Replica replica;
-  private final PeerSet peers;
+  private final ProgressTracker peers;
   private final ReadQueue reads;
   private final LeaderChanges changes;
   private int quietBeats;
@@ -24,7 +26,7 @@ final class Quiescence {
   private boolean isQuiescent;
   private boolean hasOffered;
 
-  Quiescence(Replica replica, PeerSet peers, ReadQueue reads, LeaderChanges changes) {
+  Quiescence(Replica replica, ProgressTracker peers, ReadQueue reads, LeaderChanges changes) {
     this.replica = replica;
     this.peers = peers;
     this.reads = reads;

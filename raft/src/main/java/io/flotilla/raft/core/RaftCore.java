@@ -10,10 +10,14 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.TransferResult;
+import io.flotilla.raft.core.log.CoreStart;
+import io.flotilla.raft.core.log.HardState;
+import io.flotilla.raft.core.log.RaftLog;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.VoteReply;
+import io.flotilla.raft.core.ready.Ready;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -33,14 +37,14 @@ public final class RaftCore {
   private final Replica replica;
   private final RaftLog log;
   private final TermCheck termCheck;
-  private final HostView host;
+  private final ReportedState host;
 
   /** A replica as it was found on disk; it waits as a follower for its first tick. */
   public RaftCore(CoreConfig config, int self, RandomGenerator random, CoreStart start) {
     this.replica = new Replica(config, self, random, start);
     this.log = replica.log();
     this.termCheck = new TermCheck(replica);
-    this.host = new HostView(replica, start.hardState());
+    this.host = new ReportedState(replica, start.hardState());
   }
 
   /**
@@ -177,7 +181,7 @@ public final class RaftCore {
   }
 
   /**
-   * Requests a linearizable read. A {@link ReadGrant} follows, unless leadership is lost first. The
+   * Requests a linearizable read. A {@code ReadGrant} follows, unless leadership is lost first. The
    * caller bounds the number of pending reads.
    *
    * @return false if this replica is not the leader
@@ -199,7 +203,7 @@ public final class RaftCore {
   }
 
   /**
-   * Requests a linearizable read in any role; a follower asks its leader for an index. A {@link
+   * Requests a linearizable read in any role; a follower asks its leader for an index. A {@code
    * ReadGrant} follows, unless leader or term change first or a message is lost.
    *
    * @param readId must be unique across restarts, because an old response may still arrive
@@ -277,7 +281,7 @@ public final class RaftCore {
     log.compacted(position);
   }
 
-  /** Answers a {@link FetchRequest}: entries from {@code fromIndex} on, none if they are gone. */
+  /** Answers a {@code FetchRequest}: entries from {@code fromIndex} on, none if they are gone. */
   public void fetched(int peer, long fromIndex, List<Entry> entries) {
     if (replica.role() instanceof Leader leader) {
       leader.fetched(peer, fromIndex, entries);

@@ -1,5 +1,7 @@
 package io.flotilla.raft.core;
 
+import io.flotilla.raft.core.ready.ReadGrant;
+import io.flotilla.raft.core.ready.ReadyBuilder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.ChangeResult;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.Membership;
+import io.flotilla.raft.core.log.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +26,13 @@ final class Reconfiguration {
 
   private final Replica replica;
   private final RaftLog log;
-  private final PeerSet peers;
+  private final ProgressTracker peers;
   private Optional<Membership> wanted = Optional.empty();
   private int round;
   private long roundEnd;
   private long roundBeganNanos;
 
-  Reconfiguration(Replica replica, PeerSet peers) {
+  Reconfiguration(Replica replica, ProgressTracker peers) {
     this.replica = replica;
     this.log = replica.log();
     this.peers = peers;

@@ -3,10 +3,15 @@ package io.flotilla.raft.core;
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.core.log.CoreStart;
+import io.flotilla.raft.core.log.HardState;
+import io.flotilla.raft.core.log.MembershipHistory;
+import io.flotilla.raft.core.log.RaftLog;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.message.Message.Wake;
+import io.flotilla.raft.core.ready.ReadyBuilder;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 

@@ -3,8 +3,10 @@ package io.flotilla.raft.core;
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.core.log.RaftLog;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
+import io.flotilla.raft.core.ready.FetchRequest;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 /**
  * The rules of Raft for one group as a deterministic state machine: messages and ticks go in, one
- * {@link io.flotilla.raft.core.Ready} comes out saying what must now happen.
+ * {@link io.flotilla.raft.core.ready.Ready} comes out saying what must now happen.
  *
  * <pre>
  * RaftCore                            the entry point for the host
@@ -21,7 +21,7 @@
  * │ ├ PreCandidate, Candidate, Tally  campaign and count votes (5.2; thesis 9.6)
  * │ └ Leader                          appends, replicates and commits
  * │   ├ Commitment                    advances the commit index (5.4.2)
- * │   ├ Replicator, PeerSet           send entries to the peers (5.3)
+ * │   ├ Replicator, ProgressTracker           send entries to the peers (5.3)
  * │   │ ├ Progress, Inflights         a peer's position; unacknowledged messages
  * │   │ └ RemovedPeer                 whether a peer knows of its removal
  * │   ├ Heartbeats, ReadQueue         confirm leadership and reads (5.2; thesis 6.4)
@@ -29,7 +29,7 @@
  * │   │ ├ Reconfiguration             changes the members (section 6)
  * │   │ └ LeadershipTransfer          makes another replica lead (thesis 3.10)
  * │   └ Quiescence                    stops the heartbeats of an idle group
- * └ HostView, ReadyBuilder            collect what is new for the host
+ * └ ReportedState, ReadyBuilder            collect what is new for the host
  *   └ Ready                           what the host must do now
  *     ├ Outbound, ReadGrant           a message to send; a read to serve
  *     └ FetchRequest, ReceivedChunk   entries to load; snapshot bytes to store

@@ -1,9 +1,9 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;

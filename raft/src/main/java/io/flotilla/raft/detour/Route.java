@@ -1,7 +1,7 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;

@@ -1,12 +1,12 @@
 package io.flotilla.raft.host;
 
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.NodeMessages;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.NodeMessages;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.NodeAddress;

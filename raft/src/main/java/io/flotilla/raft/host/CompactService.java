@@ -1,11 +1,12 @@
 package io.flotilla.raft.host;
 
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.internal.v1.CompactRequest;
 import io.flotilla.internal.v1.CompactResponse;
+import io.flotilla.raft.space.SpaceReclaimer;
 
 /**
  * Frees space when an operator asks for it. The caller polls, so that it notices a node that stops
@@ -17,18 +18,18 @@ public final class CompactService {
 
   private static final int PENDING_MAX = 64;
 
-  private final SpaceKeeper keeper;
+  private final SpaceReclaimer keeper;
   private final long life;
   private int pending;
   private String failure = "";
 
-  private CompactService(SpaceKeeper keeper, long life) {
+  private CompactService(SpaceReclaimer keeper, long life) {
     this.keeper = keeper;
     this.life = life;
   }
 
   /** {@code life} must differ after each start of the node. */
-  static void bind(Seams seams, SpaceKeeper keeper, long life) {
+  static void bind(Seams seams, SpaceReclaimer keeper, long life) {
     new LoopServer(seams.loop(), seams.server())
         .bind(InternalApi.Node.COMPACT, new CompactService(keeper, life)::serve);
   }

@@ -9,6 +9,7 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.replica.GroupDisks;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LogBudget;
+import io.flotilla.raft.space.DiskWatermarks;
 import io.flotilla.raft.transport.DiskReport;
 import io.flotilla.raft.transport.PeerLinks;
 import java.util.Locale;
@@ -45,7 +46,7 @@ public final class DiskSpace {
   private final int node;
   private final Seams seams;
   private final Optional<DiskQuota> quota;
-  private final QuotaRules rules;
+  private final DiskWatermarks rules;
   private final PeerLinks links;
   private final LogBudget budget;
   private final IntPredicate isReachable;
@@ -78,7 +79,7 @@ public final class DiskSpace {
     this.seams = seams;
     this.quota = config.quota();
     this.rules =
-        new QuotaRules(
+        new DiskWatermarks(
             config.wal().spareBytes() + config.wal().aheadBytes(),
             quota.map(DiskQuota::marginBytes).orElse(0L));
     this.links = links;
@@ -211,8 +212,8 @@ public final class DiskSpace {
     return hasChanged;
   }
 
-  private QuotaRules.Usage usage() {
-    return new QuotaRules.Usage(
+  private DiskWatermarks.Usage usage() {
+    return new DiskWatermarks.Usage(
         freeBytes + measuredLentBytes, budget.bytes(), workBytes, budget.isDiskFull());
   }
 

@@ -2,8 +2,8 @@ package io.flotilla.raft.host;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.check.Crc;
-import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.WholeFile;

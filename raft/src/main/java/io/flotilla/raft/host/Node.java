@@ -1,7 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.Scope;
@@ -21,8 +21,8 @@ import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.RefusalLog;
 import io.flotilla.raft.wal.Wal;
 import io.flotilla.raft.wal.WalDamage;
-import io.flotilla.raft.wal.WalHome;
 import io.flotilla.raft.wal.WalListener;
+import io.flotilla.raft.wal.WalLocation;
 import io.flotilla.raft.wal.WalRecovery;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,8 +239,8 @@ public final class Node {
         homeOf(identity), config.wal(), seams.logLoop(), seams.meter(), new LogEvents());
   }
 
-  private WalHome homeOf(Identity identity) {
-    return new WalHome(seams.disk(), WAL, identity.store(), this::groupsOnDisk);
+  private WalLocation homeOf(Identity identity) {
+    return new WalLocation(seams.disk(), WAL, identity.store(), this::groupsOnDisk);
   }
 
   private List<GroupId> groupsOnDisk() throws DiskException {
@@ -296,7 +296,7 @@ public final class Node {
             listener);
     CompactService.bind(seams, started.keeper(), boot);
     if (config.featureLevel() > FeatureLevel.FIRST) {
-      LinkWatch.start(access, links);
+      LinkMonitor.start(access, links);
     }
     new ReleaseCheck(access, links, life).start();
     try {

@@ -1,10 +1,10 @@
 package io.flotilla.raft.host;
 
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloRequest;

@@ -14,10 +14,18 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.leadership.SlownessDetector;
+import io.flotilla.raft.leadership.ZoneWatch;
+import io.flotilla.raft.loop.LoopTurn;
+import io.flotilla.raft.loop.PendingAcks;
+import io.flotilla.raft.loop.QuiescentReplicas;
+import io.flotilla.raft.loop.Ticker;
+import io.flotilla.raft.loop.TurnQueue;
 import io.flotilla.raft.replica.GroupRecovery;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.replica.WriteDelay;
+import io.flotilla.raft.space.SpaceReclaimer;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.PeerNotes;
 import io.flotilla.raft.transport.Received;
@@ -45,15 +53,15 @@ public final class RaftHost {
   private final Wal wal;
   private final PeerLinks links;
   private final PeerNotes notes;
-  private final Promises promises;
+  private final PendingAcks promises;
   private final LoopTurn turn;
   private final TurnQueue turns;
-  private final TickWheel ticks;
+  private final Ticker ticks;
   private final WriteDelay delay = new WriteDelay();
   private final LogBudget budget;
   private final DiskSpace space;
-  private final SpaceKeeper keeper;
-  private final SlownessWatch slow;
+  private final SpaceReclaimer keeper;
+  private final SlownessDetector slow;
   private final ZoneWatch zones;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
 
@@ -88,7 +96,7 @@ public final class RaftHost {
     this.notes = links.carryNotes(seams.loop());
     this.closed = new ClosedReplicas(recovered);
     this.turns = new TurnQueue(seams.loop(), this::run);
-    this.promises = new Promises(wal, seams.loop(), links, turns, delay);
+    this.promises = new PendingAcks(wal, seams.loop(), links, turns, delay);
     this.turn =
         new LoopTurn(
             seams.loop(),
@@ -99,12 +107,12 @@ public final class RaftHost {
     this.budget = new LogBudget(config.checkpointLogBytes());
     this.space =
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
-    this.keeper = new SpaceKeeper(seams.loop(), wal, runners.values());
-    this.slow = new SlownessWatch(settings, seams.loop(), this, wal, delay, links);
+    this.keeper = new SpaceReclaimer(seams.loop(), wal, runners.values());
+    this.slow = new SlownessDetector(settings, seams.loop(), this, wal, delay, links);
     this.zones = new ZoneWatch(seams.loop(), settings.zone(), slow::zoneOf);
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
-    this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
+    this.ticks = new Ticker(seams.loop(), tickNanos, this::tick);
     this.factory =
         new ReplicaFactory(
             settings,
@@ -283,7 +291,7 @@ public final class RaftHost {
     return space;
   }
 
-  SpaceKeeper keeper() {
+  SpaceReclaimer keeper() {
     return keeper;
   }
 

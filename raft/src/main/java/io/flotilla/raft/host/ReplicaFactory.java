@@ -6,6 +6,10 @@ import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.leadership.SlownessDetector;
+import io.flotilla.raft.leadership.ZoneWatch;
+import io.flotilla.raft.loop.Ticker;
+import io.flotilla.raft.loop.TurnQueue;
 import io.flotilla.raft.replica.GroupRecovery;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LeaderPlacement;
@@ -36,11 +40,11 @@ final class ReplicaFactory {
       Wal wal,
       PeerLinks links,
       TurnQueue turns,
-      TickWheel ticks,
+      Ticker ticks,
       WriteDelay delay,
       LogBudget budget,
       DiskSpace space,
-      SlownessWatch slow,
+      SlownessDetector slow,
       ZoneWatch zones,
       Supplier<HostObserver> observer) {}
 

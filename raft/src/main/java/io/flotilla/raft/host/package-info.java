@@ -12,23 +12,23 @@
  * ├ ClusterLevel                  feature level and controller incarnation
  * ├ ReleaseCheck                  refuses nodes that are more than one release older
  * ├ PeerDiscovery                 finds controller nodes at new addresses
- * ├ LinkWatch, LinkHealth         ping peers and report dead links
+ * ├ LinkMonitor, LinkHealth         ping peers and report dead links
  * └ GuardedNode                   the node's side of the rollback check
  * RaftHost                        opens, runs and removes replicas
  * ├ GroupSpec, GroupListener      a replica to open; its status changes
  * ├ ReplicaFactory                assembles a replica
  * ├ HostObserver                  elections and transfers of all replicas
  * ├ ClosedReplicas                log state of replicas that are not open
- * ├ TickWheel, QuiescentReplicas  ticks; which replicas need none
+ * ├ Ticker, QuiescentReplicas  ticks; which replicas need none
  * ├ DiskSpace                     reports a full disk; hands leaderships over
- * │ └ DiskQuota, QuotaRules       when a disk is above its quota
- * ├ SlownessWatch                 compares disk and link with the peers; hands leaderships over
+ * │ └ DiskQuota, DiskWatermarks       when a disk is above its quota
+ * ├ SlownessDetector                 compares disk and link with the peers; hands leaderships over
  * │ └ SlownessVerdict             when a node is slow, and when it is well again
  * ├ ZoneWatch                     hands leaderships to a better leader zone
  * ├ TurnQueue                     replicas with work for the next turn
  * ├ LoopTurn                      the order of send, persist and apply
  * │ └ Promises                    holds votes and acknowledgements until the fsync
- * ├ SpaceKeeper, CompactService   frees the space of dead data; on request
+ * ├ SpaceReclaimer, CompactService   frees the space of dead data; on request
  * ├ CatchUp                       reports when a restarted node is up to date
  * └ GracefulShutdown              transfers leadership before a stop
  * ReplicaReports                  replica state for a controller rebuild

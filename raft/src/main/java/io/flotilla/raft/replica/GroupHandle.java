@@ -14,7 +14,7 @@ import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.TransferResult;
 import io.flotilla.raft.core.ProposeOutcome;
 import io.flotilla.raft.core.RaftCore;
-import io.flotilla.raft.core.Ready;
+import io.flotilla.raft.core.ready.Ready;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package io.flotilla.raft.replica;
 
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
-import io.flotilla.raft.core.FetchRequest;
+import io.flotilla.raft.core.ready.FetchRequest;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -7,7 +7,7 @@ import io.flotilla.raft.RaftGroup.ReadCallback;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.RoundTiming;
 import io.flotilla.raft.core.RaftCore;
-import io.flotilla.raft.core.ReadGrant;
+import io.flotilla.raft.core.ready.ReadGrant;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,10 +24,10 @@ final class ReadRequests {
   /** Timeout of a forwarded read, in ticks. */
   private final int ticksWithoutAnswer;
 
-  private final Reads own;
+  private final ReadBatcher own;
 
   /** Its ids start at a random number, so that responses from before a restart match none. */
-  private final Reads forwarded;
+  private final ReadBatcher forwarded;
 
   /** The highest commit index that may have been sent to peers. */
   private long sentCommit;
@@ -41,9 +41,10 @@ final class ReadRequests {
         (int)
             Math.min(
                 Integer.MAX_VALUE, config.electionMaxNanos() / (config.heartbeatNanos() / 2) + 1);
-    this.own = new Reads(config.maxWaitingReads(), 0);
-    long lastId = Reads.FORWARDED_FIRST + ports.random().nextLong(Reads.FORWARDED_FIRST);
-    this.forwarded = new Reads(config.maxWaitingReads(), lastId);
+    this.own = new ReadBatcher(config.maxWaitingReads(), 0);
+    long lastId =
+        ReadBatcher.FORWARDED_FIRST + ports.random().nextLong(ReadBatcher.FORWARDED_FIRST);
+    this.forwarded = new ReadBatcher(config.maxWaitingReads(), lastId);
   }
 
   /** Queues a leader-only read; false if it was refused at once. */
@@ -64,7 +65,8 @@ final class ReadRequests {
     return ask(status.leader() != 0, forwarded, status, read);
   }
 
-  private static boolean ask(boolean may, Reads reads, GroupStatus status, ReadCallback read) {
+  private static boolean ask(
+      boolean may, ReadBatcher reads, GroupStatus status, ReadCallback read) {
     if (may && reads.ask(read)) {
       return true;
     }
@@ -94,7 +96,7 @@ final class ReadRequests {
 
   void grant(List<ReadGrant> grants) {
     for (ReadGrant grant : grants) {
-      if (grant.readId() >= Reads.FORWARDED_FIRST) {
+      if (grant.readId() >= ReadBatcher.FORWARDED_FIRST) {
         forwarded.grant(grant.readId(), grant.index());
       } else {
         timer.confirmed(grant.readId());

@@ -2,7 +2,7 @@ package io.flotilla.raft.replica;
 
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotParts.Kept;
-import io.flotilla.raft.core.ReceivedChunk;
+import io.flotilla.raft.core.ready.ReceivedChunk;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package io.flotilla.raft.replica;
 
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.Ready;
+import io.flotilla.raft.core.ready.Ready;
 import io.flotilla.raft.wal.WalRecord;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.flotilla.raft.wal;
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.log.HardState;
 import java.util.Optional;
 
 /**

@@ -6,7 +6,7 @@ import io.flotilla.base.check.Crc;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.log.HardState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
-import io.flotilla.raft.core.FetchRequest;
+import io.flotilla.raft.core.ready.FetchRequest;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class Wal {
    * Creates an empty log at {@code home} if there is none. On the log loop, and before anything
    * records that the log exists: {@link #open} refuses a missing log.
    */
-  public static void create(WalHome home, WalConfig config) throws DiskException {
+  public static void create(WalLocation home, WalConfig config) throws DiskException {
     new WalRecovery(home, config).create();
   }
 
@@ -105,7 +105,7 @@ public final class Wal {
    * @throws WalDamage if the log is incomplete or belongs to another store
    */
   public static WalRecovery.Result open(
-      WalHome home, WalConfig config, EventLoop logLoop, Meter meter, WalListener listener)
+      WalLocation home, WalConfig config, EventLoop logLoop, Meter meter, WalListener listener)
       throws DiskException, WalDamage {
     EntryReader reader = new EntryReader();
     WalRecovery.Found found = new WalRecovery(home, config).recover(reader);

@@ -73,7 +73,7 @@ public final class WalDump {
    */
   public static Optional<WalRecovery.TornTail> judge(Disk disk, String directory, long storeId)
       throws DiskException, WalDamage {
-    WalHome home = new WalHome(disk, directory, storeId, List::of);
+    WalLocation home = new WalLocation(disk, directory, storeId, List::of);
     return new WalRecovery(home, WalConfig.DEFAULT).judge();
   }
 

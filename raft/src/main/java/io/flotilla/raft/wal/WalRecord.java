@@ -4,7 +4,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.log.HardState;
 import java.util.List;
 
 /** One immutable log record of a group. */

@@ -10,14 +10,14 @@ import java.util.Optional;
  *
  * <p>Batches are numbered without gaps, and each records the last synced one. An unreadable batch
  * above that watermark is torn: it was never acknowledged, and is dropped with all later ones. At
- * or below the watermark it is corrupt, and the log is never truncated there. {@link Healing} marks
- * the groups that may be affected; the others continue.
+ * or below the watermark it is corrupt, and the log is never truncated there. {@link LogRepair}
+ * marks the groups that may be affected; the others continue.
  */
 public final class WalRecovery {
   private final WalConfig config;
-  private final WalHome home;
+  private final WalLocation home;
   private final SegmentFiles files;
-  private final LogReading reading;
+  private final LogScan reading;
 
   /**
    * An opened log.
@@ -48,11 +48,11 @@ public final class WalRecovery {
       Optional<TornTail> torn,
       Optional<WalDamage> damage) {}
 
-  WalRecovery(WalHome home, WalConfig config) {
+  WalRecovery(WalLocation home, WalConfig config) {
     this.config = config;
     this.home = home;
     this.files = new SegmentFiles(home.disk(), home.directory());
-    this.reading = new LogReading(home, files);
+    this.reading = new LogScan(home, files);
   }
 
   Found recover(EntryReader reader) throws DiskException, WalDamage {
@@ -144,7 +144,7 @@ public final class WalRecovery {
     segments.forEach(Segment::pin);
     LogTail tail =
         new LogTail(config, home.store(), files, segments, gaps.lastBatch(), replay.watermarks());
-    Healing healing = new Healing(config, home.store(), tail);
+    LogRepair healing = new LogRepair(config, home.store(), tail);
     healing.mark(suspects);
     for (Gaps.Patch patch : patches) {
       healing.fill(patch);

@@ -3,7 +3,7 @@
  *
  * <pre>
  * Wal                                   appends, syncs and reads entries
- * ├ WalConfig, WalHome, WalListener     sizes, directory, disk events
+ * ├ WalConfig, WalLocation, WalListener     sizes, directory, disk events
  * ├ WalRecord, RecordKind, RecordCodec  a record and its bytes
  * ├ AppendQueue                         appends that wait for the disk
  * ├ Batch, BatchHeader                  the records of one write and sync
@@ -15,7 +15,7 @@
  * ├ LogTrim                             shrinks the files of a quiet log
  * └ FullDiskCompaction                  frees segments on a full disk
  * WalRecovery                           opens the log at a start
- * ├ LogReading                          reads the whole log and changes nothing
+ * ├ LogScan                          reads the whole log and changes nothing
  * │ └ SegmentScan, Replay, Gaps         find batches, index them, find missing ones
  * ├ SuspectGroups, Healing              find groups hit by damage; repair the log
  * └ RecoveredGroup, WalDamage           a group's recovered state; the damage found

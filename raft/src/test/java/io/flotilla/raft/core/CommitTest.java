@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.core.ready.ReadGrant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,6 +9,8 @@ import io.flotilla.raft.core.message.Message.Quiesce;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.message.Message.Wake;
+import io.flotilla.raft.core.ready.FetchRequest;
+import io.flotilla.raft.core.ready.Outbound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

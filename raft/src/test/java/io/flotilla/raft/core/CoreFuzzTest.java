@@ -9,6 +9,7 @@ import io.flotilla.raft.Seeds;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
 import io.flotilla.raft.core.message.MessageCheck;
+import io.flotilla.raft.core.ready.Outbound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

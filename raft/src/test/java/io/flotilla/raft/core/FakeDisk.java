@@ -3,6 +3,8 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.core.log.CoreStart;
+import io.flotilla.raft.core.log.HardState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,8 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.quorum.JointQuorum;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.core.ready.Ready;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -7,6 +7,7 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.raft.RaftConfig;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.PreVote;

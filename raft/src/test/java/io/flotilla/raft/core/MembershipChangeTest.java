@@ -10,12 +10,14 @@ import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.VoteReply;
+import io.flotilla.raft.core.ready.Ready;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,17 +5,21 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.core.log.CoreStart;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
 import io.flotilla.raft.core.message.Message.VoteReply;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.core.ready.Ready;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /** One core, node 1 of a group. The test controls its messages, clock and disk. */
-final class OneCore {
+public final class OneCore {
   private final CoreConfig config;
   private final RaftCore core;
   private long nowNanos = 1_000;
@@ -45,7 +49,7 @@ final class OneCore {
   }
 
   /** Entries of these terms from {@code index} on. */
-  static List<Entry> entries(long index, long... terms) {
+  public static List<Entry> entries(long index, long... terms) {
     List<Entry> entries = new ArrayList<>();
     for (long term : terms) {
       ByteString data = ByteString.copyFromUtf8(term + "/" + index);

@@ -8,12 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.ReadReply;
 import io.flotilla.raft.core.message.Message.ReadRequest;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.core.ready.ReadGrant;
+import io.flotilla.raft.core.ready.Ready;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

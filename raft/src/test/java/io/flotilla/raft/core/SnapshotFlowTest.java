@@ -11,11 +11,16 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
+import io.flotilla.raft.core.ready.FetchRequest;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.core.ready.Ready;
+import io.flotilla.raft.core.ready.ReceivedChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

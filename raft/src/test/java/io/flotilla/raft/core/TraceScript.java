@@ -5,6 +5,8 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftConfig;
+import io.flotilla.raft.core.log.HardState;
+import io.flotilla.raft.core.ready.Outbound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

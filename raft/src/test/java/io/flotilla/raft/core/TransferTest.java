@@ -12,6 +12,7 @@ import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
+import io.flotilla.raft.core.ready.Ready;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -27,8 +27,8 @@ import java.util.stream.LongStream;
  * What the tester of the course's raft lab can do to a group, in virtual time. The ledger compares
  * everything that any server ever applies, at every index, as the lab does.
  */
-final class LabRaft {
-  static final long SECOND = SimRaftCluster.SECOND;
+public final class LabRaft {
+  public static final long SECOND = SimRaftCluster.SECOND;
   static final long MILLI = 1_000_000L;
 
   private static final long AGREE_MAX = 10 * SECOND;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * Records everything that the replicas of one group apply, and checks that they agree at every
  * index (state machine safety, figure 3).
  */
-final class LedgerGroup {
+public final class LedgerGroup {
   private record Line(LogPosition position, ByteString command, long count, long chain) {}
 
   private final GroupId id;
@@ -24,18 +24,18 @@ final class LedgerGroup {
   private long acknowledged;
   private int home;
 
-  LedgerGroup(GroupId id) {
+  public LedgerGroup(GroupId id) {
     this(id, Membership.NONE);
   }
 
   /** With {@code first} as its founders; the other nodes hold replicas for a later membership. */
-  LedgerGroup(GroupId id, Membership first) {
+  public LedgerGroup(GroupId id, Membership first) {
     this.id = id;
     this.first = first;
   }
 
   /** The initial membership for {@code node}; {@code everybody} lists all nodes. */
-  Membership initial(int node, Membership everybody) {
+  public Membership initial(int node, Membership everybody) {
     if (first.equals(Membership.NONE)) {
       return everybody;
     }
@@ -43,7 +43,7 @@ final class LedgerGroup {
   }
 
   /** Sets the home node. */
-  LedgerGroup at(int node) {
+  public LedgerGroup at(int node) {
     home = node;
     return this;
   }
@@ -52,7 +52,7 @@ final class LedgerGroup {
     return home;
   }
 
-  GroupId id() {
+  public GroupId id() {
     return id;
   }
 
@@ -72,13 +72,13 @@ final class LedgerGroup {
         .isEqualTo(node);
   }
 
-  void acknowledged(LogPosition position, ByteString command) {
+  public void acknowledged(LogPosition position, ByteString command) {
     assertThat(command(position.index())).contains(command);
     acknowledged = Math.max(acknowledged, position.index());
   }
 
   /** The highest acknowledged index. */
-  long acknowledged() {
+  public long acknowledged() {
     return acknowledged;
   }
 
@@ -86,7 +86,7 @@ final class LedgerGroup {
     return lines.size();
   }
 
-  int terms() {
+  public int terms() {
     return leaders.size();
   }
 

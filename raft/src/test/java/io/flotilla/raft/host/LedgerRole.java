@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Opens one replica of every ledger on a node; each chains what it applies. */
-final class LedgerRole implements NodeRole {
+public final class LedgerRole implements NodeRole {
   private final int node;
   private final List<LedgerGroup> ledgers;
   private final int stateBytes;
   private final TreeMap<Integer, RaftGroup<Long>> groups = new TreeMap<>();
 
-  LedgerRole(int node, List<LedgerGroup> ledgers, int stateBytes) {
+  public LedgerRole(int node, List<LedgerGroup> ledgers, int stateBytes) {
     this.node = node;
     this.ledgers = ledgers;
     this.stateBytes = stateBytes;

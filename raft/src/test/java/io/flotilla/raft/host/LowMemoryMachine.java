@@ -18,13 +18,13 @@ import java.util.List;
 /** An empty state machine that reports low memory on demand, and opens its own group. */
 public final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
   public final List<CheckpointDone> asked = new ArrayList<>();
-  int requests;
+  public int requests;
   public boolean isShort;
   public long fileBytes;
   boolean isClosed;
   public Room room = Room.ENOUGH;
-  ByteString urgent = ByteString.EMPTY;
-  RaftGroup<Long> group;
+  public ByteString urgent = ByteString.EMPTY;
+  public RaftGroup<Long> group;
   private final int gid;
 
   public LowMemoryMachine() {

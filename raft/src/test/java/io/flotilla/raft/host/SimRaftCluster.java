@@ -10,19 +10,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** A new simulated cluster; each node has one replica of every ledger. */
-final class SimRaftCluster {
-  static final long SECOND = 1_000_000_000L;
+public final class SimRaftCluster {
+  public static final long SECOND = 1_000_000_000L;
 
   private final List<SimRaftNode> nodes = new ArrayList<>();
   private final List<LedgerGroup> ledgers;
   private final TreeMap<Integer, LedgerRole> roles = new TreeMap<>();
 
-  SimRaftCluster(
+  public SimRaftCluster(
       Simulation simulation, int size, RaftConfig config, List<LedgerGroup> ledgers, int bytes) {
     this(simulation, size, config, WalConfig.SMALL, ledgers, bytes);
   }
 
-  SimRaftCluster(
+  public SimRaftCluster(
       Simulation simulation,
       int size,
       RaftConfig config,
@@ -46,32 +46,32 @@ final class SimRaftCluster {
     SimBootstrap.initialize(simulation, nodes);
   }
 
-  List<SimRaftNode> nodes() {
+  public List<SimRaftNode> nodes() {
     return nodes;
   }
 
-  SimRaftNode node(int id) {
+  public SimRaftNode node(int id) {
     return nodes.get(id - 1);
   }
 
-  List<LedgerGroup> ledgers() {
+  public List<LedgerGroup> ledgers() {
     return ledgers;
   }
 
-  RaftGroup<Long> replica(int node, LedgerGroup ledger) {
+  public RaftGroup<Long> replica(int node, LedgerGroup ledger) {
     return roles.get(node).group(ledger);
   }
 
   /** A started node that believes it leads; not always the only one that does. */
-  Optional<SimRaftNode> leader(LedgerGroup ledger) {
+  public Optional<SimRaftNode> leader(LedgerGroup ledger) {
     return nodes.stream().filter(node -> leads(node, ledger)).findFirst();
   }
 
-  boolean leads(SimRaftNode node, LedgerGroup ledger) {
+  public boolean leads(SimRaftNode node, LedgerGroup ledger) {
     return node.isStarted() && replica(node.id(), ledger).status().isLeader();
   }
 
-  void onLoop(SimRaftNode node, Runnable task) {
+  public void onLoop(SimRaftNode node, Runnable task) {
     node.process().loop("main").execute(task);
   }
 }

@@ -108,17 +108,17 @@ public final class SimRaftNode {
   }
 
   /** Stops the node after it has transferred its leaderships. */
-  void retire(Runnable then) {
+  public void retire(Runnable then) {
     process.loop("main").execute(() -> node.retire(then));
   }
 
   /** Passes each outgoing message to {@code heard} when it is sent. */
-  void tap(Consumer<Message> heard) {
+  public void tap(Consumer<Message> heard) {
     tap = heard;
   }
 
   /** Loses each outgoing frame with a message that is {@code lost}. */
-  void lose(Predicate<Message> lost) {
+  public void lose(Predicate<Message> lost) {
     isLost = lost;
   }
 
@@ -149,7 +149,7 @@ public final class SimRaftNode {
   }
 
   /** Holds from the next start on. */
-  void configure(RaftConfig next) {
+  public void configure(RaftConfig next) {
     config = next;
   }
 

@@ -29,7 +29,7 @@ class TurnBudgetTest {
   private int wakes;
   private final Applier<Long> applier =
       new Applier<>(new Slow(applied), new Proposals<>(), LogPosition.ZERO, () -> wakes++);
-  private final Reads reads = new Reads(MANY, 0);
+  private final ReadBatcher reads = new ReadBatcher(MANY, 0);
   private final List<ReadResult> results = new ArrayList<>();
 
   @Test

@@ -7,7 +7,7 @@ import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.log.HardState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

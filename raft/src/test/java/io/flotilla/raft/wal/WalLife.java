@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.sim.FaultPlan;
 import java.util.ArrayList;
 import java.util.List;

@@ -42,7 +42,7 @@ class WalOnFilesTest {
       CompletableFuture<WalRecovery.Result> opened = new CompletableFuture<>();
       logLoop.execute(
           () -> {
-            WalHome home = new WalHome(disk, "wal", WalStore.STORE, List::of);
+            WalLocation home = new WalLocation(disk, "wal", WalStore.STORE, List::of);
             try {
               Wal.create(home, WalConfig.SMALL);
               opened.complete(

@@ -8,7 +8,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.sim.IoKind;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

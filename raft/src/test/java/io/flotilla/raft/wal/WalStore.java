@@ -7,7 +7,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
-import io.flotilla.raft.core.FetchRequest;
+import io.flotilla.raft.core.ready.FetchRequest;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.SimEventLoop;
@@ -64,7 +64,7 @@ final class WalStore {
     start();
     logLoop.execute(
         () -> {
-          WalHome home = new WalHome(disk(), DIRECTORY, store, () -> roster);
+          WalLocation home = new WalLocation(disk(), DIRECTORY, store, () -> roster);
           try {
             if (!isCreated) {
               Wal.create(home, config);
@@ -104,7 +104,7 @@ final class WalStore {
         before.put(path, bytes.flip());
       }
     }
-    WalHome home = new WalHome(disk(), DIRECTORY, STORE, () -> roster);
+    WalLocation home = new WalLocation(disk(), DIRECTORY, STORE, () -> roster);
     List<RecoveredGroup> found = new WalRecovery(home, config).recover(new EntryReader()).groups();
     for (String path : segments()) {
       disk().delete(path);

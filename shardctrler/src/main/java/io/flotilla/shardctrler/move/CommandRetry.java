@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.move;
 
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
 
 /** The retry state of one command to a group: when it is due, and whether it is in flight. */
 final class CommandRetry {

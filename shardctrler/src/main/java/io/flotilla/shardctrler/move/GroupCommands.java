@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.move;
 
+import io.flotilla.base.call.GroupCalls;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.Activate;
 import io.flotilla.internal.v1.Applied;

@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.move;
 
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.call.GroupCalls;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
@@ -10,13 +10,13 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.Applied;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.rebalance.ActiveMove;
 import io.flotilla.shardctrler.rebalance.MoveLimits;
 import io.flotilla.shardctrler.rebalance.MovePlanner;
-import io.flotilla.shardctrler.rebalance.Route;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
 import io.flotilla.shardctrler.state.Move;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,9 +51,9 @@ public final class MoveDriver {
   private final EventLoop loop;
   private final GroupCalls calls;
   private final Supplier<ControllerState> state;
-  private final Decisions decisions;
+  private final CommandProposer decisions;
   private final Supplier<MoveLimits> limits;
-  private final TreeMap<Long, Track> tracks = new TreeMap<>();
+  private final TreeMap<Long, MoveTracker> tracks = new TreeMap<>();
   private final ShardBackoff shardBackoff = new ShardBackoff();
 
   /**
@@ -75,7 +75,7 @@ public final class MoveDriver {
       Scope loop,
       Rpc rpc,
       Supplier<ControllerState> state,
-      Decisions decisions,
+      CommandProposer decisions,
       Supplier<MoveLimits> limits) {
     this.loop = loop;
     this.calls = new GroupCalls(loop, rpc, 500_000_000L);
@@ -93,7 +93,7 @@ public final class MoveDriver {
 
   /** Handles a group's unsolicited report about a shard. */
   public void onReport(ShardStatus status) {
-    Track track = tracks.get(status.getStamp().getMove());
+    MoveTracker track = tracks.get(status.getStamp().getMove());
     if (track != null) {
       StepOutcome outcome = MoveSteps.readReport(track.move(), status);
       track.hear(outcome, Step.BEGIN_IMPORT, status, loop.nanoTime());
@@ -129,7 +129,7 @@ public final class MoveDriver {
 
   /** Updates the tracks from the applied state. */
   private void follow(long now) {
-    for (Track track : List.copyOf(tracks.values())) {
+    for (MoveTracker track : List.copyOf(tracks.values())) {
       Move before = track.move();
       if (state.get().move(before.id()).isEmpty()) {
         tracks.remove(before.id());
@@ -139,7 +139,7 @@ public final class MoveDriver {
       }
     }
     for (Move move : state.get().moves()) {
-      Track track = tracks.computeIfAbsent(move.id(), id -> new Track(move, now));
+      MoveTracker track = tracks.computeIfAbsent(move.id(), id -> new MoveTracker(move, now));
       if (track.move().phase() == Move.Phase.COPY && move.phase() == Move.Phase.ABORTED) {
         shardBackoff.failed(move.shard(), now);
       }
@@ -150,7 +150,7 @@ public final class MoveDriver {
   private void tell(long now) {
     Map<GroupId, List<Move>> imports = new TreeMap<>();
     Map<GroupId, List<Move>> activations = new TreeMap<>();
-    for (Track track : List.copyOf(tracks.values())) {
+    for (MoveTracker track : List.copyOf(tracks.values())) {
       for (Step step : track.due()) {
         CommandRetry retry = track.retry(step, now);
         if (!retry.isDue(now)) {
@@ -204,7 +204,7 @@ public final class MoveDriver {
     pumpSoon();
   }
 
-  private static void heard(Step step, Track track, ShardStatus status, long now) {
+  private static void heard(Step step, MoveTracker track, ShardStatus status, long now) {
     StepOutcome outcome = MoveSteps.read(track.move(), step, status);
     track.hear(outcome, step, status, now);
     if (outcome == StepOutcome.NOTHING) {
@@ -215,17 +215,17 @@ public final class MoveDriver {
   }
 
   /** The track of {@code move}, unless its phase has changed since the command was sent. */
-  private Optional<Track> trackInPhase(Move move) {
+  private Optional<MoveTracker> trackInPhase(Move move) {
     return Optional.ofNullable(tracks.get(move.id()))
         .filter(track -> track.move().phase() == move.phase());
   }
 
   private void decide(long now) {
-    List<Track> committing = new ArrayList<>();
+    List<MoveTracker> committing = new ArrayList<>();
     List<Ready> ready = new ArrayList<>();
-    List<Track> acknowledging = new ArrayList<>();
+    List<MoveTracker> acknowledging = new ArrayList<>();
     List<Ack> acks = new ArrayList<>();
-    for (Track track : List.copyOf(tracks.values())) {
+    for (MoveTracker track : List.copyOf(tracks.values())) {
       Move move = track.move();
       if (!track.abortReason().isEmpty()) {
         propose(new CtrlCommand.AbortMove(move.id(), track.abortReason()), List.of(track));
@@ -247,7 +247,7 @@ public final class MoveDriver {
   }
 
   private void start(long now) {
-    List<Route> live =
+    List<ActiveMove> live =
         tracks.values().stream().map(track -> track.route(now, STALL_NANOS)).toList();
     List<Integer> shards =
         MovePlanner.plan(
@@ -262,8 +262,8 @@ public final class MoveDriver {
     }
   }
 
-  private void propose(CtrlCommand command, List<Track> about) {
-    about.forEach(Track::propose);
+  private void propose(CtrlCommand command, List<MoveTracker> about) {
+    about.forEach(MoveTracker::propose);
     boolean isStart = command instanceof CtrlCommand.StartMoves;
     decisions.propose(
         command,
@@ -283,7 +283,7 @@ public final class MoveDriver {
       return;
     }
     long delay = WAKE_NANOS_MAX;
-    for (Track track : tracks.values()) {
+    for (MoveTracker track : tracks.values()) {
       for (Step step : track.due()) {
         delay = Math.min(delay, track.retry(step, now).remaining(now));
       }

@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.move;
 
-import io.flotilla.shardctrler.state.MoveTally;
+import io.flotilla.shardctrler.command.MoveStats;
 
 /**
  * The progress of a copy, for display only. Immutable.
@@ -9,7 +9,7 @@ import io.flotilla.shardctrler.state.MoveTally;
  * @param totalBytes the source's size at the start; 0 if unknown
  * @param elapsedNanos time since this leader first saw the move
  */
-public record MoveProgress(MoveTally come, long totalBytes, long elapsedNanos) {
+public record MoveProgress(MoveStats come, long totalBytes, long elapsedNanos) {
   private static final double SECOND_NANOS = 1e9;
 
   /** The average rate so far. */

@@ -1,13 +1,13 @@
 package io.flotilla.shardctrler.move;
 
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.call.GroupCalls;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -28,7 +28,7 @@ public final class SessionExpiry {
   private final Scope loop;
   private final GroupCalls calls;
   private final Supplier<ControllerState> state;
-  private final Decisions decisions;
+  private final CommandProposer decisions;
   private final long lifeNanos;
   private final TreeMap<GroupId, Long> told = new TreeMap<>();
   private final TreeMap<GroupId, CommandRetry> retries = new TreeMap<>();
@@ -40,7 +40,11 @@ public final class SessionExpiry {
    * @param lifeNanos how long the sessions of a block may be used
    */
   public SessionExpiry(
-      Scope loop, Rpc rpc, Supplier<ControllerState> state, Decisions decisions, long lifeNanos) {
+      Scope loop,
+      Rpc rpc,
+      Supplier<ControllerState> state,
+      CommandProposer decisions,
+      long lifeNanos) {
     this.loop = loop;
     this.calls = new GroupCalls(loop, rpc, 1_000_000_000L);
     this.state = state;

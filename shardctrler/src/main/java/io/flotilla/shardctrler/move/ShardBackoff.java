@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.move;
 
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;

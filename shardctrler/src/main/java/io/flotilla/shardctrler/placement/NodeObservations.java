@@ -60,7 +60,7 @@ final class NodeObservations {
     this.surveyedNanos = nowNanos;
   }
 
-  void record(ControllerState state, Reports reports, long nowNanos) {
+  void record(ControllerState state, SurveyReports reports, long nowNanos) {
     nanos += Math.min(nowNanos - surveyedNanos, GAP_NANOS_MAX);
     surveyedNanos = nowNanos;
     // A node with a corrected address or a new disk starts without a backoff.

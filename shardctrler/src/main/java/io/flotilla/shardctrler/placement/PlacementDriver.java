@@ -4,7 +4,9 @@ import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Countdown;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardctrler.move.Decisions;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.PlacementCommand;
+import io.flotilla.shardctrler.move.CommandProposer;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.PlacementStep;
@@ -14,8 +16,6 @@ import io.flotilla.shardctrler.planner.Planner;
 import io.flotilla.shardctrler.planner.Sizes;
 import io.flotilla.shardctrler.planner.WarmUp;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.PlacementCommand;
 import io.flotilla.shardctrler.state.Replacement;
 import java.util.List;
 import java.util.Optional;
@@ -35,19 +35,19 @@ public final class PlacementDriver {
   private final NodeAccess node;
   private final Scope loop;
   private final Supplier<ControllerState> state;
-  private final Decisions decisions;
+  private final CommandProposer decisions;
   private final Cluster cluster;
   private final long groupBytes;
   private final NodeObservations nodes;
   private final RecentLeaders leaders;
   private final Alarm idle;
-  private Optional<Reports> latest = Optional.empty();
+  private Optional<SurveyReports> latest = Optional.empty();
   private List<Replacement> ended;
 
   /** The calls to other nodes. Callbacks run on the loop. */
   public interface Cluster {
     /** Asks all registered nodes. */
-    void survey(Consumer<Reports> then);
+    void survey(Consumer<SurveyReports> then);
 
     /** Tries a leadership transfer; {@code then} runs when it has ended, however. */
     void transfer(int gid, int node, Runnable then);
@@ -57,7 +57,7 @@ public final class PlacementDriver {
       NodeAccess node,
       PlacementConfig config,
       Supplier<ControllerState> state,
-      Decisions decisions,
+      CommandProposer decisions,
       Cluster cluster) {
     this.node = node;
     this.loop = new Scope(node.seams().loop());
@@ -73,8 +73,8 @@ public final class PlacementDriver {
 
   /** The planner's input while no driver runs; {@code self} leads the controller. */
   public static ClusterFacts preview(
-      ControllerState state, Reports reports, int self, PlacementConfig config) {
-    return new Facts(state, reports, Optional.empty(), self, config.groupBytes()).cluster();
+      ControllerState state, SurveyReports reports, int self, PlacementConfig config) {
+    return new FactsBuilder(state, reports, Optional.empty(), self, config.groupBytes()).cluster();
   }
 
   /** Starts the first round. */
@@ -101,7 +101,7 @@ public final class PlacementDriver {
   }
 
   /** The planner's input for this survey. */
-  public ClusterFacts facts(Reports reports) {
+  public ClusterFacts facts(SurveyReports reports) {
     return factsOf(reports).cluster();
   }
 
@@ -124,11 +124,11 @@ public final class PlacementDriver {
     cluster.survey(this::surveyed);
   }
 
-  private void surveyed(Reports reports) {
+  private void surveyed(SurveyReports reports) {
     if (loop.isClosed()) {
       return;
     }
-    Facts surveyed = factsOf(reports);
+    FactsBuilder surveyed = factsOf(reports);
     record(reports, surveyed.groups());
     ClusterFacts facts = surveyed.cluster();
     reportSizeWarnings(Sizes.warnings(facts, true).size());
@@ -150,11 +150,12 @@ public final class PlacementDriver {
     }
   }
 
-  private Facts factsOf(Reports reports) {
-    return new Facts(state.get(), reports, Optional.of(nodes), node.identity().node(), groupBytes);
+  private FactsBuilder factsOf(SurveyReports reports) {
+    return new FactsBuilder(
+        state.get(), reports, Optional.of(nodes), node.identity().node(), groupBytes);
   }
 
-  private void record(Reports reports, List<GroupFacts> groups) {
+  private void record(SurveyReports reports, List<GroupFacts> groups) {
     latest = Optional.of(reports);
     nodes.record(state.get(), reports, loop.nanoTime());
     leaders

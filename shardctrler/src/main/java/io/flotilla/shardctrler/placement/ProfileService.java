@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.placement;
 
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.raft.host.DiskSpace;

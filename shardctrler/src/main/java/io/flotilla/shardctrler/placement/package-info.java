@@ -1,8 +1,9 @@
 /**
  * Runs automatic placement at the controller's leader.
  *
- * <p>Each round of the {@code PlacementDriver} collects {@code Reports} from the nodes ({@code
- * ProfileService} is their side) and updates the {@code NodeObservations}. {@code Facts} turns both
- * into the planner's input, and the driver starts the next steps of the plan.
+ * <p>Each round of the {@code PlacementDriver} collects {@code SurveyReports} from the nodes
+ * ({@code ProfileService} is their side) and updates the {@code NodeObservations}. {@code
+ * FactsBuilder} turns both into the planner's input, and the driver starts the next steps of the
+ * plan.
  */
 package io.flotilla.shardctrler.placement;

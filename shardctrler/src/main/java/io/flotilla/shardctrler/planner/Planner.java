@@ -17,7 +17,7 @@ public final class Planner {
   /** The plan for these facts. */
   public static Plan plan(ClusterFacts facts) {
     PlannedPlacement layout = new PlannedPlacement(facts);
-    new Repairs(facts, layout).plan();
+    new ReplicaRepair(facts, layout).plan();
     // Moves that balance around a silent node would be undone when it returns.
     if (facts.isHealthy()) {
       NewGroups.plan(facts, layout);
@@ -30,7 +30,7 @@ public final class Planner {
   /** The plan while placement is paused. A drain is an operator's order, so it continues. */
   public static Plan planDrains(ClusterFacts facts) {
     PlannedPlacement layout = new PlannedPlacement(facts);
-    new Repairs(facts, layout).planDrains();
+    new ReplicaRepair(facts, layout).planDrains();
     return paced(facts, layout);
   }
 

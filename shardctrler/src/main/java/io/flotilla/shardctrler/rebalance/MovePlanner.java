@@ -2,7 +2,7 @@ package io.flotilla.shardctrler.rebalance;
 
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.shardctrler.rebalance.Route.Awaited;
+import io.flotilla.shardctrler.rebalance.ActiveMove.Awaited;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,13 +24,13 @@ public final class MovePlanner {
    */
   public static List<Integer> plan(
       ShardMap map,
-      Collection<Route> live,
+      Collection<ActiveMove> live,
       SortedSet<Integer> leaving,
       SortedSet<Integer> resting,
       MoveLimits limits) {
     Capacity capacity = new Capacity(limits);
     TreeSet<Integer> busy = new TreeSet<>(resting);
-    for (Route route : live) {
+    for (ActiveMove route : live) {
       busy.add(route.shard());
       capacity.take(route);
     }
@@ -44,7 +44,7 @@ public final class MovePlanner {
           || busy.contains(shard)) {
         continue;
       }
-      Route route = new Route(shard, entry.owner(), to, Awaited.NOTHING);
+      ActiveMove route = new ActiveMove(shard, entry.owner(), to, Awaited.NOTHING);
       if (capacity.fits(route)) {
         capacity.take(route);
         starts.add(shard);
@@ -72,7 +72,7 @@ public final class MovePlanner {
       this.limits = limits;
     }
 
-    boolean fits(Route route) {
+    boolean fits(ActiveMove route) {
       return route.from() == 0
           || (moves < limits.moves()
               && stalled < limits.stalled()
@@ -86,11 +86,11 @@ public final class MovePlanner {
       return !silent.contains(gid) && perGroup.getOrDefault(gid, 0) < limits.perGroup();
     }
 
-    private static long way(Route route) {
+    private static long way(ActiveMove route) {
       return ((long) route.from() << Integer.SIZE) | route.to();
     }
 
-    void take(Route route) {
+    void take(ActiveMove route) {
       if (route.from() == 0) {
         return;
       }

@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.rebuild;
 
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientConfig;
@@ -9,8 +9,8 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.internal.v1.SeatsResponse;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.seat.SeatMessages;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.RebuiltState;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.v1.MovesRequest;

@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.rebuild;
 
-import io.flotilla.base.rpc.NodeMessages;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ReplicaReport;

@@ -1,9 +1,9 @@
 package io.flotilla.shardctrler.rebuild;
 
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Endpoints;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.Retry;
+import io.flotilla.base.call.Endpoints;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.Retry;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientSeams;

@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.rebuild;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ShardMaps;

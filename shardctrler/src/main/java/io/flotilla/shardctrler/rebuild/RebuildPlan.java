@@ -8,10 +8,10 @@ import io.flotilla.internal.v1.OrdersReport;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.internal.v1.ShardReport;
 import io.flotilla.raft.ReplicaNumber;
-import io.flotilla.shardctrler.state.Messages;
+import io.flotilla.shardctrler.command.CommandMessages;
+import io.flotilla.shardctrler.state.OperatorSettings;
 import io.flotilla.shardctrler.state.RebuiltState;
 import io.flotilla.shardctrler.state.Seats;
-import io.flotilla.shardctrler.state.StandingOrders;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +62,7 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
                 members),
             shards.stream().flatMap(shard -> shard.move().stream()).toList(),
             admissions,
-            reports.stream().map(report -> Messages.command(report.getSelf())).toList(),
+            reports.stream().map(report -> CommandMessages.command(report.getSelf())).toList(),
             lost,
             expireBefore,
             reports.stream().mapToInt(SeatReport::getFeatureLevel).max().orElseThrow(),
@@ -93,7 +93,7 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
         .map(SeatReport::getOrders)
         .filter(orders -> orders.getMapVersion() >= newest.version())
         .max(Comparator.comparingLong(OrdersReport::getMapVersion))
-        .orElseGet(() -> StandingOrders.guess(newest));
+        .orElseGet(() -> OperatorSettings.guess(newest));
   }
 
   private static List<ShardEvidence> evidence(Inventory inventory) {

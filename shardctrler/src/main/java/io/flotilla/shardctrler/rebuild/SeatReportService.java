@@ -1,9 +1,9 @@
 package io.flotilla.shardctrler.rebuild;
 
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.NodeMessages;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.NodeMessages;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.raft.host.NodeAccess;
@@ -11,7 +11,7 @@ import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.StandingOrders;
+import io.flotilla.shardctrler.state.OperatorSettings;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -58,7 +58,7 @@ public final class SeatReportService {
             .setSelf(SeatMessages.registration(node));
     node.directory().all().forEach(peer -> report.addPeers(NodeMessages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
-    state.get().map(StandingOrders::of).ifPresent(report::setOrders);
+    state.get().map(OperatorSettings::of).ifPresent(report::setOrders);
     reply.answer(report.build());
   }
 }

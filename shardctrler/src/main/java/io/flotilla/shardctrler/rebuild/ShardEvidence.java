@@ -3,8 +3,8 @@ package io.flotilla.shardctrler.rebuild;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.internal.v1.ShardReport;
 import io.flotilla.internal.v1.ShardStatus;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -109,7 +109,7 @@ final class ShardEvidence {
         isDecided && isDone(from),
         isDecided && isDone(to),
         phase == Move.Phase.ABORTED ? ABORTED : "",
-        MoveTally.NONE);
+        MoveStats.NONE);
   }
 
   private Move.Phase phaseOf(ShardReport report, int from, int to) {

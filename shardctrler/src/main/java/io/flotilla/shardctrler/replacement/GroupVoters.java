@@ -1,6 +1,6 @@
 package io.flotilla.shardctrler.replacement;
 
-import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.call.GroupCalls;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.GroupMembersRequest;
 import io.flotilla.internal.v1.GroupMembersResponse;

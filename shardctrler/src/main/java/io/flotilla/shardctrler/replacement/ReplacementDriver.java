@@ -1,16 +1,16 @@
 package io.flotilla.shardctrler.replacement;
 
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.GroupCalls;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.GroupMembersRequest;
 import io.flotilla.internal.v1.GroupMembersResponse;
-import io.flotilla.shardctrler.move.Decisions;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.move.CommandProposer;
 import io.flotilla.shardctrler.rebalance.CopyLimits;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Replacement;
 import io.flotilla.shardctrler.state.Seats;
 import java.util.Comparator;
@@ -39,7 +39,7 @@ public final class ReplacementDriver {
   private final GroupCalls calls;
   private final Function<GroupMembersRequest, GroupMembersResponse> own;
   private final Supplier<ControllerState> state;
-  private final Decisions decisions;
+  private final CommandProposer decisions;
   private final TreeMap<Long, Track> tracks = new TreeMap<>();
   private boolean isPolling;
   private long turns;
@@ -71,7 +71,7 @@ public final class ReplacementDriver {
       Rpc rpc,
       Function<GroupMembersRequest, GroupMembersResponse> own,
       Supplier<ControllerState> state,
-      Decisions decisions) {
+      CommandProposer decisions) {
     this.loop = loop;
     this.own = own;
     this.calls = new GroupCalls(loop, rpc, ASK_NANOS);

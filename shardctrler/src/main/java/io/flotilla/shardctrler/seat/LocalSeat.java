@@ -1,9 +1,9 @@
 package io.flotilla.shardctrler.seat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskRetry;

@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.seat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.NodeMessages;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.SeatsRequest;

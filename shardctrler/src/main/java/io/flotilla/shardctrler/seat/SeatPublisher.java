@@ -1,15 +1,15 @@
 package io.flotilla.shardctrler.seat;
 
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.shardctrler.move.Decisions;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.move.CommandProposer;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Seats;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -31,7 +31,7 @@ public final class SeatPublisher {
   private final Caller caller;
   private final String cluster;
   private final Supplier<ControllerState> state;
-  private final Decisions decisions;
+  private final CommandProposer decisions;
   private final Supplier<CtrlCommand.Found> founders;
   private final TreeMap<Integer, Update> updates = new TreeMap<>();
   private boolean isFounding;
@@ -50,7 +50,7 @@ public final class SeatPublisher {
       Rpc rpc,
       String cluster,
       Supplier<ControllerState> state,
-      Decisions decisions,
+      CommandProposer decisions,
       Supplier<CtrlCommand.Found> founders) {
     this.loop = loop;
     this.caller = Caller.on(loop, rpc);

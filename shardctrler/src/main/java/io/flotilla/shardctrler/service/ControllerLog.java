@@ -1,15 +1,16 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReadResult;
-import io.flotilla.shardctrler.move.Decisions;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.move.CommandProposer;
+import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.CommandCodec;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.CtrlResult;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** The controller's group as its service and its driver use it. Owned by the loop. */
-final class ControllerLog implements Decisions {
+final class ControllerLog implements CommandProposer {
   private static final String NOT_LEADER = "this node does not lead the controller";
 
   private final EventLoop loop;

@@ -10,6 +10,8 @@ import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.placement.ProfileService;
 import io.flotilla.shardctrler.rebuild.SeatReportService;
+import io.flotilla.shardctrler.routing.ControllerForwarder;
+import io.flotilla.shardctrler.routing.ControllerRouter;
 import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatFiles;
 import io.flotilla.shardctrler.state.ControllerState;
@@ -31,7 +33,7 @@ public final class ControllerRole implements NodeRole {
   private final ControllerConfig config;
   private final Optional<LocalUsers> users;
   private Optional<UserSync> sync = Optional.empty();
-  private Optional<HeldController> held = Optional.empty();
+  private Optional<LocalController> held = Optional.empty();
   private Optional<LocalSeat> seat = Optional.empty();
   private Optional<Registration> registration = Optional.empty();
   private Optional<Scope> life = Optional.empty();
@@ -58,8 +60,8 @@ public final class ControllerRole implements NodeRole {
     Seams seams = node.seams();
     Scope scope = new Scope(seams.loop());
     life = Optional.of(scope);
-    HeldController controller =
-        new HeldController(node, scope, config, this::seats, () -> observer.run());
+    LocalController controller =
+        new LocalController(node, scope, config, this::seats, () -> observer.run());
     LocalSeat place =
         new LocalSeat(
             node,
@@ -69,7 +71,7 @@ public final class ControllerRole implements NodeRole {
             () -> registration.ifPresent(Registration::repeat));
     ControllerForwarder forwarder =
         new ControllerForwarder(seams.loop(), seams.rpc(), place::controllers);
-    ControllerFront front = new ControllerFront(seams.loop(), controller, forwarder);
+    ControllerRouter front = new ControllerRouter(seams.loop(), controller, forwarder);
     front.bind(seams.server());
     Registration registered =
         new Registration(node, scope, front.caller(), config.placement().host());
@@ -114,7 +116,7 @@ public final class ControllerRole implements NodeRole {
 
   /** The state as applied on this node, while it has an open replica; for tools and invariants. */
   public Optional<ControllerState> state() {
-    return held.flatMap(HeldController::state);
+    return held.flatMap(LocalController::state);
   }
 
   /** The users who may add no data, as far as this node knows. */
@@ -124,6 +126,6 @@ public final class ControllerRole implements NodeRole {
 
   /** Whether the controller is led from here, as far as this node knows. */
   public boolean leads() {
-    return held.map(HeldController::leads).orElse(false);
+    return held.map(LocalController::leads).orElse(false);
   }
 }

@@ -2,14 +2,14 @@ package io.flotilla.shardctrler.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.InternalApi.Node;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.LoopServer.Handler;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.NodeMessages;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.InternalApi.Node;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.LoopServer.Handler;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.NodeMessages;
-import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
@@ -30,14 +30,22 @@ import io.flotilla.internal.v1.RegisterResponse;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ReportResponse;
 import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.shardctrler.command.CommandMessages;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.move.MoveProgress;
+import io.flotilla.shardctrler.routing.ControllerBackend;
+import io.flotilla.shardctrler.routing.Failures;
+import io.flotilla.shardctrler.routing.MapFeed;
+import io.flotilla.shardctrler.routing.MapWatchers;
 import io.flotilla.shardctrler.service.ControllerReplica.Drivers;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.CtrlResult;
-import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.shardctrler.survey.DownLinks;
+import io.flotilla.shardctrler.survey.DuplicateNodeCheck;
+import io.flotilla.shardctrler.survey.ShardLoads;
+import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodesRequest;
@@ -62,7 +70,7 @@ import java.util.function.Supplier;
  * Serves controller calls on the leader. Reads use a read index and are linearizable. Owned by the
  * loop.
  */
-final class ControllerService implements Backend {
+public final class ControllerService implements ControllerBackend {
   /** All calls that the controller's leader answers. The other nodes forward them. */
   private static final SortedMap<String, Row<?, ?>> TABLE =
       byName(
@@ -113,12 +121,12 @@ final class ControllerService implements Backend {
   private final ControllerMachine machine;
   private final ControllerLog log;
   private final Supplier<Optional<Drivers>> drivers;
-  private final Watchers watchers;
+  private final MapWatchers watchers;
   private final Survey survey;
   private final DuplicateNodeCheck duplicates;
-  private final Changes changes;
-  private final Assignments assignments;
-  private final Rebalancing rebalancing;
+  private final ChangeService changes;
+  private final AssignmentService assignments;
+  private final RebalanceService rebalancing;
   private final PlacementService placement;
   private final LevelService levels;
   private final UserService users;
@@ -143,17 +151,17 @@ final class ControllerService implements Backend {
     this.drivers = drivers;
     this.survey = new Survey(loop, rpc);
     this.duplicates = new DuplicateNodeCheck(survey);
-    this.changes = new Changes(log);
-    this.assignments = new Assignments(loop, log, machine, survey, changes);
-    this.rebalancing = new Rebalancing(loop, log, machine, survey);
+    this.changes = new ChangeService(log);
+    this.assignments = new AssignmentService(loop, log, machine, survey, changes);
+    this.rebalancing = new RebalanceService(loop, log, machine, survey);
     this.placement = placement;
     this.levels = levels;
     this.users = new UserService(loop, cluster, machine::state, log, levels);
     this.sites = new SiteService(loop, cluster, machine::state, log);
-    this.watchers = new Watchers(loop, new MapFeed(cluster, state().map()));
+    this.watchers = new MapWatchers(loop, new MapFeed(cluster, state().map()));
   }
 
-  static Set<String> methods() {
+  public static Set<String> methods() {
     return TABLE.keySet();
   }
 
@@ -161,7 +169,7 @@ final class ControllerService implements Backend {
    * Whether the method changes nothing. Only then may a node that forwards it try another node
    * after a silence, and report a lost answer as a call without effect.
    */
-  static boolean isQuery(String method) {
+  public static boolean isQuery(String method) {
     return TABLE.containsKey(method) && TABLE.get(method).isQuery();
   }
 
@@ -184,7 +192,7 @@ final class ControllerService implements Backend {
   }
 
   /** The long polls for a newer map. The replica notifies them of applied entries. */
-  Watchers watchers() {
+  MapWatchers watchers() {
     return watchers;
   }
 
@@ -214,7 +222,8 @@ final class ControllerService implements Backend {
 
   private void moves(MovesRequest request, Reply<MovesResponse> reply) {
     log.read(
-        reply, () -> reply.answer(Views.moves(state(), request.getFinished(), this::progress)));
+        reply,
+        () -> reply.answer(StatusViews.moves(state(), request.getFinished(), this::progress)));
   }
 
   private Optional<MoveProgress> progress(long move) {
@@ -237,7 +246,7 @@ final class ControllerService implements Backend {
           Survey.Round round = survey.of(state().nodes().values());
           SortedMap<Integer, HelloResponse> hellos = round.hellos();
           DownLinks links = new DownLinks(round.links());
-          round.then(() -> reply.answer(Views.nodes(state(), hellos, links)));
+          round.then(() -> reply.answer(StatusViews.nodes(state(), hellos, links)));
         });
   }
 
@@ -258,7 +267,9 @@ final class ControllerService implements Backend {
             reply
                 .bytes()
                 .answer(
-                    request.getWithZones() ? map.concat(Views.zones(state()).toByteString()) : map);
+                    request.getWithZones()
+                        ? map.concat(StatusViews.zones(state()).toByteString())
+                        : map);
             return;
           }
           Optional<ShardMap> map = state().map(version);
@@ -288,12 +299,12 @@ final class ControllerService implements Backend {
   }
 
   private StatusResponse statusOf(SortedMap<Integer, ReplicasResponse> replicas, DownLinks links) {
-    return Views.status(cluster, log.leader(), state(), replicas).toBuilder()
+    return StatusViews.status(cluster, log.leader(), state(), replicas).toBuilder()
         .addAllControllers(voting())
         .addAllSites(sites.known())
         .addAllLeaderZones(state().placement().leaderZones().names())
         .addAllLinksDown(links.all())
-        .addAllWarnings(Loads.diskWarnings(replicas))
+        .addAllWarnings(ShardLoads.diskWarnings(replicas))
         .addAllWarnings(placement.warnings(replicas, links))
         .build();
   }
@@ -317,7 +328,7 @@ final class ControllerService implements Backend {
       Optional<NodeAddress> known = Optional.ofNullable(state().nodes().get(node.node()));
       duplicates.find(
           known.filter(other -> !other.equals(node)),
-          other -> register(Messages.command(request), other, reply));
+          other -> register(CommandMessages.command(request), other, reply));
     }
   }
 

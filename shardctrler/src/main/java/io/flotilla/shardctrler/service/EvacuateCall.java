@@ -1,12 +1,13 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.Reply;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.EvacuateResponse;
 import io.flotilla.internal.v1.MoveStamp;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerMachine;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Evacuation;
 import io.flotilla.shardctrler.state.Move;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.GroupCalls;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
@@ -11,6 +11,7 @@ import io.flotilla.internal.v1.GroupTransferRequest;
 import io.flotilla.internal.v1.GroupTransferResponse;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.TransferResult;
+import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;

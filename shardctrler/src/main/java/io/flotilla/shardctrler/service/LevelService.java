@@ -1,16 +1,19 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.ProfileResponse;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.level.UpgradeCheck;
+import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.LevelRules;
+import io.flotilla.shardctrler.survey.DownLinks;
+import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.FinishUpgradeRequest;
 import io.flotilla.v1.FinishUpgradeResponse;
 import java.util.List;
@@ -108,7 +111,7 @@ final class LevelService {
         state.get().nodes().values(),
         hellos -> {
           SortedMap<Integer, Integer> announced =
-              LevelRules.withRegistered(state.get(), Views.featureLevels(hellos));
+              LevelRules.withRegistered(state.get(), StatusViews.featureLevels(hellos));
           Optional<CtrlCommand.RaiseLevel> raise = LevelRules.next(state.get(), announced);
           if (!LevelRules.isNew(state.get())) {
             then.accept(Optional.empty());
@@ -141,9 +144,9 @@ final class LevelService {
       long untilNanos,
       Reply<FinishUpgradeResponse> reply) {
     UpgradeCheck check =
-        new UpgradeCheck(Views.nodes(state.get(), hellos, new DownLinks(new TreeMap<>())));
+        new UpgradeCheck(StatusViews.nodes(state.get(), hellos, new DownLinks(new TreeMap<>())));
     Optional<CtrlCommand.RaiseLevel> raise =
-        LevelRules.next(state.get(), Views.featureLevels(hellos));
+        LevelRules.next(state.get(), StatusViews.featureLevels(hellos));
     if (state.get().featureLevel() >= check.target()) {
       awaitNodes(untilNanos, reply);
     } else if (!check.obstacle().isEmpty()) {

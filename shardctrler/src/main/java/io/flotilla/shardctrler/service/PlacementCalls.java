@@ -1,8 +1,9 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.shardctrler.placement.PlacementDriver;
-import io.flotilla.shardctrler.placement.Reports;
+import io.flotilla.shardctrler.placement.SurveyReports;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.survey.Survey;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -19,9 +20,9 @@ final class PlacementCalls implements PlacementDriver.Cluster {
   }
 
   @Override
-  public void survey(Consumer<Reports> then) {
+  public void survey(Consumer<SurveyReports> then) {
     Survey.Round round = survey.of(state.get().nodes().values());
-    Reports reports = new Reports(round.profiles(), round.replicas(), round.links());
+    SurveyReports reports = new SurveyReports(round.profiles(), round.replicas(), round.links());
     round.then(() -> then.accept(reports));
   }
 

@@ -1,24 +1,28 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.PlacementCommand;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.placement.PlacementDriver;
-import io.flotilla.shardctrler.placement.Reports;
+import io.flotilla.shardctrler.placement.SurveyReports;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.Warnings;
+import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.CtrlResult;
 import io.flotilla.shardctrler.state.DrainPlan;
-import io.flotilla.shardctrler.state.PlacementCommand;
 import io.flotilla.shardctrler.state.PlacementRules;
 import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.shardctrler.survey.DownLinks;
+import io.flotilla.shardctrler.survey.ShardLoads;
+import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ForgetNodeRequest;
@@ -47,7 +51,7 @@ final class PlacementService {
   private final LevelService levels;
   private final Survey survey;
   private final PlacementCalls calls;
-  private final Changes changes;
+  private final ChangeService changes;
   private Optional<PlacementDriver> driver = Optional.empty();
   private boolean isLeading;
 
@@ -66,7 +70,7 @@ final class PlacementService {
     this.levels = levels;
     this.survey = new Survey(node.seams().loop(), node.seams().rpc());
     this.calls = new PlacementCalls(survey, transfers, state);
-    this.changes = new Changes(log);
+    this.changes = new ChangeService(log);
   }
 
   /** This node leads, and has applied all earlier entries. */
@@ -136,15 +140,16 @@ final class PlacementService {
     return Warnings.of(
         driver
             .flatMap(PlacementDriver::latestFacts)
-            .orElseGet(() -> preview(new Reports(new TreeMap<>(), replicas, links.answers()))),
+            .orElseGet(
+                () -> preview(new SurveyReports(new TreeMap<>(), replicas, links.answers()))),
         state.get().placement().isEnabled());
   }
 
-  private ClusterFacts preview(Reports reports) {
+  private ClusterFacts preview(SurveyReports reports) {
     return PlacementDriver.preview(state.get(), reports, node.identity().node(), config);
   }
 
-  private PlacementResponse dryRun(Reports reports) {
+  private PlacementResponse dryRun(SurveyReports reports) {
     ClusterFacts facts =
         driver.map(running -> running.facts(reports)).orElseGet(() -> preview(reports));
     return PlacementView.of(
@@ -156,7 +161,7 @@ final class PlacementService {
 
   /** Creates groups, unless one of their nodes is above its quota. A repeated join creates none. */
   void joinWhereThereIsRoom(JoinRequest request, Reply<ChangeResponse> reply) {
-    CtrlCommand.Join join = Changes.join(request);
+    CtrlCommand.Join join = ChangeService.join(request);
     List<Integer> ids =
         join.groups().stream()
             .filter(group -> !state.get().map().groups().containsKey(group.gid()))
@@ -169,7 +174,7 @@ final class PlacementService {
                 .filter(each -> ids.contains(each.node()))
                 .toList(),
             replicas ->
-                Loads.shortage(replicas)
+                ShardLoads.shortage(replicas)
                     .ifPresentOrElse(
                         disk -> reply.fail(Failures.invalid(disk + ", so it takes no replica")),
                         () -> levels.afterFirstRise(reply, () -> join(join, reply))));
@@ -202,7 +207,7 @@ final class PlacementService {
         .replicas(
             state.get().nodes().values().stream().filter(each -> each.node() != id).toList(),
             replicas -> {
-              DrainPlan plan = new DrainPlan(state.get(), id, Loads.shortages(replicas));
+              DrainPlan plan = new DrainPlan(state.get(), id, ShardLoads.shortages(replicas));
               if (plan.obstacle().isPresent()) {
                 reply.fail(Failures.invalid(plan.obstacle().get()));
               } else {
@@ -245,7 +250,7 @@ final class PlacementService {
     survey.hellos(
         Stream.ofNullable(state.get().nodes().get(id)).toList(),
         hellos -> {
-          if (Views.featureLevels(hellos).containsKey(id)) {
+          if (StatusViews.featureLevels(hellos).containsKey(id)) {
             reply.fail(
                 Failures.invalid(
                     "node "

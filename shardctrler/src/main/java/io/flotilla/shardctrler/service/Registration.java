@@ -1,8 +1,8 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LocalCaller;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LocalCaller;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.ApplyBatch;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.snapshot.BlobStateMachine;
+import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.state.ControllerMachine;
-import io.flotilla.shardctrler.state.CtrlResult;
 
 /** The controller's rules as the state of a replicated group. Owned by the loop. */
 final class ReplicatedController implements BlobStateMachine.State<CtrlResult> {

@@ -1,10 +1,11 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.ForgetSiteRequest;
 import io.flotilla.v1.RecordSiteResponse;
@@ -83,7 +84,7 @@ final class SiteService {
           heard.remove(request.getCluster());
           // A cluster below level 6 has no record, so its log never gets the command.
           if (state.get().sites().find(request.getCluster()).isPresent()) {
-            new Changes(log).change(new CtrlCommand.ForgetSite(request.getCluster()), reply);
+            new ChangeService(log).change(new CtrlCommand.ForgetSite(request.getCluster()), reply);
           } else {
             reply.answer(
                 ChangeResponse.newBuilder().setVersion(state.get().map().version()).build());

@@ -1,18 +1,19 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.CtrlResult;
 import io.flotilla.shardctrler.users.QuotaLedger;
+import io.flotilla.shardctrler.users.UserQuorum;
 import io.flotilla.shardctrler.users.UserRules;
 import io.flotilla.shardctrler.users.UserTable;
-import io.flotilla.shardctrler.users.Witnesses;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.ListUsersRequest;
 import io.flotilla.v1.UserChange;
@@ -43,7 +44,7 @@ final class UserService {
   private final TreeMap<Integer, Long> stored = new TreeMap<>();
 
   /** What the polls are told. It is kept for a moment, because it is as large as the cluster. */
-  private Witnesses listed = Witnesses.NONE;
+  private UserQuorum listed = UserQuorum.NONE;
 
   private long relistNanos;
 
@@ -116,7 +117,7 @@ final class UserService {
     quotas.exchange(request, response, users, state.get().map(), loop.nanoTime());
     if (hasWitnesses() && loop.nanoTime() - relistNanos >= 0) {
       relistNanos = loop.nanoTime() + RELIST_NANOS;
-      listed = Witnesses.of(state.get().nodes().values());
+      listed = UserQuorum.of(state.get().nodes().values());
     }
     if (listed.fingerprint() != request.getWitnesses()) {
       response.setWitnesses(listed.list());

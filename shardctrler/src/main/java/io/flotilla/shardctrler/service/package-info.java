@@ -5,10 +5,10 @@
  * <pre>
  * ControllerRole, ControllerConfig           every node's part; its settings
  * ├ Registration                             registers this node with the controller
- * ├ ControllerFront                          serves or forwards each call
+ * ├ ControllerRouter                          serves or forwards each call
  * │ ├ ControllerForwarder, ForwardedReply    one hop to the leader, and back
  * │ └ WatchRelay, WatchStream                share one long poll; stream maps to a client
- * └ HeldController, Backend                  the local replica, if there is one
+ * └ LocalController, Backend                  the local replica, if there is one
  *   └ ControllerReplica                      an open replica and its work as leader
  *     ├ ReplicatedController, ControllerLog  its state machine; access to its log
  *     └ ControllerService                    the table of the leader's calls

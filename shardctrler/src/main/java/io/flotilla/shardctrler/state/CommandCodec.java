@@ -3,32 +3,34 @@ package io.flotilla.shardctrler.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.NodeMessages;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.internal.v1.ControllerEntry;
-import io.flotilla.shardctrler.state.CtrlCommand.Abandon;
-import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.Acknowledge;
-import io.flotilla.shardctrler.state.CtrlCommand.AdvanceTime;
-import io.flotilla.shardctrler.state.CtrlCommand.Assign;
-import io.flotilla.shardctrler.state.CtrlCommand.AssignAll;
-import io.flotilla.shardctrler.state.CtrlCommand.Cancel;
-import io.flotilla.shardctrler.state.CtrlCommand.CommitMoves;
-import io.flotilla.shardctrler.state.CtrlCommand.Drain;
-import io.flotilla.shardctrler.state.CtrlCommand.Found;
-import io.flotilla.shardctrler.state.CtrlCommand.GiveUp;
-import io.flotilla.shardctrler.state.CtrlCommand.Join;
-import io.flotilla.shardctrler.state.CtrlCommand.LeaseBlock;
-import io.flotilla.shardctrler.state.CtrlCommand.Leave;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Pin;
-import io.flotilla.shardctrler.state.CtrlCommand.RaiseLevel;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
-import io.flotilla.shardctrler.state.CtrlCommand.Rebalance;
-import io.flotilla.shardctrler.state.CtrlCommand.Register;
-import io.flotilla.shardctrler.state.CtrlCommand.Replace;
-import io.flotilla.shardctrler.state.CtrlCommand.Settle;
-import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
+import io.flotilla.shardctrler.command.CommandMessages;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Abandon;
+import io.flotilla.shardctrler.command.CtrlCommand.AbortMove;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.Acknowledge;
+import io.flotilla.shardctrler.command.CtrlCommand.AdvanceTime;
+import io.flotilla.shardctrler.command.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.CtrlCommand.AssignAll;
+import io.flotilla.shardctrler.command.CtrlCommand.Cancel;
+import io.flotilla.shardctrler.command.CtrlCommand.CommitMoves;
+import io.flotilla.shardctrler.command.CtrlCommand.Drain;
+import io.flotilla.shardctrler.command.CtrlCommand.Found;
+import io.flotilla.shardctrler.command.CtrlCommand.GiveUp;
+import io.flotilla.shardctrler.command.CtrlCommand.Join;
+import io.flotilla.shardctrler.command.CtrlCommand.LeaseBlock;
+import io.flotilla.shardctrler.command.CtrlCommand.Leave;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand.Pin;
+import io.flotilla.shardctrler.command.CtrlCommand.RaiseLevel;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.CtrlCommand.Rebalance;
+import io.flotilla.shardctrler.command.CtrlCommand.Register;
+import io.flotilla.shardctrler.command.CtrlCommand.Replace;
+import io.flotilla.shardctrler.command.CtrlCommand.Settle;
+import io.flotilla.shardctrler.command.CtrlCommand.StartMoves;
 import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.UserChange;
 
@@ -211,7 +213,7 @@ public final class CommandCodec {
             .addReadyBuilder()
             .setMove(ready.move())
             .setIncarnation(ready.incarnation())
-            .setFigures(Messages.figures(ready.tally()));
+            .setFigures(CommandMessages.figures(ready.tally()));
       }
       entry.getCommitMovesBuilder();
     } else if (command instanceof AbortMove abort) {
@@ -224,7 +226,7 @@ public final class CommandCodec {
             .setMove(ack.move())
             .setTarget(ack.isTarget())
             .setIncarnation(ack.incarnation())
-            .setFigures(Messages.figures(ack.tally()));
+            .setFigures(CommandMessages.figures(ack.tally()));
       }
       entry.getAcknowledgeBuilder();
     } else {
@@ -252,7 +254,8 @@ public final class CommandCodec {
   }
 
   private static Ready ready(ControllerEntry.Ready entry) {
-    return new Ready(entry.getMove(), entry.getIncarnation(), Messages.tally(entry.getFigures()));
+    return new Ready(
+        entry.getMove(), entry.getIncarnation(), CommandMessages.tally(entry.getFigures()));
   }
 
   private static Ack ack(ControllerEntry.Ack entry) {
@@ -260,6 +263,6 @@ public final class CommandCodec {
         entry.getMove(),
         entry.getTarget(),
         entry.getIncarnation(),
-        Messages.tally(entry.getFigures()));
+        CommandMessages.tally(entry.getFigures()));
   }
 }

@@ -3,10 +3,12 @@ package io.flotilla.shardctrler.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.CtrlResult.Leased;
+import io.flotilla.shardctrler.command.CtrlResult.Refused;
 import io.flotilla.shardctrler.rebalance.Load;
 import io.flotilla.shardctrler.rebalance.LoadRebalancer;
-import io.flotilla.shardctrler.state.CtrlResult.Leased;
-import io.flotilla.shardctrler.state.CtrlResult.Refused;
 import java.util.List;
 import java.util.SortedSet;
 

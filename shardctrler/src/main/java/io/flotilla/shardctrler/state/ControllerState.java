@@ -6,6 +6,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -305,7 +306,7 @@ public final class ControllerState {
             false,
             false,
             "",
-            MoveTally.NONE);
+            MoveStats.NONE);
     restore(move);
     return move;
   }

@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.shardctrler.state.CtrlCommand.Replace;
+import io.flotilla.shardctrler.command.CtrlCommand.Replace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -5,8 +5,10 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.LostGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.MoveStats;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -144,10 +146,10 @@ public final class Evacuation {
     for (Move move : state.moves()) {
       boolean isDecided = move.phase() != Move.Phase.COPY;
       if (isDecided && isEvacuated(move.from()) && !move.sourceAcked()) {
-        acks.add(new Ack(move.id(), false, move.fromIncarnation(), MoveTally.NONE));
+        acks.add(new Ack(move.id(), false, move.fromIncarnation(), MoveStats.NONE));
       }
       if (isDecided && isEvacuated(move.to()) && !move.targetAcked()) {
-        acks.add(new Ack(move.id(), true, move.toIncarnation(), MoveTally.NONE));
+        acks.add(new Ack(move.id(), true, move.toIncarnation(), MoveStats.NONE));
       }
     }
     return acks.isEmpty() ? List.of() : List.of(new CtrlCommand.Acknowledge(acks));

@@ -6,13 +6,15 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.raft.ReplicaNumber;
-import io.flotilla.shardctrler.state.CtrlCommand.Abandon;
-import io.flotilla.shardctrler.state.CtrlCommand.Found;
-import io.flotilla.shardctrler.state.CtrlCommand.Join;
-import io.flotilla.shardctrler.state.CtrlCommand.Leave;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Register;
-import io.flotilla.shardctrler.state.CtrlResult.Refused;
+import io.flotilla.shardctrler.command.CtrlCommand.Abandon;
+import io.flotilla.shardctrler.command.CtrlCommand.Found;
+import io.flotilla.shardctrler.command.CtrlCommand.Join;
+import io.flotilla.shardctrler.command.CtrlCommand.Leave;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand.Register;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.CtrlResult.Refused;
+import io.flotilla.shardctrler.command.MoveStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -190,7 +192,7 @@ final class GroupRules {
                 : move;
         state
             .move(told.id())
-            .ifPresent(live -> state.advance(live.acked(live.to() == gid, MoveTally.NONE)));
+            .ifPresent(live -> state.advance(live.acked(live.to() == gid, MoveStats.NONE)));
       }
     }
     for (int shard = 0; shard < state.draft().shardCount(); shard++) {

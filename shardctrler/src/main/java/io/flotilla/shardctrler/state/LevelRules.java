@@ -2,8 +2,9 @@ package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.shardctrler.state.CtrlCommand.RaiseLevel;
-import io.flotilla.shardctrler.state.CtrlResult.Refused;
+import io.flotilla.shardctrler.command.CtrlCommand.RaiseLevel;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.CtrlResult.Refused;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.shardctrler.command.MoveStats;
 
 /**
  * The move of one shard. Immutable.
@@ -30,7 +31,7 @@ public record Move(
     boolean sourceAcked,
     boolean targetAcked,
     String reason,
-    MoveTally tally) {
+    MoveStats tally) {
   /** The phases of a move. */
   public enum Phase {
     /** The source owns the shard, and rows are being copied. */
@@ -67,7 +68,7 @@ public record Move(
     return sourceAcked && targetAcked;
   }
 
-  Move committed(MoveTally more) {
+  Move committed(MoveStats more) {
     return with(Phase.COMMITTED, isFirstOwnership(), false, "", tally.merge(more));
   }
 
@@ -75,7 +76,7 @@ public record Move(
     return with(Phase.ABORTED, isFirstOwnership(), false, why, tally);
   }
 
-  Move acked(boolean isTarget, MoveTally more) {
+  Move acked(boolean isTarget, MoveStats more) {
     return with(
         phase, sourceAcked || !isTarget, targetAcked || isTarget, reason, tally.merge(more));
   }
@@ -90,7 +91,7 @@ public record Move(
   }
 
   private Move with(
-      Phase next, boolean bySource, boolean byTarget, String why, MoveTally nextTally) {
+      Phase next, boolean bySource, boolean byTarget, String why, MoveStats nextTally) {
     return new Move(
         id,
         shard,

@@ -1,12 +1,14 @@
 package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.shard.ShardEntry;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.Acknowledge;
-import io.flotilla.shardctrler.state.CtrlCommand.CommitMoves;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
-import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
-import io.flotilla.shardctrler.state.CtrlResult.Refused;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.Acknowledge;
+import io.flotilla.shardctrler.command.CtrlCommand.CommitMoves;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.CtrlCommand.StartMoves;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.CtrlResult.Refused;
 import java.util.Optional;
 
 /**

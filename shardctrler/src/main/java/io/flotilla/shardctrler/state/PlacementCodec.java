@@ -4,6 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.ControllerEntry;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.PlacementCommand;
 
 /** Encodes the commands and the state of automatic placement. */
 final class PlacementCodec {

@@ -6,6 +6,7 @@ import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.OrdersReport;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,7 +25,7 @@ import java.util.SortedMap;
  * @param featureLevel the highest level that a node knew the cluster to use
  * @param users the newest table of any node
  * @param highestVersion the highest counter of any shard
- * @param orders see {@link StandingOrders}
+ * @param orders see {@link OperatorSettings}
  */
 public record RebuiltState(
     String cluster,
@@ -83,7 +84,7 @@ public record RebuiltState(
     ShardRules shards = new ShardRules(state);
     GroupRules groups = new GroupRules(state, shards, new ReplicaRules(state, shards));
     reached.forEach(groups::register);
-    StandingOrders.restore(orders, state);
+    OperatorSettings.restore(orders, state);
     return StateCodec.encode(state);
   }
 }

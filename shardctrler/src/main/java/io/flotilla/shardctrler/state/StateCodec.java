@@ -3,12 +3,13 @@ package io.flotilla.shardctrler.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ControllerBlob;
+import io.flotilla.shardctrler.command.CommandMessages;
 import io.flotilla.shardctrler.users.UserTable;
 import java.util.List;
 import java.util.TreeMap;
@@ -54,7 +55,7 @@ final class StateCodec {
         .seats()
         .ifPresent(
             seats ->
-                blob.setController(Messages.group(seats.members()))
+                blob.setController(CommandMessages.group(seats.members()))
                     .setSeatsVersion(seats.version()));
     return blob.build().toByteString();
   }
@@ -93,7 +94,8 @@ final class StateCodec {
     state.sites().restore(blob.getSites());
     state.restoreLevel(FeatureLevel.of(blob.getFeatureLevel()), blob.getOutdatedList());
     if (blob.hasController()) {
-      state.restore(new Seats(blob.getSeatsVersion(), Messages.members(blob.getController())));
+      state.restore(
+          new Seats(blob.getSeatsVersion(), CommandMessages.members(blob.getController())));
     }
     return state;
   }
@@ -140,22 +142,23 @@ final class StateCodec {
     ShardMap oldest = history.oldest();
     blob.setShardCount(oldest.shardCount()).setOldestVersion(oldest.version());
     for (int shard = 0; shard < oldest.shardCount(); shard++) {
-      blob.addOldestShards(Messages.shard(shard, oldest.shard(shard)));
+      blob.addOldestShards(CommandMessages.shard(shard, oldest.shard(shard)));
     }
-    oldest.groups().values().forEach(group -> blob.addOldestGroups(Messages.group(group)));
+    oldest.groups().values().forEach(group -> blob.addOldestGroups(CommandMessages.group(group)));
     for (MapDelta delta : history.deltas()) {
       ControllerBlob.Delta.Builder next = blob.addDeltasBuilder();
-      delta.shards().forEach((shard, entry) -> next.addShards(Messages.shard(shard, entry)));
-      delta.groups().forEach(group -> next.addGroups(Messages.group(group)));
+      delta.shards().forEach((shard, entry) -> next.addShards(CommandMessages.shard(shard, entry)));
+      delta.groups().forEach(group -> next.addGroups(CommandMessages.group(group)));
       next.addAllRemoved(delta.removed());
     }
   }
 
   private static MapVersions history(ControllerBlob blob) {
-    List<ShardEntry> shards = blob.getOldestShardsList().stream().map(Messages::entry).toList();
+    List<ShardEntry> shards =
+        blob.getOldestShardsList().stream().map(CommandMessages::entry).toList();
     TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
     blob.getOldestGroupsList()
-        .forEach(group -> groups.put(group.getGid(), Messages.members(group)));
+        .forEach(group -> groups.put(group.getGid(), CommandMessages.members(group)));
     MapVersions history = new MapVersions(new ShardMap(blob.getOldestVersion(), shards, groups));
     blob.getDeltasList().forEach(delta -> history.append(delta(delta)));
     return history;
@@ -163,10 +166,12 @@ final class StateCodec {
 
   private static MapDelta delta(ControllerBlob.Delta delta) {
     TreeMap<Integer, ShardEntry> shards = new TreeMap<>();
-    delta.getShardsList().forEach(shard -> shards.put(shard.getShard(), Messages.entry(shard)));
+    delta
+        .getShardsList()
+        .forEach(shard -> shards.put(shard.getShard(), CommandMessages.entry(shard)));
     return new MapDelta(
         shards,
-        delta.getGroupsList().stream().map(Messages::members).toList(),
+        delta.getGroupsList().stream().map(CommandMessages::members).toList(),
         List.copyOf(delta.getRemovedList()));
   }
 
@@ -183,7 +188,7 @@ final class StateCodec {
         .setSourceAcked(move.sourceAcked())
         .setTargetAcked(move.targetAcked())
         .setReason(move.reason())
-        .setFigures(Messages.figures(move.tally()))
+        .setFigures(CommandMessages.figures(move.tally()))
         .build();
   }
 
@@ -200,7 +205,7 @@ final class StateCodec {
         move.getSourceAcked(),
         move.getTargetAcked(),
         move.getReason(),
-        Messages.tally(move.getFigures()));
+        CommandMessages.tally(move.getFigures()));
   }
 
   private static int code(Move.Phase phase) {

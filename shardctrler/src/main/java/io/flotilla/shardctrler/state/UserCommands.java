@@ -1,6 +1,8 @@
 package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.users.RemovedNames;
 import io.flotilla.shardctrler.users.UserQuotaRules;
 import io.flotilla.shardctrler.users.UserRules;

@@ -9,9 +9,9 @@
  * ├ ReplicaTargets, DrainPlan                  where a replica goes; a drain around full disks
  * └ LevelRules, Evacuation                     the feature level; lost groups
  * ControllerState, RebuiltState                the state; its start after a rebuild
- * ├ StandingOrders                             what a rebuild keeps of the operators' orders
+ * ├ OperatorSettings                             what a rebuild keeps of the operators' orders
  * ├ MapDraft, MapVersions, MapDelta            the shard map and its versions
- * ├ Move, MoveTally                            a move and its cost
+ * ├ Move, MoveStats                            a move and its cost
  * ├ Replacements, Replacement, Seats           changes of replicas; the controller's own
  * ├ PlacementState, FailureDomain              what placement remembers; zone and host
  * ├ OtherSites                                 standbys and unfenced predecessors

@@ -1,10 +1,10 @@
 package io.flotilla.shardctrler.users;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LocalCaller;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LocalCaller;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.Scope;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * <p>A change applies before it is stored, because a full disk must not delay a revocation. The
  * file shows a restarted node that users exist, and is the source for a rebuilt controller.
  *
- * <p>While the controller is silent, a majority of the {@link Witnesses} confirms the users.
+ * <p>While the controller is silent, a majority of the {@link UserQuorum} confirms the users.
  *
  * <p>The polls also carry the reports of {@link LocalQuotas}, and bring back their sums.
  */
@@ -40,7 +40,7 @@ public final class UserSync {
   private final LocalUsers users;
   private final SealedFile file;
   private final SealedFile witnessFile;
-  private Witnesses witnesses = Witnesses.NONE;
+  private UserQuorum witnesses = UserQuorum.NONE;
   private int storedWitnesses;
   private long controllerHeardNanos;
   private long nextRoundNanos;
@@ -74,7 +74,7 @@ public final class UserSync {
         .execute(
             () -> {
               Optional<UserTable> found = read();
-              Witnesses listed = readWitnesses();
+              UserQuorum listed = readWitnesses();
               loop.execute(() -> loaded(found, listed));
             });
   }
@@ -93,15 +93,15 @@ public final class UserSync {
     }
   }
 
-  private Witnesses readWitnesses() {
+  private UserQuorum readWitnesses() {
     try {
-      return witnessFile.read(WitnessList::parseFrom).map(Witnesses::new).orElse(Witnesses.NONE);
+      return witnessFile.read(WitnessList::parseFrom).map(UserQuorum::new).orElse(UserQuorum.NONE);
     } catch (DiskException unreadable) {
-      return Witnesses.NONE;
+      return UserQuorum.NONE;
     }
   }
 
-  private void loaded(Optional<UserTable> found, Witnesses listed) {
+  private void loaded(Optional<UserTable> found, UserQuorum listed) {
     isLoaded = true;
     witnesses = listed;
     storedWitnesses = listed.fingerprint();
@@ -161,7 +161,7 @@ public final class UserSync {
         TIMEOUT_NANOS,
         response -> {
           if (response.hasWitnesses()) {
-            witnesses = new Witnesses(response.getWitnesses());
+            witnesses = new UserQuorum(response.getWitnesses());
           }
           confirmed(response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked);
           users.quotas().take(response);
@@ -184,7 +184,7 @@ public final class UserSync {
           users.learn(newer);
           storeChanges();
         };
-    new WitnessRound(node, witnesses, onNewer, () -> witnessed(asked))
+    new UserQuorumRound(node, witnesses, onNewer, () -> witnessed(asked))
         .start(request(), TIMEOUT_NANOS);
   }
 
@@ -215,7 +215,7 @@ public final class UserSync {
 
   private void storeChanges() {
     UserTable table = users.table();
-    Witnesses listed = witnesses;
+    UserQuorum listed = witnesses;
     boolean areWitnessesNew = listed.fingerprint() != storedWitnesses;
     if ((table.version() > stored || areWitnessesNew) && !isStoring && !loop.isClosed()) {
       isStoring = true;
@@ -226,7 +226,7 @@ public final class UserSync {
   }
 
   /** The users come first, because the witnesses vouch only for changes since they were listed. */
-  private void store(UserTable table, Optional<Witnesses> listed) {
+  private void store(UserTable table, Optional<UserQuorum> listed) {
     try {
       file.write(table.encode().toByteArray());
       if (listed.isPresent()) {

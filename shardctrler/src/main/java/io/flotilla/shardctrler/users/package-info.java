@@ -5,7 +5,7 @@
  *   <li>State: {@code UserRules} turns one {@code UserTable} into the next, and {@code
  *       RemovedNames} keeps old certificates out.
  *   <li>Distribution: {@code UserSync} polls the controller's leader and keeps a node's {@code
- *       LocalUsers} current. Without the controller, a {@code WitnessRound} asks the {@code
+ *       LocalUsers} current. Without the controller, a {@code UserQuorumRound} asks the {@code
  *       Witnesses}.
  *   <li>Checks: {@code Authenticator} turns credentials into a {@code Login}. {@code
  *       PasswordChecks} slows wrong passwords, and {@code RequestRates} limits requests.

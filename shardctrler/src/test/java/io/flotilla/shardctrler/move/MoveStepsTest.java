@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.internal.v1.MoveStamp;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.internal.v1.ShardStatus.State;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.Move.Phase;
-import io.flotilla.shardctrler.state.MoveTally;
 import org.junit.jupiter.api.Test;
 
 final class MoveStepsTest {
@@ -121,7 +121,7 @@ final class MoveStepsTest {
   }
 
   private static Move move(int from, Phase phase) {
-    return new Move(7, 4, from, 1, 2, 2, 9, phase, false, false, "", MoveTally.NONE);
+    return new Move(7, 4, from, 1, 2, 2, 9, phase, false, false, "", MoveStats.NONE);
   }
 
   private static ShardStatus target(State state) {

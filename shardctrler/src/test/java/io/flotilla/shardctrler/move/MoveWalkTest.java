@@ -10,19 +10,19 @@ import io.flotilla.internal.v1.GroupCommandRequest;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.internal.v1.ShardStatus.State;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.MoveStats;
+import io.flotilla.shardctrler.rebalance.ActiveMove;
+import io.flotilla.shardctrler.rebalance.ActiveMove.Awaited;
 import io.flotilla.shardctrler.rebalance.MoveLimits;
 import io.flotilla.shardctrler.rebalance.MovePlanner;
-import io.flotilla.shardctrler.rebalance.Route;
-import io.flotilla.shardctrler.rebalance.Route.Awaited;
 import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardctrler.state.ControllerMachine;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
-import io.flotilla.shardctrler.state.CtrlResult;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -172,9 +172,9 @@ final class MoveWalkTest {
     }
 
     private void plan() {
-      List<Route> routes =
+      List<ActiveMove> routes =
           machine.state().moves().stream()
-              .map(move -> new Route(move.shard(), move.from(), move.to(), Awaited.NOTHING))
+              .map(move -> new ActiveMove(move.shard(), move.from(), move.to(), Awaited.NOTHING))
               .toList();
       apply(
           new CtrlCommand.StartMoves(
@@ -226,13 +226,13 @@ final class MoveWalkTest {
         case READY ->
             proposed.add(
                 new CtrlCommand.CommitMoves(
-                    List.of(new Ready(move.id(), incarnation, MoveTally.NONE))));
+                    List.of(new Ready(move.id(), incarnation, MoveStats.NONE))));
         case ACKNOWLEDGED ->
             proposed.add(
                 new CtrlCommand.Acknowledge(
                     List.of(
                         new Ack(
-                            move.id(), answer.step().isToTarget(), incarnation, MoveTally.NONE))));
+                            move.id(), answer.step().isToTarget(), incarnation, MoveStats.NONE))));
         case MUST_ABORT -> proposed.add(new CtrlCommand.AbortMove(move.id(), "hopeless"));
       }
     }

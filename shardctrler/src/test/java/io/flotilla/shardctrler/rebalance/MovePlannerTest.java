@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.shardctrler.rebalance.Route.Awaited;
+import io.flotilla.shardctrler.rebalance.ActiveMove.Awaited;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -48,7 +48,7 @@ final class MovePlannerTest {
     assertThat(
             MovePlanner.plan(
                 map,
-                List.of(new Route(0, 1, 2, Awaited.NOTHING)),
+                List.of(new ActiveMove(0, 1, 2, Awaited.NOTHING)),
                 NOBODY,
                 new TreeSet<>(List.of(1)),
                 LIMITS))
@@ -59,7 +59,8 @@ final class MovePlannerTest {
   void stalledMovesDoNotBlockOthers() {
     ShardMap map = map(4, shard -> new ShardEntry(3, shard < 2 ? 1 : 2, 1));
     for (Awaited awaited : List.of(Awaited.SOURCE, Awaited.PROGRESS)) {
-      List<Route> waiting = List.of(new Route(0, 1, 3, awaited), new Route(1, 1, 3, awaited));
+      List<ActiveMove> waiting =
+          List.of(new ActiveMove(0, 1, 3, awaited), new ActiveMove(1, 1, 3, awaited));
       assertThat(MovePlanner.plan(map, waiting, NOBODY, NOBODY, LIMITS)).containsExactly(2, 3);
     }
   }
@@ -67,26 +68,27 @@ final class MovePlannerTest {
   @Test
   void noMoveStartsWithAnUnresponsiveGroup() {
     ShardMap map = map(4, shard -> new ShardEntry(3, shard < 3 ? 1 : 2, 1));
-    List<Route> deadSource = List.of(new Route(0, 1, 3, Awaited.SOURCE));
+    List<ActiveMove> deadSource = List.of(new ActiveMove(0, 1, 3, Awaited.SOURCE));
     assertThat(MovePlanner.plan(map, deadSource, NOBODY, NOBODY, LIMITS)).containsExactly(3);
-    List<Route> deadTarget = List.of(new Route(0, 1, 3, Awaited.TARGET));
+    List<ActiveMove> deadTarget = List.of(new ActiveMove(0, 1, 3, Awaited.TARGET));
     assertThat(MovePlanner.plan(map, deadTarget, NOBODY, NOBODY, LIMITS)).isEmpty();
   }
 
   @Test // otherwise two groups that cannot reach each other would block all moves
   void stalledMovesBetweenTwoGroupsAreLimited() {
     ShardMap map = map(8, shard -> new ShardEntry(shard < 6 ? 3 : 4, 1, 1));
-    List<Route> stalled =
-        List.of(new Route(0, 1, 3, Awaited.PROGRESS), new Route(1, 1, 3, Awaited.PROGRESS));
+    List<ActiveMove> stalled =
+        List.of(
+            new ActiveMove(0, 1, 3, Awaited.PROGRESS), new ActiveMove(1, 1, 3, Awaited.PROGRESS));
     assertThat(MovePlanner.plan(map, stalled, NOBODY, NOBODY, LIMITS)).containsExactly(6, 7);
   }
 
   @Test
   void stalledMovesAreBoundedToo() {
     ShardMap map = map(8, shard -> new ShardEntry(3, 1, 1));
-    List<Route> stalled = new ArrayList<>();
+    List<ActiveMove> stalled = new ArrayList<>();
     for (int shard = 0; shard < LIMITS.stalled(); shard++) {
-      stalled.add(new Route(shard, 1, 3, Awaited.PROGRESS));
+      stalled.add(new ActiveMove(shard, 1, 3, Awaited.PROGRESS));
     }
     assertThat(MovePlanner.plan(map, stalled, NOBODY, NOBODY, LIMITS)).isEmpty();
   }

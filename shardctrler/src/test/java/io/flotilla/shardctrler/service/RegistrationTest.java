@@ -9,6 +9,9 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.shardctrler.routing.ControllerBackend;
+import io.flotilla.shardctrler.routing.ControllerForwarder;
+import io.flotilla.shardctrler.routing.ControllerRouter;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +30,7 @@ final class RegistrationTest {
     NodeAccess node = cluster.groups.nodes.get(4);
     ControllerForwarder none =
         new ControllerForwarder(node.seams().loop(), node.seams().rpc(), List::of);
-    ControllerFront front = new ControllerFront(node.seams().loop(), new Controller(), none);
+    ControllerRouter front = new ControllerRouter(node.seams().loop(), new Controller(), none);
     node.seams()
         .loop()
         .execute(new Registration(node, new Scope(node.seams().loop()), front.caller(), "")::start);
@@ -62,7 +65,7 @@ final class RegistrationTest {
     refusal = Optional.of(new RpcFailure(code, why));
   }
 
-  private final class Controller implements Backend {
+  private final class Controller implements ControllerBackend {
     @Override
     public boolean leads() {
       return true;

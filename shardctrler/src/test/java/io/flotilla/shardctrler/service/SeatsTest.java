@@ -4,8 +4,8 @@ import static io.flotilla.shardctrler.service.SimControllers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.NodeMessages;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.raft.RaftConfig;

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Three controllers, a fourth node without one, data groups that are models, and an operator. */
-final class SimControllers {
+public final class SimControllers {
   static final long SECOND = 1_000_000_000L;
   static final int SHARDS = 16;
 
@@ -166,7 +166,7 @@ final class SimControllers {
     assertThat(simulation.runUntil(condition, nanos)).isTrue();
   }
 
-  static ShardMap decode(ByteString answer) {
+  public static ShardMap decode(ByteString answer) {
     try {
       return ShardMaps.decode(QueryResponse.parseFrom(answer).getMap());
     } catch (InvalidProtocolBufferException malformed) {

@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;

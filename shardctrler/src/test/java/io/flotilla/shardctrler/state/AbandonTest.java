@@ -3,8 +3,10 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.ShardEntry;
-import io.flotilla.shardctrler.state.CtrlCommand.Abandon;
-import io.flotilla.shardctrler.state.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Abandon;
+import io.flotilla.shardctrler.command.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.MoveStats;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -85,7 +87,7 @@ final class AbandonTest {
       controller.changed(
           new CtrlCommand.Acknowledge(
               List.of(
-                  new CtrlCommand.Ack(move.id(), false, move.fromIncarnation(), MoveTally.NONE))));
+                  new CtrlCommand.Ack(move.id(), false, move.fromIncarnation(), MoveStats.NONE))));
     }
     abandon(2);
     assertThat(controller.state().map().groups()).isEmpty();

@@ -8,29 +8,32 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.Acknowledge;
-import io.flotilla.shardctrler.state.CtrlCommand.AdvanceTime;
-import io.flotilla.shardctrler.state.CtrlCommand.Assign;
-import io.flotilla.shardctrler.state.CtrlCommand.AssignAll;
-import io.flotilla.shardctrler.state.CtrlCommand.Cancel;
-import io.flotilla.shardctrler.state.CtrlCommand.CommitMoves;
-import io.flotilla.shardctrler.state.CtrlCommand.Drain;
-import io.flotilla.shardctrler.state.CtrlCommand.Found;
-import io.flotilla.shardctrler.state.CtrlCommand.GiveUp;
-import io.flotilla.shardctrler.state.CtrlCommand.Join;
-import io.flotilla.shardctrler.state.CtrlCommand.LeaseBlock;
-import io.flotilla.shardctrler.state.CtrlCommand.Leave;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Pin;
-import io.flotilla.shardctrler.state.CtrlCommand.RaiseLevel;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
-import io.flotilla.shardctrler.state.CtrlCommand.Rebalance;
-import io.flotilla.shardctrler.state.CtrlCommand.Register;
-import io.flotilla.shardctrler.state.CtrlCommand.Replace;
-import io.flotilla.shardctrler.state.CtrlCommand.Settle;
-import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.AbortMove;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.Acknowledge;
+import io.flotilla.shardctrler.command.CtrlCommand.AdvanceTime;
+import io.flotilla.shardctrler.command.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.CtrlCommand.AssignAll;
+import io.flotilla.shardctrler.command.CtrlCommand.Cancel;
+import io.flotilla.shardctrler.command.CtrlCommand.CommitMoves;
+import io.flotilla.shardctrler.command.CtrlCommand.Drain;
+import io.flotilla.shardctrler.command.CtrlCommand.Found;
+import io.flotilla.shardctrler.command.CtrlCommand.GiveUp;
+import io.flotilla.shardctrler.command.CtrlCommand.Join;
+import io.flotilla.shardctrler.command.CtrlCommand.LeaseBlock;
+import io.flotilla.shardctrler.command.CtrlCommand.Leave;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand.Pin;
+import io.flotilla.shardctrler.command.CtrlCommand.RaiseLevel;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.CtrlCommand.Rebalance;
+import io.flotilla.shardctrler.command.CtrlCommand.Register;
+import io.flotilla.shardctrler.command.CtrlCommand.Replace;
+import io.flotilla.shardctrler.command.CtrlCommand.Settle;
+import io.flotilla.shardctrler.command.CtrlCommand.StartMoves;
+import io.flotilla.shardctrler.command.MoveStats;
+import io.flotilla.shardctrler.command.PlacementCommand;
 import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.UserChange;
 import java.util.ArrayList;
@@ -40,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CodecTest {
-  private static final MoveTally TALLY = new MoveTally(5, 6, 7, 8);
+  private static final MoveStats TALLY = new MoveStats(5, 6, 7, 8);
   private static final List<CtrlCommand> ALL =
       List.of(
           new Register(new NodeAddress(3, -9, "a:1", "b:2"), "north", false, 1, "", 0),
@@ -65,7 +68,7 @@ final class CodecTest {
           new AdvanceTime(5, 6),
           new StartMoves(List.of(1, 2)),
           new StartMoves(List.of()),
-          new CommitMoves(List.of(new Ready(1, 2, TALLY), new Ready(3, 4, MoveTally.NONE))),
+          new CommitMoves(List.of(new Ready(1, 2, TALLY), new Ready(3, 4, MoveStats.NONE))),
           new CommitMoves(List.of()),
           new AbortMove(3, "why"),
           new Acknowledge(List.of(new Ack(1, true, 2, TALLY), new Ack(1, false, 3, TALLY))),

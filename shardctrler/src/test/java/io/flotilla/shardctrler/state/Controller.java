@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
-import io.flotilla.shardctrler.state.CtrlResult.Changed;
-import io.flotilla.shardctrler.state.CtrlResult.Refused;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.CtrlResult.Changed;
+import io.flotilla.shardctrler.command.CtrlResult.Refused;
+import io.flotilla.shardctrler.command.MoveStats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -86,15 +89,15 @@ final class Controller {
     changed(
         new CtrlCommand.CommitMoves(
             state().moves().stream()
-                .map(move -> new Ready(move.id(), move.toIncarnation(), MoveTally.NONE))
+                .map(move -> new Ready(move.id(), move.toIncarnation(), MoveStats.NONE))
                 .toList()));
   }
 
   void acknowledgeAll() {
     List<Ack> acks = new ArrayList<>();
     for (Move move : state().moves()) {
-      acks.add(new Ack(move.id(), true, move.toIncarnation(), MoveTally.NONE));
-      acks.add(new Ack(move.id(), false, move.fromIncarnation(), MoveTally.NONE));
+      acks.add(new Ack(move.id(), true, move.toIncarnation(), MoveStats.NONE));
+      acks.add(new Ack(move.id(), false, move.fromIncarnation(), MoveStats.NONE));
     }
     changed(new CtrlCommand.Acknowledge(acks));
   }

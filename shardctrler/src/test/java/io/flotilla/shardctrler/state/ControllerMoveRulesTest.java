@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
-import io.flotilla.shardctrler.state.CtrlCommand.AbortMove;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.Acknowledge;
-import io.flotilla.shardctrler.state.CtrlCommand.Assign;
-import io.flotilla.shardctrler.state.CtrlCommand.Cancel;
-import io.flotilla.shardctrler.state.CtrlCommand.CommitMoves;
-import io.flotilla.shardctrler.state.CtrlCommand.Leave;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.AbortMove;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.Acknowledge;
+import io.flotilla.shardctrler.command.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.CtrlCommand.Cancel;
+import io.flotilla.shardctrler.command.CtrlCommand.CommitMoves;
+import io.flotilla.shardctrler.command.CtrlCommand.Leave;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.MoveStats;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -112,9 +115,9 @@ final class ControllerMoveRulesTest {
   void readyOfAnEarlierIncarnationIsIgnored() {
     Move move = moving();
     controller.changed(
-        new CommitMoves(List.of(new Ready(move.id(), move.toIncarnation() - 1, MoveTally.NONE))));
+        new CommitMoves(List.of(new Ready(move.id(), move.toIncarnation() - 1, MoveStats.NONE))));
     controller.changed(
-        new CommitMoves(List.of(new Ready(move.id(), move.toIncarnation() + 1, MoveTally.NONE))));
+        new CommitMoves(List.of(new Ready(move.id(), move.toIncarnation() + 1, MoveStats.NONE))));
     assertThat(controller.state().move(move.id())).map(Move::phase).contains(Move.Phase.COPY);
   }
 
@@ -287,6 +290,6 @@ final class ControllerMoveRulesTest {
   private void acknowledge(Move move, boolean isTarget) {
     long incarnation = isTarget ? move.toIncarnation() : move.fromIncarnation();
     controller.changed(
-        new Acknowledge(List.of(new Ack(move.id(), isTarget, incarnation, MoveTally.NONE))));
+        new Acknowledge(List.of(new Ack(move.id(), isTarget, incarnation, MoveStats.NONE))));
   }
 }

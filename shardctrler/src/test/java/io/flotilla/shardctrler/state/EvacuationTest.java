@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.LostGroup;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;

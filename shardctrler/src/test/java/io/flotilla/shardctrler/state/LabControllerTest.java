@@ -3,8 +3,9 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.shardctrler.state.CtrlCommand.Assign;
-import io.flotilla.shardctrler.state.CtrlCommand.Leave;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.CtrlCommand.Leave;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

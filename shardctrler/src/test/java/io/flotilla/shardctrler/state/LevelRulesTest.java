@@ -3,6 +3,8 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.UserChange;
 import java.util.List;

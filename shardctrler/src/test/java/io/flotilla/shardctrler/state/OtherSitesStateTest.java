@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.v1.SiteRecord;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ final class OtherSitesStateTest {
 
   @Test
   void aRebuildTakesThemFromASurvivingReplica() {
-    StandingOrders.restore(StandingOrders.of(noted.state()), fresh.state());
+    OperatorSettings.restore(OperatorSettings.of(noted.state()), fresh.state());
     assertThat(fresh.state().sites().all()).containsExactly(WEST);
   }
 

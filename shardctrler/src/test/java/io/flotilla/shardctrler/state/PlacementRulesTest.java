@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.PlacementCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

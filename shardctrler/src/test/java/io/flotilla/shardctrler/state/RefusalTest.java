@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.shardctrler.state.CtrlCommand.Assign;
-import io.flotilla.shardctrler.state.CtrlCommand.Cancel;
-import io.flotilla.shardctrler.state.CtrlCommand.Join;
-import io.flotilla.shardctrler.state.CtrlCommand.Leave;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Pin;
-import io.flotilla.shardctrler.state.CtrlCommand.Register;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Assign;
+import io.flotilla.shardctrler.command.CtrlCommand.Cancel;
+import io.flotilla.shardctrler.command.CtrlCommand.Join;
+import io.flotilla.shardctrler.command.CtrlCommand.Leave;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand.Pin;
+import io.flotilla.shardctrler.command.CtrlCommand.Register;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

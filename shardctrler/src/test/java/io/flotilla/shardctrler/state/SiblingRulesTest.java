@@ -2,10 +2,12 @@ package io.flotilla.shardctrler.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.shardctrler.state.CtrlCommand.Drain;
-import io.flotilla.shardctrler.state.CtrlCommand.Join;
-import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
-import io.flotilla.shardctrler.state.CtrlCommand.Replace;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Drain;
+import io.flotilla.shardctrler.command.CtrlCommand.Join;
+import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlCommand.Replace;
+import io.flotilla.shardctrler.command.PlacementCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

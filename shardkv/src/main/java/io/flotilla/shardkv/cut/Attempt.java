@@ -10,7 +10,7 @@ import io.flotilla.internal.v1.CutRoundRequest.Round;
 import io.flotilla.internal.v1.CutRoundResponse;
 import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.internal.v1.PinOrder;
-import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -47,7 +47,7 @@ final class Attempt {
   }
 
   private final EventLoop loop;
-  private final Supplier<Optional<Now>> clocks;
+  private final Supplier<Optional<TimeBounds>> clocks;
   private final Nodes nodes;
   private final ShardMap map;
   private final long id;
@@ -56,7 +56,7 @@ final class Attempt {
   private final TreeMap<Integer, NodeAddress> addresses = new TreeMap<>();
 
   /** The groups that own shards and whose leaders are not found yet, with the reason. */
-  private final TreeMap<Integer, Obstacle> unfound = new TreeMap<>();
+  private final TreeMap<Integer, CutFailure> unfound = new TreeMap<>();
 
   /** By gid, each group that takes part: its leader's node, and after the hold its first look. */
   private final TreeMap<Integer, GroupLook> groups = new TreeMap<>();
@@ -66,7 +66,7 @@ final class Attempt {
   private final TreeSet<Integer> awaitedNodes = new TreeSet<>();
   private final TreeSet<Integer> awaitedGroups = new TreeSet<>();
   private final TreeMap<Long, String> refusedPins = new TreeMap<>();
-  private Consumer<Optional<Obstacle>> onEnd = obstacle -> {};
+  private Consumer<Optional<CutFailure>> onEnd = obstacle -> {};
   private Round round = Round.ANNOUNCE;
   private long limitNanos;
   private long drainedFromNanos;
@@ -79,7 +79,7 @@ final class Attempt {
    */
   Attempt(
       EventLoop loop,
-      Supplier<Optional<Now>> clocks,
+      Supplier<Optional<TimeBounds>> clocks,
       Nodes nodes,
       ShardMap map,
       long id,
@@ -106,11 +106,11 @@ final class Attempt {
   }
 
   /** Calls {@code then} once, with nothing if the attempt has found a cut. */
-  void start(Consumer<Optional<Obstacle>> then) {
+  void start(Consumer<Optional<CutFailure>> then) {
     onEnd = then;
     map.replicaNodes().forEach(node -> addresses.put(node.node(), node));
     for (int shard = 0; shard < map.shardCount(); shard++) {
-      unfound.computeIfAbsent(groupOf(map, shard), gid -> Obstacle.of(gid, Cause.NO_LEADER));
+      unfound.computeIfAbsent(groupOf(map, shard), gid -> CutFailure.of(gid, Cause.NO_LEADER));
     }
     addresses.keySet().forEach(node -> send(node, List.of()));
   }
@@ -121,15 +121,16 @@ final class Attempt {
   }
 
   /** What the attempt is waiting for. */
-  Obstacle awaited() {
+  CutFailure awaited() {
     if (round == Round.ANNOUNCE) {
       return unfound.values().stream()
           .filter(obstacle -> obstacle.cause() != Cause.NO_LEADER)
           .findFirst()
-          .orElseGet(() -> Obstacle.withoutLeader(List.copyOf(unfound.keySet()), silentMembers()));
+          .orElseGet(
+              () -> CutFailure.withoutLeader(List.copyOf(unfound.keySet()), silentMembers()));
     }
     GroupLook group = Objects.requireNonNull(groups.get(awaitedGroups.first()));
-    return Obstacle.of(group.getGid(), Cause.NO_ANSWER).on(group.getNode());
+    return CutFailure.of(group.getGid(), Cause.NO_ANSWER).on(group.getNode());
   }
 
   /** The nodes of the groups without a known leader that have not answered. One may be leading. */
@@ -149,11 +150,11 @@ final class Attempt {
   }
 
   long[] positions() {
-    return Looks.positions(groups.values(), map.shardCount());
+    return DoubleCollect.positions(groups.values(), map.shardCount());
   }
 
   List<Integer> eras() {
-    return Looks.eras(groups.values(), map.shardCount());
+    return DoubleCollect.eras(groups.values(), map.shardCount());
   }
 
   long timeMillis() {
@@ -229,7 +230,7 @@ final class Attempt {
   private void announced(int node, CutRoundResponse response) {
     response
         .getObstaclesList()
-        .forEach(reported -> unfound.replace(reported.getGid(), Obstacle.of(reported, node)));
+        .forEach(reported -> unfound.replace(reported.getGid(), CutFailure.of(reported, node)));
     for (GroupLook group : response.getGroupsList()) {
       unfound.remove(group.getGid());
       group.getShardsList().forEach(foundShards::set);
@@ -237,7 +238,7 @@ final class Attempt {
     }
     limitNanos =
         Math.min(limitNanosMax, Math.max(limitNanos, LIMIT_TRIPS * response.getTripNanos()));
-    Optional<Obstacle> rest =
+    Optional<CutFailure> rest =
         unfound.values().stream().filter(known -> known.cause() == Cause.RESTING).findFirst();
     if (unfound.isEmpty() || foundShards.cardinality() == map.shardCount()) {
       drainedFromNanos = loop.nanoTime();
@@ -249,11 +250,11 @@ final class Attempt {
 
   private void answered(int node, List<GroupLook> led, CutRoundResponse response) {
     if (response.getObstaclesCount() > 0) {
-      fail(Obstacle.of(response.getObstacles(0), node));
+      fail(CutFailure.of(response.getObstacles(0), node));
       return;
     }
     if (response.getGroupsCount() != led.size()) {
-      fail(Obstacle.of(led.get(0).getGid(), Cause.NO_ANSWER).on(node));
+      fail(CutFailure.of(led.get(0).getGid(), Cause.NO_ANSWER).on(node));
       return;
     }
     for (GroupLook group : response.getGroupsList()) {
@@ -275,15 +276,15 @@ final class Attempt {
 
   /** This is the cut's instant, if every group confirms its look. */
   private void confirm() {
-    Optional<Obstacle> obstacle =
-        Looks.obstacle(groups.values(), map.shardCount(), shard -> groupOf(map, shard));
+    Optional<CutFailure> obstacle =
+        DoubleCollect.obstacle(groups.values(), map.shardCount(), shard -> groupOf(map, shard));
     if (obstacle.isPresent()) {
       fail(obstacle.get());
       return;
     }
-    Optional<Now> now = clocks.get();
+    Optional<TimeBounds> now = clocks.get();
     if (now.isEmpty()) {
-      fail(Obstacle.NO_TIME);
+      fail(CutFailure.NO_TIME);
       return;
     }
     // The upper bound, so that a write that begins after this time is never in the cut.
@@ -316,14 +317,14 @@ final class Attempt {
     return Objects.requireNonNull(addresses.get(node));
   }
 
-  private void fail(Obstacle obstacle) {
+  private void fail(CutFailure obstacle) {
     boolean wasTooShort = round != Round.ANNOUNCE && obstacle.isLate();
     neededNanos = wasTooShort ? limitNanos : limitNanos / 2;
     addresses.keySet().forEach(node -> release(node, orders));
     end(Optional.of(obstacle));
   }
 
-  private void end(Optional<Obstacle> obstacle) {
+  private void end(Optional<CutFailure> obstacle) {
     round = Round.RELEASE;
     onEnd.accept(obstacle);
   }

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.cut;
 
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
@@ -14,9 +14,9 @@ import io.flotilla.internal.v1.TakeCutResponse;
 import io.flotilla.internal.v1.TakeCutResponse.Outcome;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.expiry.GroupTime;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -51,7 +51,7 @@ final class Coordinator {
   private final List<Request> served = new ArrayList<>();
 
   private Optional<Attempt> running = Optional.empty();
-  private Optional<Obstacle> lastFailure = Optional.empty();
+  private Optional<CutFailure> lastFailure = Optional.empty();
   private long notBeforeNanos;
   private long limitNanos;
   private int failures;
@@ -129,7 +129,7 @@ final class Coordinator {
   }
 
   /** This node's own clock may be the wrong one, so the largest group that it leads decides. */
-  private Optional<Now> now() {
+  private Optional<TimeBounds> now() {
     return StreamSupport.stream(operations.groups().spliterator(), false)
         .filter(OpenGroup::isLedHere)
         .map(OpenGroup::raft)
@@ -158,7 +158,7 @@ final class Coordinator {
     notBeforeNanos = now + Math.max(notBeforeNanos - now, nanos);
   }
 
-  private void ended(Attempt attempt, Optional<Obstacle> obstacle) {
+  private void ended(Attempt attempt, Optional<CutFailure> obstacle) {
     running = Optional.empty();
     limitNanos = attempt.nextLimitNanos();
     if (obstacle.isEmpty()) {
@@ -174,7 +174,7 @@ final class Coordinator {
     startWhenDue();
   }
 
-  private void failed(Obstacle obstacle) {
+  private void failed(CutFailure obstacle) {
     seams.meter().count(ATTEMPTS, 1);
     seams.meter().count("flotilla_cut_failures_total", obstacle.cause().name(), 1);
     waitFor(backoff.nanosAfter(failures++));
@@ -221,7 +221,7 @@ final class Coordinator {
   private String whatIsInTheWay() {
     return lastFailure
         .or(() -> running.map(Attempt::awaited))
-        .map(Obstacle::text)
+        .map(CutFailure::text)
         .orElse("the groups serve their writers after the pause for the last cut");
   }
 

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.cut;
 
 import io.flotilla.internal.v1.PinOrder;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
 import java.util.function.Consumer;
 

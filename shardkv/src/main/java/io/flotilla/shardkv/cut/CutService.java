@@ -2,13 +2,13 @@ package io.flotilla.shardkv.cut;
 
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.Cuts;
+import io.flotilla.base.call.LeaderCache;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi.Cuts;
-import io.flotilla.base.rpc.Leaders;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
@@ -22,8 +22,8 @@ import io.flotilla.internal.v1.TakeCutResponse;
 import io.flotilla.internal.v1.TakeCutResponse.Outcome;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.expiry.GroupTime;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,7 +44,7 @@ public final class CutService {
   private final Operations operations;
   private final LeaderRounds rounds;
   private final Coordinator coordinator;
-  private final Leaders leaders = new Leaders();
+  private final LeaderCache leaders = new LeaderCache();
 
   /**
    * @param onDrain is given the gid of each group that waits for its decisions to be forgotten
@@ -208,7 +208,7 @@ public final class CutService {
   private TakeCutResponse.Builder noCoordinator(int gid) {
     return Coordinator.failure(
         Outcome.NO_COORDINATOR,
-        Obstacle.of(gid, Cause.NO_LEADER).text() + " node " + node.identity().node());
+        CutFailure.of(gid, Cause.NO_LEADER).text() + " node " + node.identity().node());
   }
 
   private static void refuseStranger(Reply<?> reply) {

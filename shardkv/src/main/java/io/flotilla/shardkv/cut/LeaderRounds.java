@@ -12,8 +12,8 @@ import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.ReadResult;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,7 @@ final class LeaderRounds {
   private final CutPins pins;
   private final Meter meter;
   private final IntConsumer onDrain;
-  private final Rest rest;
+  private final CutCooldown rest;
   private Optional<Participation> current = Optional.empty();
 
   /**
@@ -58,7 +58,7 @@ final class LeaderRounds {
     this.pins = pins;
     this.meter = meter;
     this.onDrain = onDrain;
-    this.rest = new Rest(loop.nanoTime());
+    this.rest = new CutCooldown(loop.nanoTime());
   }
 
   /** A group has applied entries or changed its role. */
@@ -178,7 +178,8 @@ final class LeaderRounds {
       OpenGroup group = found.get();
       GroupStatus status = group.raft().status();
       // SAFETY cut-looks-twice: the first looks were taken at different times
-      if (!Looks.isUnchanged(first, group.raft().id(), status.term(), status.last().index())) {
+      if (!DoubleCollect.isUnchanged(
+          first, group.raft().id(), status.term(), status.last().index())) {
         refuse(first, Cause.CHANGED);
         return;
       }

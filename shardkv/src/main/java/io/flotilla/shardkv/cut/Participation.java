@@ -12,9 +12,9 @@ import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.Reservation;
-import io.flotilla.shardkv.service.OpenGroup;
-import io.flotilla.shardkv.service.PausableGroup.Pause;
+import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Collection;
 import java.util.List;
@@ -262,7 +262,7 @@ final class Participation {
 
   private static GroupLook lookAt(OpenGroup group) {
     KvMachine machine = group.machine();
-    return Looks.at(
+    return DoubleCollect.at(
         machine.group(),
         group.raft().status().term(),
         machine.applied().index(),

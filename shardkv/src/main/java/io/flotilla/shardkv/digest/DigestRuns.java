@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.digest;
 
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayDeque;
 import java.util.List;

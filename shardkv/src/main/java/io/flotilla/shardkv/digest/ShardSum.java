@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.digest;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.Eras;
-import io.flotilla.shardkv.rules.ShardState;
-import io.flotilla.shardkv.rules.ShardTime;
+import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
 

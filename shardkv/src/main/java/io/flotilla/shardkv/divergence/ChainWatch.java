@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.divergence;
 
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi.Audit;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.Audit;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.runtime.Countdown;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.internal.v1.ChainPointMessage;
@@ -14,8 +14,8 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.digest.ChainPoint;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.divergence;
 
-import io.flotilla.base.rpc.InternalApi.Audit;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi.Audit;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.internal.v1.DigestRequest;
 import io.flotilla.internal.v1.DigestResponse;
@@ -14,10 +14,10 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.digest.DigestRun;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
 
 /** Runs digest steps at an operator's request, and reports the local replica's digest. */

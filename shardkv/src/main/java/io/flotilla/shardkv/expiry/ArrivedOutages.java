@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.expiry;
 
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.Outage;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ final class ArrivedOutages {
   }
 
   /** The group's {@code own} outages together with those that still give a lease time. */
-  List<Outage> with(List<Outage> own, Now now, long nanos) {
+  List<Outage> with(List<Outage> own, TimeBounds now, long nanos) {
     if (arrivals.isEmpty()) {
       return own;
     }

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.expiry;
 
 import io.flotilla.base.shard.ExpiryLimits;
-import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,27 +13,29 @@ final class ClockQuorum {
    * Bounds on the median of {@code voters} clocks, whatever the unread ones show. Empty without a
    * majority.
    */
-  static Optional<Now> median(List<Now> readings, int voters) {
+  static Optional<TimeBounds> median(List<TimeBounds> readings, int voters) {
     int majority = voters / 2 + 1;
     if (readings.size() < majority) {
       return Optional.empty();
     }
-    long[] earliest = readings.stream().mapToLong(Now::earliest).sorted().toArray();
-    long[] latest = readings.stream().mapToLong(Now::latest).sorted().toArray();
+    long[] earliest = readings.stream().mapToLong(TimeBounds::earliest).sorted().toArray();
+    long[] latest = readings.stream().mapToLong(TimeBounds::latest).sorted().toArray();
     return Optional.of(
-        new Now(inRange(earliest[earliest.length - majority]), inRange(latest[majority - 1])));
+        new TimeBounds(
+            inRange(earliest[earliest.length - majority]), inRange(latest[majority - 1])));
   }
 
   /**
    * Whether the bounds on the median would be apart even if no reading had taken any time. Without
    * a majority, that cannot be ruled out.
    */
-  static boolean disagree(List<Now> readings, int voters) {
-    List<Now> closest =
+  static boolean disagree(List<TimeBounds> readings, int voters) {
+    List<TimeBounds> closest =
         readings.stream()
             .map(
                 reading ->
-                    new Now(/* earliest= */ reading.latest(), /* latest= */ reading.earliest()))
+                    new TimeBounds(
+                        /* earliest= */ reading.latest(), /* latest= */ reading.earliest()))
             .toList();
     return median(closest, voters).map(now -> now.earliest() < now.latest()).orElse(true);
   }

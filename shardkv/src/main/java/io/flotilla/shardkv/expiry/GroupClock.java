@@ -6,9 +6,9 @@ import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.Outage;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,8 +93,8 @@ public final class GroupClock {
   }
 
   /** The time by the clocks of the voters. If it is empty, ask again soon. */
-  public Optional<Now> now() {
-    Optional<Now> now = time.now(raft);
+  public Optional<TimeBounds> now() {
+    Optional<TimeBounds> now = time.now(raft);
     if (now.isPresent() || loop.nanoTime() - missedNanos > UNASKED_NANOS) {
       endTimelessness().ifPresent(this::waitEnded);
     }
@@ -138,7 +138,7 @@ public final class GroupClock {
   }
 
   /** The command as the feature level lets it go into the log. */
-  public KvCommand dated(Now now, KvCommand command) {
+  public KvCommand dated(TimeBounds now, KvCommand command) {
     // SAFETY dates-wait-for-level: an older replica would stop at the command
     if (!dates()) {
       return command;
@@ -160,7 +160,7 @@ public final class GroupClock {
       return List.of();
     }
     long local = time.localMillis();
-    Now now = time.now(raft).orElse(new Now(local, local));
+    TimeBounds now = time.now(raft).orElse(new TimeBounds(local, local));
     List<Outage> ongoing = new ArrayList<>();
     pauses
         .soFar(shard)
@@ -169,7 +169,7 @@ public final class GroupClock {
     return ArrivedOutages.merge(outages(now), ongoing);
   }
 
-  private List<Outage> outages(Now now) {
+  private List<Outage> outages(TimeBounds now) {
     long nanos = loop.nanoTime();
     time.lastPause().ifPresent(this::add);
     downtimes.removeIf(each -> each.millisAgo(nanos) >= each.lengthMillis());

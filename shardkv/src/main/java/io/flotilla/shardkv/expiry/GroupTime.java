@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.expiry;
 
 import io.flotilla.raft.RaftGroup;
-import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,10 +24,10 @@ public interface GroupTime {
   }
 
   /** The time by the clocks of the group's voters. If it is empty, ask again soon. */
-  Optional<Now> now(RaftGroup<?> group);
+  Optional<TimeBounds> now(RaftGroup<?> group);
 
   /** Whether the bounds of {@code now}, which was just read, are wide because clocks disagree. */
-  default boolean isDisputed(RaftGroup<?> group, Now now) {
+  default boolean isDisputed(RaftGroup<?> group, TimeBounds now) {
     return false;
   }
 

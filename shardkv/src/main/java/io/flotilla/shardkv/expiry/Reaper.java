@@ -8,14 +8,14 @@ import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.rules.Limits;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.ShardState;
-import io.flotilla.shardkv.rules.ShardTime;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardTime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -49,7 +49,7 @@ public final class Reaper {
   private final RaftGroup<KvResult> raft;
   private final KvMachine machine;
   private final GroupClock clock;
-  private final ReapTurns turns;
+  private final ReapScheduler turns;
   private final Meter meter;
   private final ArrayDeque<Integer> pass = new ArrayDeque<>();
   private final Set<Part.Key> hurried = new LinkedHashSet<>();
@@ -73,7 +73,7 @@ public final class Reaper {
       RaftGroup<KvResult> raft,
       KvMachine machine,
       GroupClock clock,
-      ReapTurns turns,
+      ReapScheduler turns,
       Meter meter) {
     this.raft = raft;
     this.machine = machine;
@@ -126,7 +126,7 @@ public final class Reaper {
    *
    * @return whether those proposals have ended; never, if the copy of a shard holds one back
    */
-  public BooleanSupplier hurry(List<Part.Key> due, Now now, Runnable onRemoved) {
+  public BooleanSupplier hurry(List<Part.Key> due, TimeBounds now, Runnable onRemoved) {
     List<Part.Key> keys = due.stream().limit(HURRIED_MAX).toList();
     if (keys.stream().anyMatch(key -> wouldOutrunCopy(key.shard()))) {
       return () -> false;
@@ -193,7 +193,7 @@ public final class Reaper {
     }
   }
 
-  private void plan(Now now) {
+  private void plan(TimeBounds now) {
     passTime = now.earliest();
     reapedUpTo = Math.min(reapedUpTo, passTime);
     IntStream.range(0, machine.shardBound())
@@ -211,14 +211,14 @@ public final class Reaper {
   }
 
   /** Whether a wrong clock has left the shard's time or the start of a TTL in the future. */
-  private boolean isAhead(int shard, Now now) {
+  private boolean isAhead(int shard, TimeBounds now) {
     ShardState state = machine.shard(shard);
     ShardTime time = state.tally().time();
     return state.phase().serves()
         && (time.hasLateStart(now) || (mayBeAhead && time.isFarAheadOf(now)));
   }
 
-  private void propose(Now now) {
+  private void propose(TimeBounds now) {
     pass.removeIf(this::wouldOutrunCopy);
     if (pass.isEmpty()) {
       stepIn(REST_MILLIS);

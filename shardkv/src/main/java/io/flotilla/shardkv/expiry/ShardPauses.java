@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.expiry;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.Optional;
 import java.util.TreeMap;
 

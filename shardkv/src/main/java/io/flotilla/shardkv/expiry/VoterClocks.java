@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.expiry;
 
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi.Clock;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.Clock;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ClockRequest;
@@ -11,7 +11,7 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.expiry.ClockWatch.Mark;
-import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,7 @@ public final class VoterClocks implements GroupTime {
   }
 
   @Override
-  public Optional<Now> now(RaftGroup<?> group) {
+  public Optional<TimeBounds> now(RaftGroup<?> group) {
     Poll poll = poll(group);
     return ClockQuorum.median(poll.readings, poll.voters)
         .filter(now -> poll.isComplete || isNarrow(now));
@@ -92,7 +92,7 @@ public final class VoterClocks implements GroupTime {
   }
 
   @Override
-  public boolean isDisputed(RaftGroup<?> group, Now now) {
+  public boolean isDisputed(RaftGroup<?> group, TimeBounds now) {
     if (isNarrow(now)) {
       return false;
     }
@@ -100,30 +100,30 @@ public final class VoterClocks implements GroupTime {
     return ClockQuorum.disagree(poll.readings, poll.voters);
   }
 
-  private static boolean isNarrow(Now now) {
+  private static boolean isNarrow(TimeBounds now) {
     return now.latest() - now.earliest() <= AGREEMENT_MILLIS;
   }
 
   /**
    * @param isComplete whether every voter without a reading is known to be unreachable
    */
-  private record Poll(List<Now> readings, int voters, boolean isComplete) {}
+  private record Poll(List<TimeBounds> readings, int voters, boolean isComplete) {}
 
   private Poll poll(RaftGroup<?> group) {
     Mark mark = watch.mark();
     List<Integer> voters = group.status().membership().voters();
-    List<Now> readings = new ArrayList<>(voters.size());
+    List<TimeBounds> readings = new ArrayList<>(voters.size());
     boolean isComplete = true;
     for (int voter : voters) {
       // SAFETY time-of-the-voters: the leader's own clock may be the wrong one
       if (voter != group.replica()) {
         Peer peer = peers.computeIfAbsent(ReplicaNumber.node(voter), Peer::new);
-        Optional<Now> reading = peer.read(mark);
+        Optional<TimeBounds> reading = peer.read(mark);
         reading.ifPresent(readings::add);
         isComplete &= reading.isPresent() || peer.isUnreachable(mark.nanos());
         continue;
       }
-      readings.add(new Now(mark.millis(), mark.millis() + 1));
+      readings.add(new TimeBounds(mark.millis(), mark.millis() + 1));
     }
     return new Poll(readings, voters.size(), isComplete);
   }
@@ -135,8 +135,8 @@ public final class VoterClocks implements GroupTime {
     }
 
     /** The upper bound allows for the other clock's rounding. */
-    Now at(Mark now) {
-      return new Now(
+    TimeBounds at(Mark now) {
+      return new TimeBounds(
           millis + Math.max(0, now.leastMillisSince(answered)),
           millis + now.mostMillisSince(asked) + 1);
     }
@@ -155,7 +155,7 @@ public final class VoterClocks implements GroupTime {
       this.id = id;
     }
 
-    Optional<Now> read(Mark now) {
+    Optional<TimeBounds> read(Mark now) {
       if (!isAsking
           && (now.breaks() != asked.breaks() || now.nanos() - asked.nanos() >= REFRESH_NANOS)) {
         isAsking = true;
@@ -214,7 +214,7 @@ public final class VoterClocks implements GroupTime {
       sample.ifPresent(fresh -> observeSkew(fresh.at(now), now.millis()));
     }
 
-    private void observeSkew(Now reading, long local) {
+    private void observeSkew(TimeBounds reading, long local) {
       long skew = Math.max(0, Math.max(reading.earliest() - local, local - reading.latest()));
       node.seams().meter().observe("flotilla_expiry_clock_skew_seconds", skew / 1e3);
     }

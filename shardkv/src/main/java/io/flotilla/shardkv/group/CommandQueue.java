@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import io.flotilla.raft.Entry;
-import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.command.KvCommand;
 import java.util.ArrayDeque;
 import java.util.Optional;
 

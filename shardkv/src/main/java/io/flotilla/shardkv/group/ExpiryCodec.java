@@ -8,13 +8,13 @@ import io.flotilla.internal.v1.CommandDate;
 import io.flotilla.internal.v1.ReapCommand;
 import io.flotilla.internal.v1.ReapKeyCommand;
 import io.flotilla.internal.v1.TimedCommand;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Limits;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.OpId;
-import io.flotilla.shardkv.rules.Outage;
-import io.flotilla.shardkv.rules.Term;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +85,7 @@ final class ExpiryCodec {
       return Optional.empty();
     }
     CommandDate date = CommandDate.parseFrom(body.substring(1, body.size() - bare.size()));
-    Now now = new Now(date.getEarliestMs(), date.getLatestMs());
+    TimeBounds now = new TimeBounds(date.getEarliestMs(), date.getLatestMs());
     return outages(date.getOutagesList())
         .filter(any -> isTime(now.earliest()) && isTime(now.latest()))
         .flatMap(
@@ -190,9 +190,10 @@ final class ExpiryCodec {
   }
 
   private static Optional<Change> change(TimedCommand timed) {
-    Now now = new Now(timed.getEarliestMs(), timed.getLatestMs());
-    Term term =
-        new Term(timed.getTtlMs(), timed.getExpiresAtMs(), timed.getLease(), timed.getLeaseKey());
+    TimeBounds now = new TimeBounds(timed.getEarliestMs(), timed.getLatestMs());
+    RequestedLifetime term =
+        new RequestedLifetime(
+            timed.getTtlMs(), timed.getExpiresAtMs(), timed.getLease(), timed.getLeaseKey());
     OptionalLong ifVersion =
         timed.hasIfVersion() ? OptionalLong.of(timed.getIfVersion()) : OptionalLong.empty();
     return switch (timed.getKind()) {

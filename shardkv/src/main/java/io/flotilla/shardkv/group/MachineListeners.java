@@ -2,11 +2,11 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.KeyListener;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.rules.Outage;
-import io.flotilla.shardkv.rules.ShardListener;
 import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.state.ShardListener;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.group;
 
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
 
 /** Observes the results of client operations, for metrics and cross-group invariants. */
 public interface OperationListener {

@@ -15,21 +15,21 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.shardkv.rules.CheckpointMeta;
 import io.flotilla.shardkv.rules.GroupRules;
 import io.flotilla.shardkv.rules.KeyListener;
-import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.LeaseRows;
-import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.PieceCut;
-import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.salvage.DamagedReplay;
 import io.flotilla.shardkv.salvage.ShardDoubts;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
-import io.flotilla.shardkv.store.ReadableRemains;
+import io.flotilla.shardkv.store.SalvagedCheckpoint;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -55,7 +55,7 @@ public final class PinnedGroup implements AutoCloseable {
   private static final int ROW_OVERHEAD_BYTES = 16;
 
   private final PinnedRows pinned;
-  private final Optional<ReadableRemains> salvage;
+  private final Optional<SalvagedCheckpoint> salvage;
   private final ReplayedRows rows;
   private final ShardStates states;
   private final MoveSizes sizes;
@@ -70,7 +70,7 @@ public final class PinnedGroup implements AutoCloseable {
   private final TreeMap<ByteString, Optional<Row>> log = new TreeMap<>(KeyOrder.UNSIGNED);
 
   PinnedGroup(
-      GroupId group, PinnedRows pinned, Optional<ReadableRemains> salvage, MoveSizes sizes) {
+      GroupId group, PinnedRows pinned, Optional<SalvagedCheckpoint> salvage, MoveSizes sizes) {
     this.salvage = salvage;
     this.sizes = sizes;
     this.pinned = pinned;

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.group;
 
-import io.flotilla.shardkv.rules.ShardState.Tally;
+import io.flotilla.shardkv.rules.state.ShardState.Tally;
 import io.flotilla.shardkv.store.PageRow;
 import java.util.List;
 

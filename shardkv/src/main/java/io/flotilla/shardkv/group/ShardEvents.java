@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.group;
 
 import io.flotilla.shardkv.digest.EffectChain;
-import io.flotilla.shardkv.rules.ShardListener;
-import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.state.ShardListener;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.ArrayList;
 import java.util.List;
 

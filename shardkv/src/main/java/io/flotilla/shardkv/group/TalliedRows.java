@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.group;
 
-import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Namespace;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.journal;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;

@@ -2,9 +2,9 @@ package io.flotilla.shardkv.journal;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.Access;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.KeySlot;
@@ -13,12 +13,12 @@ import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.JournalPart.Action;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.expiry.GroupTime;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.Reservation;
-import io.flotilla.shardkv.service.Caller;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.call.Caller;
 import io.flotilla.shardkv.service.endpoint.StepObserver;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
@@ -312,7 +312,7 @@ public final class JournalRecorder implements StepObserver {
   /** The first call starts to read the voters' clocks, so only a first version lacks them. */
   private long wallMillis() {
     for (OpenGroup group : operations.groups()) {
-      Optional<Now> now =
+      Optional<TimeBounds> now =
           group.raft().status().membership().voters().isEmpty()
               ? Optional.empty()
               : time.now(group.raft());

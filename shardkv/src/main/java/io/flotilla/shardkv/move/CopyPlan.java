@@ -1,11 +1,11 @@
 package io.flotilla.shardkv.move;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.PieceCursor;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.OptionalLong;
 
 /**

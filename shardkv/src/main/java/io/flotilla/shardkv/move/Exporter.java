@@ -2,9 +2,9 @@ package io.flotilla.shardkv.move;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Portion;
+import io.flotilla.base.call.GroupCalls;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.rpc.AdaptiveBatchSize;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.base.shard.GroupMembers;
@@ -15,17 +15,17 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.MoveMessages;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.PieceCursor;
-import io.flotilla.shardkv.rules.ShardState;
-import io.flotilla.shardkv.rules.ShardStatus;
-import io.flotilla.shardkv.rules.Stamp;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardStatus;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.PausableGroup.Pause;
-import io.flotilla.shardkv.service.ShardPlace;
+import io.flotilla.shardkv.service.replica.GroupShard;
+import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -69,8 +69,9 @@ final class Exporter {
   private final Consumer<ShardStatus> onStuck;
   private final PieceWindow window;
   private final TokenBucket pace = new TokenBucket();
-  private final Portion portion = new Portion(Integer.MAX_VALUE, TRIP_NANOS_MAX);
-  private final TreeMap<ShardPlace, ShardExport> driven = new TreeMap<>();
+  private final AdaptiveBatchSize portion =
+      new AdaptiveBatchSize(Integer.MAX_VALUE, TRIP_NANOS_MAX);
+  private final TreeMap<GroupShard, ShardExport> driven = new TreeMap<>();
 
   /** A moving average over the answered pieces of all shards. */
   private long usualTripNanos;
@@ -113,7 +114,7 @@ final class Exporter {
     if (!isOurs(gid, shard)) {
       return;
     }
-    ShardPlace place = new ShardPlace(gid, shard);
+    GroupShard place = new GroupShard(gid, shard);
     ShardExport export = driven.get(place);
     if (export == null) {
       export = new ShardExport(place);
@@ -318,7 +319,7 @@ final class Exporter {
     return piece;
   }
 
-  private boolean isFrozen(ShardPlace place) {
+  private boolean isFrozen(GroupShard place) {
     return operations
         .group(place.gid())
         .filter(group -> group.machine().shard(place.shard()).phase() == Phase.FROZEN)

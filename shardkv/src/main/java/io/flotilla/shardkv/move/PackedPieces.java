@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.internal.v1.PieceRequest;
-import io.flotilla.shardkv.store.table.Packing;
+import io.flotilla.shardkv.store.table.Compression;
 import io.flotilla.shardkv.store.table.TableFormat;
 import java.nio.ByteBuffer;
 
@@ -23,7 +23,7 @@ final class PackedPieces {
       return piece;
     }
     byte[] plain = piece.toByteArray();
-    ByteBuffer packed = Packing.pack(plain, TableFormat.COMPRESSED);
+    ByteBuffer packed = Compression.pack(plain, TableFormat.COMPRESSED);
     return packed.remaining() < plain.length
         ? PieceRequest.newBuilder().setPacked(UnsafeByteOperations.unsafeWrap(packed)).build()
         : piece;
@@ -31,7 +31,7 @@ final class PackedPieces {
 
   /** The request that a {@link PieceRequest#getPacked packed} one holds. */
   static ByteString unpack(PieceRequest request) throws InvalidProtocolBufferException {
-    return Packing.unpack(request.getPacked().toByteArray(), 0, BYTES_MAX)
+    return Compression.unpack(request.getPacked().toByteArray(), 0, BYTES_MAX)
         .map(UnsafeByteOperations::unsafeWrap)
         .orElseThrow(() -> new InvalidProtocolBufferException("a packed piece has a wrong length"));
   }

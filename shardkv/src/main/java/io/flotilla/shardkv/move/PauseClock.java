@@ -3,9 +3,9 @@ package io.flotilla.shardkv.move;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ShardStatus;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.ShardState;
-import io.flotilla.shardkv.service.ShardPlace;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.service.replica.GroupShard;
 import java.util.TreeMap;
 
 /**
@@ -18,7 +18,7 @@ final class PauseClock {
 
   private final EventLoop loop;
   private final Meter meter;
-  private final TreeMap<ShardPlace, Long> frozenAt = new TreeMap<>();
+  private final TreeMap<GroupShard, Long> frozenAt = new TreeMap<>();
   private final TreeMap<Long, Long> pauseOfMove = new TreeMap<>();
 
   PauseClock(EventLoop loop, Meter meter) {
@@ -28,9 +28,9 @@ final class PauseClock {
 
   void changed(int gid, int shard, ShardState before, ShardState after) {
     if (after.phase() == Phase.FROZEN && before.phase() != Phase.FROZEN) {
-      frozenAt.put(new ShardPlace(gid, shard), loop.nanoTime());
+      frozenAt.put(new GroupShard(gid, shard), loop.nanoTime());
     } else if (before.phase() == Phase.FROZEN && after.phase() != Phase.FROZEN) {
-      Long since = frozenAt.remove(new ShardPlace(gid, shard));
+      Long since = frozenAt.remove(new GroupShard(gid, shard));
       if (since != null) {
         long pause = loop.nanoTime() - since;
         meter.observe("flotilla_move_pause_seconds", pause / SECOND_NANOS);

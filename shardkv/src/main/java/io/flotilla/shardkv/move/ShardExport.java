@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.move;
 
 import io.flotilla.base.runtime.Timeout;
-import io.flotilla.shardkv.service.ShardPlace;
+import io.flotilla.shardkv.service.replica.GroupShard;
 import java.util.Optional;
 
 /**
@@ -9,7 +9,7 @@ import java.util.Optional;
  * the loop.
  */
 final class ShardExport {
-  final ShardPlace place;
+  final GroupShard place;
   Optional<Timeout> timer = Optional.empty();
   int waits;
 
@@ -33,7 +33,7 @@ final class ShardExport {
   /** The end of the last piece under way; empty if no piece may follow before the answers. */
   Optional<Exporter.Heard> ahead = Optional.empty();
 
-  ShardExport(ShardPlace place) {
+  ShardExport(GroupShard place) {
     this.place = place;
   }
 }

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi.Node;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.Node;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.InternalApi.Keys;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.InternalApi.Keys;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
@@ -27,13 +27,13 @@ import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.journal.JournalRecorder;
 import io.flotilla.shardkv.move.MoveService;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.Shortages;
 import io.flotilla.shardkv.service.endpoint.KvService;
+import io.flotilla.shardkv.service.gate.Shortages;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.settle.Settler;
-import io.flotilla.shardkv.store.StoreSeams;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.usage.StoredBytes;
 import io.flotilla.shardkv.usage.UsageService;
 import io.flotilla.shardkv.view.PinService;

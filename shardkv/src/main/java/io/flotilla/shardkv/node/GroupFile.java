@@ -7,7 +7,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.store.SortedFileStore;
-import io.flotilla.shardkv.store.StoreSeams;
+import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.v1.GroupMessage;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.node;
 
 import com.google.common.collect.ImmutableList;
-import io.flotilla.base.rpc.InternalApi.Rebuild;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi.Rebuild;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.Countdown;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.GroupsReport;
@@ -16,9 +16,9 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.MoveMessages;
-import io.flotilla.shardkv.rules.ShardState;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.function.Consumer;
 
 /** Reports this node's map and replicas for the rebuild of a lost controller. Owned by the loop. */

@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.InternalApi.Group;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.InternalApi.Group;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.internal.v1.GroupMembersRequest;
 import io.flotilla.internal.v1.GroupMembersResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.VoterChanges;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
 
 /** Applies the controller's membership changes to groups led by this node. Owned by the loop. */

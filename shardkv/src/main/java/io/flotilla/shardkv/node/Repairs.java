@@ -1,15 +1,15 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardkv.store.CondemnedCheckpoint;
-import io.flotilla.shardkv.store.Examination;
-import io.flotilla.shardkv.store.Examination.Verdict;
+import io.flotilla.shardkv.store.integrity.CondemnedCheckpoint;
+import io.flotilla.shardkv.store.integrity.DamageCheck;
+import io.flotilla.shardkv.store.integrity.DamageCheck.Verdict;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -81,7 +81,7 @@ final class Repairs {
   private void examine(GroupId id, StoreDamage sign, boolean wasUnreadable, Runnable reopen) {
     onFileLoop(
         () -> {
-          Examination found = Examination.of(disk, GroupFile.storeOf(id), sign);
+          DamageCheck found = DamageCheck.of(disk, GroupFile.storeOf(id), sign);
           if (found.verdict() == Verdict.UNREADABLE && !wasUnreadable) {
             scope.execute(
                 () -> scope.schedule(LASTING_NANOS, () -> examine(id, sign, true, reopen)));
@@ -91,7 +91,7 @@ final class Repairs {
         });
   }
 
-  private void examined(GroupId id, Examination found, Runnable reopen) {
+  private void examined(GroupId id, DamageCheck found, Runnable reopen) {
     switch (found.verdict()) {
       case UNPROVEN -> pause(id, found.reason(), reopen);
       case MENDED -> {

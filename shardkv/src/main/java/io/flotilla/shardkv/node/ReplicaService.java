@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.InternalApi.Node;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.InternalApi.Node;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ShardLoad;
@@ -10,9 +10,9 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardkv.divergence.ChainWatch;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.Traffic;
+import io.flotilla.shardkv.service.call.Traffic;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.List;
 
 /** Reports the status of this node's replicas. */

@@ -1,14 +1,14 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.UserBuckets;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.node.BlockRequests.Block;
-import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.v1.OpenSessionResponse;
 import java.util.ArrayList;
 import java.util.List;

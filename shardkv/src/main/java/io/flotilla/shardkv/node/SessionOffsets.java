@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.command.OpId;
 
 /**
  * The unused offsets of one block of session ids. Each user has its own range, so an id shows its

@@ -3,10 +3,10 @@ package io.flotilla.shardkv.node;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.shardkv.expiry.SteadyClock;
-import io.flotilla.shardkv.rules.Reservation;
-import io.flotilla.shardkv.rules.ShardTime;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 
 /** Compares this node's clock with itself and with its shards, once a second. Owned by the loop. */

@@ -1,14 +1,14 @@
 package io.flotilla.shardkv.node;
 
-import io.flotilla.base.rpc.InternalApi.Group;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi.Group;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.internal.v1.GroupTransferRequest;
 import io.flotilla.internal.v1.GroupTransferResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.TransferResult;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
 
 /** Transfers the leadership of a local group on request. Owned by the loop. */

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.recovery;
 
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
@@ -36,7 +36,7 @@ final class Evacuator {
   private static final long PAUSE_NANOS_MIN = 10_000_000L;
 
   private final RecoveryCalls calls;
-  private final Census census;
+  private final ReplicaSurvey census;
   private final StallWatch watch;
   private final RecoveryPlan plan;
   private final Optional<SavedShards> savedShards;
@@ -61,7 +61,7 @@ final class Evacuator {
 
   Evacuator(
       RecoveryCalls calls,
-      Census census,
+      ReplicaSurvey census,
       StallWatch watch,
       RecoveryPlan plan,
       Optional<SavedShards> savedShards,
@@ -110,7 +110,7 @@ final class Evacuator {
   private void requireStillLost() {
     census.refresh(map);
     for (LostGroup lost : plan.getGroupsList()) {
-      Optional<Prospect> now = Preconditions.find(lost, map).map(census::of);
+      Optional<RecoveryAssessment> now = Preconditions.find(lost, map).map(census::of);
       if (now.isPresent()) {
         Preconditions.requireUnchanged(lost, now.get());
         Preconditions.requireDamagedRead(plan, now.get());

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.recovery;
 
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
-import io.flotilla.client.reserve.Standing;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class KeptDemotion {
   }
 
   private static CompletableFuture<Optional<String>> renew(
-      Reservations reservations, Standing seen) {
+      Reservations reservations, ReservationSnapshot seen) {
     Optional<ReservationResponse> demoted = find(seen, Purpose.DEMOTED);
     if (find(seen, Purpose.PURPOSE_UNSPECIFIED).isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
@@ -45,7 +45,7 @@ final class KeptDemotion {
         .thenApply(done -> Optional.of("the recovered shards are demoted again, like the others"));
   }
 
-  private static Optional<ReservationResponse> find(Standing seen, Purpose purpose) {
+  private static Optional<ReservationResponse> find(ReservationSnapshot seen, Purpose purpose) {
     return seen.shards().stream().filter(shard -> shard.getPurpose() == purpose).findFirst();
   }
 }

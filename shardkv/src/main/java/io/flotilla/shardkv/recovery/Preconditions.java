@@ -20,13 +20,13 @@ final class Preconditions {
   private Preconditions() {}
 
   /** The gids that a new recovery gives up. */
-  static List<Integer> choose(RecoveryOrder order, List<Prospect> groups) {
+  static List<Integer> choose(RecoveryOrder order, List<RecoveryAssessment> groups) {
     for (int gid : order.gids()) {
       if (groups.stream().noneMatch(group -> group.gid() == gid)) {
         throw new RecoveryException(Kind.BAD_ORDER, "there is no group %d", gid);
       }
     }
-    List<Prospect> chosen =
+    List<RecoveryAssessment> chosen =
         groups.stream()
             .filter(
                 group ->
@@ -34,7 +34,7 @@ final class Preconditions {
                         ? !group.hasMajority()
                         : order.gids().contains(group.gid()))
             .toList();
-    for (Prospect group : chosen) {
+    for (RecoveryAssessment group : chosen) {
       if (!group.sources().isEmpty() && order.directory().isEmpty()) {
         throw refused(
             group.gid(), "node " + group.sources().get(0) + " has a replica: use --save DIR");
@@ -45,7 +45,7 @@ final class Preconditions {
         throw refused(group.gid(), group.text());
       }
     }
-    return chosen.stream().map(Prospect::gid).toList();
+    return chosen.stream().map(RecoveryAssessment::gid).toList();
   }
 
   /** Replicas that answer but hold nothing are no better than lost ones. */
@@ -129,7 +129,7 @@ final class Preconditions {
   }
 
   /** The saved rows would undo what a group has written since. */
-  static void requireUnchanged(LostGroup saved, Prospect now) {
+  static void requireUnchanged(LostGroup saved, RecoveryAssessment now) {
     if (now.hasMajority()) {
       throw new RecoveryException(
           Kind.UNFINISHED,
@@ -146,7 +146,7 @@ final class Preconditions {
   }
 
   /** A damaged replica that has returned would be deleted, and may hold the newest writes. */
-  static void requireDamagedRead(RecoveryPlan plan, Prospect now) {
+  static void requireDamagedRead(RecoveryPlan plan, RecoveryAssessment now) {
     for (int node : now.damagedNodes()) {
       if (Stream.concat(plan.getGroupsList().stream(), plan.getReplicasList().stream())
           .noneMatch(read -> read.getGid() == now.gid() && read.getNode() == node)) {

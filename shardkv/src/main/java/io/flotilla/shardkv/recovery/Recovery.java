@@ -34,7 +34,7 @@ public final class Recovery {
   private final RecoverySeams seams;
   private final RecoveryListener listener;
   private final RecoveryCalls calls;
-  private final Census census;
+  private final ReplicaSurvey census;
   private ShardMap map;
   private NodesResponse nodes;
 
@@ -45,12 +45,12 @@ public final class Recovery {
     this.calls = new RecoveryCalls(seams);
     this.map = calls.controller(admin -> admin.query(-1));
     this.nodes = calls.controller(AdminClient::nodes);
-    this.census = new Census(calls, nodes);
+    this.census = new ReplicaSurvey(calls, nodes);
     census.take();
   }
 
   /** The state of every group, by gid. */
-  public List<Prospect> prospects() {
+  public List<RecoveryAssessment> prospects() {
     return census.prospects(map);
   }
 
@@ -173,19 +173,19 @@ public final class Recovery {
       RecoveryOrder order, List<Integer> chosen, RecoveryPlan.Builder plan, SavedShards savedShards)
       throws IOException {
     savedShards.begin();
-    Saver saver =
-        new Saver(
+    ShardSaver saver =
+        new ShardSaver(
             calls,
             watch(order, Kind.UNAVAILABLE),
             savedShards,
             shard -> chosen.contains(map.shard(shard).owner()));
-    for (Prospect lost : census.lost(map)) {
+    for (RecoveryAssessment lost : census.lost(map)) {
       for (int node : lost.sources()) {
         listener.say("reading group " + lost.gid() + " from node " + node);
         LostGroup read = saver.read(lost.group(), census.address(node));
         plan.addReplicas(read);
         int at = chosen.indexOf(lost.gid());
-        if (at >= 0 && Saver.ADVANCED.compare(read, plan.getGroups(at)) > 0) {
+        if (at >= 0 && ShardSaver.ADVANCED.compare(read, plan.getGroups(at)) > 0) {
           plan.setGroups(at, read);
         }
       }
@@ -242,7 +242,7 @@ public final class Recovery {
     plan.getGroupsList().forEach(group -> listener.givenUp(group.getGid(), after.version()));
     List<Integer> silent =
         census.prospects(after).stream()
-            .filter(Prospect::hasMajority)
+            .filter(RecoveryAssessment::hasMajority)
             .flatMap(each -> each.group().nodeIds().stream())
             .filter(node -> !census.isReachable(node))
             .distinct()
@@ -266,7 +266,7 @@ public final class Recovery {
   }
 
   private List<Integer> lost(ShardMap in) {
-    return census.lost(in).stream().map(Prospect::gid).toList();
+    return census.lost(in).stream().map(RecoveryAssessment::gid).toList();
   }
 
   private StallWatch watch(RecoveryOrder order, Kind failure) {

@@ -1,10 +1,10 @@
 package io.flotilla.shardkv.recovery;
 
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.GroupCalls;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;

@@ -4,9 +4,10 @@
  *
  * <ul>
  *   <li>{@code Recovery} is the procedure: check, save, move. {@code RecoveryOrder} is its input.
- *   <li>{@code Census} asks the nodes for their replicas; {@code Prospect} judges one group.
+ *   <li>{@code Census} asks the nodes for their replicas; {@code RecoveryAssessment} judges one
+ *       group.
  *   <li>{@code Preconditions} refuses what would lose data.
- *   <li>{@code Saver} copies the surviving replicas into the {@code SavedShards}.
+ *   <li>{@code ShardSaver} copies the surviving replicas into the {@code SavedShards}.
  *   <li>{@code LossReport} names what may be lost, in a {@code ReportFile}.
  *   <li>{@code Evacuator} has the controller move the shards; a {@code ShardCopy} sends one.
  *   <li>{@code KeptDemotion} demotes the shards that have lost the demotion of their cluster.

@@ -5,8 +5,11 @@ import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.rules.Answer.Kind;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -125,8 +128,8 @@ final class BranchRules {
     }
     int shard = write.key().shard();
     reaping.advance(shard, timed.now().earliest());
-    Now now = new Now(states.time(shard).now(), timed.now().latest());
-    Term term = Term.of(lifetime(shard, timed));
+    TimeBounds now = new TimeBounds(states.time(shard).now(), timed.now().latest());
+    RequestedLifetime term = RequestedLifetime.of(lifetime(shard, timed));
     return write.as(new Change.PutWith(now, term, write.value()));
   }
 

@@ -4,8 +4,14 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.shardkv.rules.Answer.Kind;
 import io.flotilla.shardkv.rules.LeaseRows.Held;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
@@ -17,7 +23,7 @@ import java.util.OptionalLong;
  * Applies a {@link Change} to its key. Limits are checked here, identically on every replica, and a
  * violation is recorded like any other answer. Pure over states and rows.
  */
-final class ChangeRules {
+public final class ChangeRules {
   private final ShardStates states;
   private final KeyRules keys;
   private final ReapRules reaping;
@@ -59,12 +65,12 @@ final class ChangeRules {
   }
 
   /** Rights are checked on the lease's key, so an id alone must not reach a lease. */
-  private Optional<Held> leaseOf(int shard, Term term) throws StoreDamage {
+  private Optional<Held> leaseOf(int shard, RequestedLifetime term) throws StoreDamage {
     return leases.get(shard, term.lease()).filter(lease -> lease.key().equals(term.leaseKey()));
   }
 
   /** The key of one change, and what the change can do with it. */
-  final class Place {
+  public final class Place {
     private final int shard;
     private final ByteString key;
     private Optional<Row> row = Optional.empty();
@@ -76,7 +82,7 @@ final class ChangeRules {
     }
 
     /** The row before the change. It is read on demand, because a put does not need it. */
-    Optional<Row> row() throws StoreDamage {
+    public Optional<Row> row() throws StoreDamage {
       if (!isRead) {
         row = keys.get(shard, key);
         isRead = true;
@@ -85,26 +91,27 @@ final class ChangeRules {
     }
 
     /** The version before the change; 0 if the key is absent. */
-    long version() throws StoreDamage {
+    public long version() throws StoreDamage {
       return row().isPresent() ? row.get().counter() : 0;
     }
 
     /** Sets the value without reading the old one. */
-    Answer replace(ByteString value, Optional<HeadHint> hint) throws StoreDamage {
+    public Answer replace(ByteString value, Optional<HeadHint> hint) throws StoreDamage {
       return value.size() > KeyLimits.VALUE_BYTES_MAX
           ? Answer.of(Kind.VALUE_LIMIT)
           : new Answer(Kind.WRITTEN, keys.put(shard, key, value, hint));
     }
 
     /** Sets value and lifetime, and answers {@code kind} with the new version. */
-    Answer write(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
+    public Answer write(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
       return value.size() > KeyLimits.VALUE_BYTES_MAX
           ? Answer.of(Kind.VALUE_LIMIT)
           : new Answer(kind, keys.put(shard, key, row(), value, lifetime));
     }
 
     /** Sets a value that does not expire, if a condition holds. */
-    Answer writeIf(boolean holds, ByteString value, Kind taken, Kind refused) throws StoreDamage {
+    public Answer writeIf(boolean holds, ByteString value, Kind taken, Kind refused)
+        throws StoreDamage {
       if (value.size() > KeyLimits.VALUE_BYTES_MAX) {
         return Answer.of(Kind.VALUE_LIMIT);
       }
@@ -112,16 +119,16 @@ final class ChangeRules {
     }
 
     /** A write whose condition holds. Its caller has taken the row for a string. */
-    Answer update(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
+    public Answer update(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
       return isCollection() ? Answer.of(Kind.WRONG_TYPE) : write(value, lifetime, kind);
     }
 
-    boolean isCollection() throws StoreDamage {
+    public boolean isCollection() throws StoreDamage {
       return Lifetime.of(row()).isCollection();
     }
 
     /** Adds to a decimal number. A key that this creates gets {@code ifNew}. */
-    Answer add(long delta, Lifetime ifNew) throws StoreDamage {
+    public Answer add(long delta, Lifetime ifNew) throws StoreDamage {
       if (isCollection()) {
         return Answer.of(Kind.WRONG_TYPE);
       }
@@ -138,7 +145,7 @@ final class ChangeRules {
       return new Answer(Kind.INCREMENTED, sum);
     }
 
-    Answer delete() throws StoreDamage {
+    public Answer delete() throws StoreDamage {
       if (row().isEmpty()) {
         return Answer.of(Kind.NOT_FOUND);
       }
@@ -147,17 +154,17 @@ final class ChangeRules {
     }
 
     /** The lifetime that {@code term} gives from now on. */
-    Lifetime lifetime(Term term, Now now) {
+    public Lifetime lifetime(RequestedLifetime term, TimeBounds now) {
       return term.startingAt(start(now), reaping.isDisputed());
     }
 
-    private long start(Now now) {
+    private long start(TimeBounds now) {
       // SAFETY lifetimes-start-late: a leader that is behind, or unsure, would shorten them
       return Math.max(states.time(shard).now(), now.latest());
     }
 
     /** Gives a key the lifetime of {@code timed}. Without a value, the key must exist. */
-    Answer writeWith(Change.Timed timed, OptionalLong ifVersion, Optional<ByteString> value)
+    public Answer writeWith(Change.Timed timed, OptionalLong ifVersion, Optional<ByteString> value)
         throws StoreDamage {
       long version = version();
       boolean isTouch = value.isEmpty();
@@ -190,7 +197,7 @@ final class ChangeRules {
       return write(kept, lifetime.ofCollection(isTouch && isCollection()), Kind.STORED);
     }
 
-    Answer grant(Change.Grant grant) {
+    public Answer grant(Change.Grant grant) {
       long ttlMillis = grant.term().ttlMillis();
       states.setTime(shard, states.time(shard).withNewLease());
       long id = states.time(shard).lastLease();
@@ -198,13 +205,14 @@ final class ChangeRules {
       return new Answer(Kind.STORED, id);
     }
 
-    Answer keepAlive(Change.KeepAlive renewal) throws StoreDamage {
+    public Answer keepAlive(Change.KeepAlive renewal) throws StoreDamage {
       Held lease = leaseOf(shard, renewal.term()).orElseThrow();
-      leases.renew(shard, lease, lifetime(Term.ofTtl(lease.ttlMillis()), renewal.now()));
+      leases.renew(
+          shard, lease, lifetime(RequestedLifetime.ofTtl(lease.ttlMillis()), renewal.now()));
       return new Answer(Kind.STORED, lease.id());
     }
 
-    Answer revoke(long lease) throws StoreDamage {
+    public Answer revoke(long lease) throws StoreDamage {
       reaping.endLease(shard, lease);
       return new Answer(Kind.STORED, lease);
     }

@@ -1,13 +1,17 @@
 package io.flotilla.shardkv.rules;
 
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Decision;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.RequestId;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionId;
-import io.flotilla.shardkv.rules.txn.Unmet;
-import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Decision;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestId;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionId;
+import io.flotilla.shardkv.rules.command.Unmet;
+import io.flotilla.shardkv.rules.command.Verdict;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,15 @@
 package io.flotilla.shardkv.rules;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.rules.ShardState.Forward;
-import io.flotilla.shardkv.rules.ShardState.Tally;
-import io.flotilla.shardkv.rules.ShardState.Transit;
-import io.flotilla.shardkv.rules.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState.Forward;
+import io.flotilla.shardkv.rules.state.ShardState.Tally;
+import io.flotilla.shardkv.rules.state.ShardState.Transit;
+import io.flotilla.shardkv.rules.state.ShardStatus;
+import io.flotilla.shardkv.rules.state.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 

@@ -2,7 +2,11 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Collection;
@@ -70,7 +74,8 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
   }
 
   private static Change putOf(Row row) {
-    return new Change.PutWith(Now.UNKNOWN, Term.of(row.lifetime()), row.value());
+    return new Change.PutWith(
+        TimeBounds.UNKNOWN, RequestedLifetime.of(row.lifetime()), row.value());
   }
 
   /** Whether the write's deadline had passed when it was made, so that it only removes its key. */

@@ -1,10 +1,12 @@
 package io.flotilla.shardkv.rules;
 
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Report;
-import io.flotilla.shardkv.rules.txn.Unmet;
-import io.flotilla.shardkv.rules.txn.Vote;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.Report;
+import io.flotilla.shardkv.rules.command.Unmet;
+import io.flotilla.shardkv.rules.command.Vote;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;

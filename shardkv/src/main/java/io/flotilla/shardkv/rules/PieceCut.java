@@ -1,7 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.KvCommand.MovedRow;
+import io.flotilla.shardkv.rules.command.KvCommand.MovedRow;
+import io.flotilla.shardkv.rules.command.PieceCursor;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,19 @@
 package io.flotilla.shardkv.rules;
 
-import io.flotilla.shardkv.rules.KvCommand.FinalCounts;
-import io.flotilla.shardkv.rules.KvCommand.MovedRow;
-import io.flotilla.shardkv.rules.KvCommand.MovedRow.Kind;
-import io.flotilla.shardkv.rules.ShardState.Tally;
-import io.flotilla.shardkv.rules.ShardState.Transit;
-import io.flotilla.shardkv.rules.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvCommand.FinalCounts;
+import io.flotilla.shardkv.rules.command.KvCommand.MovedRow;
+import io.flotilla.shardkv.rules.command.KvCommand.MovedRow.Kind;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState.Tally;
+import io.flotilla.shardkv.rules.state.ShardState.Transit;
+import io.flotilla.shardkv.rules.state.ShardStatus;
+import io.flotilla.shardkv.rules.state.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.state.ShardTime;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;

@@ -1,5 +1,9 @@
 package io.flotilla.shardkv.rules;
 
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.ShardTime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -29,7 +33,7 @@ final class ProvisionalRules {
   }
 
   /** Returns the cost in rows, which is below {@code budget} only if the shard is finished. */
-  int restart(int shard, Now now, int budget, boolean marksRewrites) throws StoreDamage {
+  int restart(int shard, TimeBounds now, int budget, boolean marksRewrites) throws StoreDamage {
     ShardTime time = states.time(shard);
     if (!time.hasLateStart(now)) {
       return 0;
@@ -62,14 +66,16 @@ final class ProvisionalRules {
       throws StoreDamage {
     if (late.lease() != 0) {
       LeaseRows.Held lease = leases.get(shard, late.lease()).orElseThrow(() -> damage(shard));
-      leases.renew(shard, lease, Term.ofTtl(lease.ttlMillis()).startingAt(start, true));
+      leases.renew(
+          shard, lease, RequestedLifetime.ofTtl(lease.ttlMillis()).startingAt(start, true));
       return 1;
     }
     Row row =
         keys.get(shard, late.key())
             .filter(found -> found.lifetime().isProvisional())
             .orElseThrow(() -> damage(shard));
-    Lifetime lifetime = Term.ofTtl(row.lifetime().provisionalTtl()).startingAt(start, true);
+    Lifetime lifetime =
+        RequestedLifetime.ofTtl(row.lifetime().provisionalTtl()).startingAt(start, true);
     keys.rewrite(shard, late.key(), row, lifetime, marksRewrites);
     return 1 + row.value().size() / Limits.REAP_BYTES_PER_ROW;
   }

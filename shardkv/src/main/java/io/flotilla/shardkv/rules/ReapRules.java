@@ -1,6 +1,13 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardTime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -96,7 +103,7 @@ final class ReapRules {
     for (int shard : reap.shards()) {
       if (advance(shard, reap.now())) {
         left -= reapShard(shard, left);
-        Now clocks = date.map(KvCommand.Dated::now).orElse(Now.UNKNOWN);
+        TimeBounds clocks = date.map(KvCommand.Dated::now).orElse(TimeBounds.UNKNOWN);
         left -= provisional.restart(shard, clocks, left, reap.marksRewrites());
       }
       if (left <= 0) {

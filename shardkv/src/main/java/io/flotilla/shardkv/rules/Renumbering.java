@@ -1,7 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.txn.Report;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Report;
 
 /**
  * Gives new versions to the changes that a forced recovery takes from log entries that were not

@@ -2,7 +2,13 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.ReservedStep;
+import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;

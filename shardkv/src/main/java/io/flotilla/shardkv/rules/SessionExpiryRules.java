@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.rules;
 
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.StoreDamage;
 
 /**

@@ -1,6 +1,9 @@
 package io.flotilla.shardkv.rules;
 
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.rules.state.ShardListener;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import java.util.Arrays;

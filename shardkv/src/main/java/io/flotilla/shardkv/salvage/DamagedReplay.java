@@ -1,20 +1,20 @@
 package io.flotilla.shardkv.salvage;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.GroupRules;
 import io.flotilla.shardkv.rules.KeyListener;
-import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.rules.ShardStates;
-import io.flotilla.shardkv.rules.ShardTime;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionId;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardTime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  *
  * <p>A command whose outcome rests on an unreadable or doubtful key makes all keys doubtful that it
  * may write, in whichever shard they are. A command that may have made another number of changes
- * only shifts the later versions, which {@link Translation} makes up for.
+ * only shifts the later versions, which {@link VersionRewriter} makes up for.
  */
 public final class DamagedReplay {
   /** No command changes so many keys. */
@@ -81,7 +81,7 @@ public final class DamagedReplay {
   public void apply(KvCommand command) throws StoreDamage {
     if (command.bare() instanceof KvCommand.Settle settle) {
       for (Step step : settle.steps()) {
-        applyOne(Translation.withDateOf(command, new KvCommand.Settle(List.of(step))));
+        applyOne(VersionRewriter.withDateOf(command, new KvCommand.Settle(List.of(step))));
         if (step instanceof Step.Forget forget) {
           doubts(step.shard()).undecided.remove(forget.id());
         }
@@ -111,7 +111,7 @@ public final class DamagedReplay {
     rules.transactions().load();
     Footprint print = Footprint.of(command);
     List<Lock> locks = print.resolves().stream().flatMap(id -> state.lock(id).stream()).toList();
-    Translation translation = new Translation(state);
+    VersionRewriter translation = new VersionRewriter(state);
     KvCommand translated = translation.of(command);
     boolean isKnown = isKnown(command, print) && !translation.hasGuessed();
     findMiscounts(command.bare(), print, locks);
@@ -133,7 +133,7 @@ public final class DamagedReplay {
   }
 
   private boolean isKnown(KvCommand command, Footprint print) throws StoreDamage {
-    Now now = command instanceof KvCommand.Dated dated ? dated.now() : Now.UNKNOWN;
+    TimeBounds now = command instanceof KvCommand.Dated dated ? dated.now() : TimeBounds.UNKNOWN;
     long time = command.bare() instanceof KvCommand.Reap reap ? reap.now() : now.earliest();
     newestTime = Math.max(newestTime, time);
     for (Part.Claim claim : print.claims()) {
@@ -148,7 +148,7 @@ public final class DamagedReplay {
         && requestOf(command.bare()).filter(doubtfulRequests::contains).isEmpty();
   }
 
-  private boolean isKnown(Part.Claim claim, Now now) throws StoreDamage {
+  private boolean isKnown(Part.Claim claim, TimeBounds now) throws StoreDamage {
     int shard = claim.key().shard();
     ShardDoubts doubts = doubts(shard);
     // Even a blind write depends on a doubtful key, which may have been locked.

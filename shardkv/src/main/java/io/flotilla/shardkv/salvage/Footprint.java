@@ -1,12 +1,12 @@
 package io.flotilla.shardkv.salvage;
 
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.ReservedStep;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.ReservedStep;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -8,7 +8,7 @@
  *   <li>{@code Footprint} lists the keys that a command uses.
  *   <li>{@code ReplayState} reads the rows, and has the {@code ShardDoubts} of each shard.
  *   <li>{@code VersionShift} knows how the versions of the replay differ from the original ones.
- *   <li>{@code Translation} rewrites the versions in a command accordingly.
+ *   <li>{@code VersionRewriter} rewrites the versions in a command accordingly.
  * </ul>
  */
 package io.flotilla.shardkv.salvage;

@@ -6,10 +6,13 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.rules.state.TimeBounds;
+import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
@@ -173,7 +176,7 @@ final class FollowerReads {
       if (leaderMillis == GroupTime.UNREAD || !machine.isOpen()) {
         return Optional.empty();
       }
-      Optional<Now> now =
+      Optional<TimeBounds> now =
           time.now(group.raft())
               .filter(voters -> leaderMillis <= voters.latest() + AHEAD_MILLIS_MAX);
       if (now.isEmpty()) {

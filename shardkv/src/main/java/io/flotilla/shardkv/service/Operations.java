@@ -6,12 +6,28 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.expiry.GroupTime;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.Outage;
-import io.flotilla.shardkv.service.WaitingRoom.Reason;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.state.TimeBounds;
+import io.flotilla.shardkv.service.call.Admission;
+import io.flotilla.shardkv.service.call.Caller;
+import io.flotilla.shardkv.service.call.OperationStats;
+import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.call.Traffic;
+import io.flotilla.shardkv.service.gate.ExpiryGate;
+import io.flotilla.shardkv.service.gate.LevelGate;
+import io.flotilla.shardkv.service.gate.ShardGate;
+import io.flotilla.shardkv.service.gate.Shortages;
+import io.flotilla.shardkv.service.gate.SpaceGate;
+import io.flotilla.shardkv.service.gate.WriteThrottle;
+import io.flotilla.shardkv.service.lock.LockQueues;
+import io.flotilla.shardkv.service.lock.LockedReads;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.queue.WaitQueue;
+import io.flotilla.shardkv.service.queue.WaitingRoom;
+import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -35,7 +51,7 @@ public final class Operations {
   private final WaitingRoom room;
   private final WaitQueue parked;
   private final ShardGate shards;
-  private final WriteBrake brake;
+  private final WriteThrottle brake;
   private final SpaceGate space;
   private final Shortages shortages;
   private final LongSupplier distance;
@@ -66,7 +82,7 @@ public final class Operations {
     this.room = new WaitingRoom(loop);
     this.parked = room.queue(Reason.MOVE);
     this.shards = new ShardGate(parked, this::map, this::isLedHere, admission);
-    this.brake = new WriteBrake(loop, room, shortages.pressure(), meter, admission);
+    this.brake = new WriteThrottle(loop, room, shortages.pressure(), meter, admission);
     this.space = new SpaceGate(shortages, admission, meter);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
@@ -253,7 +269,7 @@ public final class Operations {
   /**
    * Lists the gates in their order. A gate that does not let the call pass has refused it, or holds
    * it in the {@link WaitingRoom} and admits it again from the start. After these gates, a proposal
-   * may still wait in its {@link PausableGroup}, and a read in {@link LockedReads}.
+   * may still wait in its {@code PausableGroup}, and a read in {@link LockedReads}.
    */
   private void admitOnLeader(OpenGroup group, PendingOperation operation, boolean mayDelay) {
     long now = loop.nanoTime();
@@ -275,7 +291,7 @@ public final class Operations {
         && (!mayDelay || (group.log().pass(operation, admission) && brake.pass(group, operation)))
         && space.pass(group, operation)
         && group.raft().passDrain(operation, admission)) {
-      Optional<Now> time = expiry.timeOfWrite(group, operation);
+      Optional<TimeBounds> time = expiry.timeOfWrite(group, operation);
       if (time.isPresent()) {
         KvCommand command = writes.command(group, operation, time.get());
         if (locks.pass(group, operation, command.bare())) {

@@ -3,18 +3,24 @@ package io.flotilla.shardkv.service;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.group.ShardReads;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.TransactionRows;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.LockIndex;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.TimeBounds;
+import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.gate.ExpiryGate;
+import io.flotilla.shardkv.service.gate.ShardGate;
+import io.flotilla.shardkv.service.lock.LockedReads;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.ReservedCalls;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
+import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Row;
@@ -184,7 +190,7 @@ final class Reads {
   }
 
   private void look(OpenGroup group, PendingOperation operation) {
-    Part part = TransactionIntake.part(operation.request(), Now.UNKNOWN, level.getAsInt());
+    Part part = TransactionIntake.part(operation.request(), TimeBounds.UNKNOWN, level.getAsInt());
     LockIndex locks = group.machine().transactions().index();
     List<Lock> writers =
         part.claims().stream().flatMap(claim -> locks.blocking(claim).stream()).toList();

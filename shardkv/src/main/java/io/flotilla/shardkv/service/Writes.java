@@ -8,10 +8,16 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.state.TimeBounds;
+import io.flotilla.shardkv.service.call.Admission;
+import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.call.Traffic;
+import io.flotilla.shardkv.service.gate.ExpiryGate;
+import io.flotilla.shardkv.service.gate.SpaceGate;
+import io.flotilla.shardkv.service.lock.LockQueues;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.RangeSteps;
@@ -21,6 +27,7 @@ import io.flotilla.shardkv.service.message.ReservedCalls;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -58,7 +65,7 @@ final class Writes {
   }
 
   /** The command of a write, as it goes into the log. */
-  KvCommand command(OpenGroup group, PendingOperation operation, Now now) {
+  KvCommand command(OpenGroup group, PendingOperation operation, TimeBounds now) {
     Operation request = operation.request();
     if (request.hasReservedStep()) {
       return ReservedCalls.command(request, level.getAsInt());
@@ -129,7 +136,7 @@ final class Writes {
     }
   }
 
-  private KvCommand undated(PendingOperation operation, Now now) {
+  private KvCommand undated(PendingOperation operation, TimeBounds now) {
     Operation request = operation.request();
     if (request.hasDeleteRange()) {
       return RangeSteps.command(request, level.getAsInt());

@@ -15,11 +15,11 @@
  * ├ Reads, Scans               serve gets and pages
  * ├ FollowerReads              serves those that need no leader
  * │ └ IndexWaits               gives up on a replica that is behind or cut off
- * ├ Writes, WriteBrake         propose; slow writes that outpace a copy or the files
+ * ├ Writes, WriteThrottle         propose; slow writes that outpace a copy or the files
  * ├ LogGate                    makes writes take turns at a full log
  * ├ SpaceGate, Shortages       refuse new data above a disk's quota
  * ├ LockQueues, KeyUses        hold writes that meet a lock
- * │ ├ WaitingLines             the calls that wait in one shard
+ * │ ├ LockWaiters             the calls that wait in one shard
  * │ └ AwaitedKeys, Priorities  what a call waits for; keys kept for a caller that lost
  * ├ LockedReads                holds reads that meet a lock
  * ├ ExpiryGate                 removes due keys first; holds calls meanwhile

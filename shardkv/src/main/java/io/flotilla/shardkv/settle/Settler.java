@@ -1,19 +1,19 @@
 package io.flotilla.shardkv.settle;
 
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.InternalApi.Transactions;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.InternalApi.Transactions;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.rules.TransactionRows;
-import io.flotilla.shardkv.rules.txn.Decision;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionId;
-import io.flotilla.shardkv.rules.txn.Verdict;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.command.Decision;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionId;
+import io.flotilla.shardkv.rules.command.Verdict;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,22 +1,22 @@
 package io.flotilla.shardkv.settle;
 
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi.Transactions;
-import io.flotilla.base.rpc.Leaders;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.Transactions;
+import io.flotilla.base.call.LeaderCache;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionWriter;
-import io.flotilla.shardkv.rules.txn.Verdict;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionWriter;
+import io.flotilla.shardkv.rules.command.Verdict;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ final class StepSender {
   private final SettleService local;
   private final SettleNotes notes;
   private final Runnable refreshMap;
-  private final Leaders leaders = new Leaders();
+  private final LeaderCache leaders = new LeaderCache();
 
   /** The groups whose leader has applied the last batch. */
   private final TreeSet<Integer> answering = new TreeSet<>();

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.top;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;

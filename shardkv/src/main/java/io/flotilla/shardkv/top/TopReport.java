@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.top;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.NodeAddress;

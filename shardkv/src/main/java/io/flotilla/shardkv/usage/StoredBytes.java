@@ -2,8 +2,8 @@ package io.flotilla.shardkv.usage;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;

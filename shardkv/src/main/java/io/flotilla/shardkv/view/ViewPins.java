@@ -10,7 +10,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.cut.CutPins;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.PinnedGroup;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.view.HeldView.Kind;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -24,7 +24,7 @@ final class History {
   private final Runnable onQuarter;
   private final List<HistoryPage> pages = new ArrayList<>(List.of(new HistoryPage(0)));
   private final TreeMap<Integer, List<Segment>> segments = new TreeMap<>();
-  private final Arrivals arrivals = new Arrivals();
+  private final UnindexedChanges arrivals = new UnindexedChanges();
   private long firstPage;
   private long bytes;
   private long bytesOfQuarter;

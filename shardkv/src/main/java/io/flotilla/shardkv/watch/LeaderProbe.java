@@ -4,7 +4,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.watch.PollLinks;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.v1.PollRequest;
 import java.util.ArrayList;
 import java.util.Collection;

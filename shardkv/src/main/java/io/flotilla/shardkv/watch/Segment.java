@@ -8,12 +8,12 @@ import io.flotilla.base.check.Check;
  */
 final class Segment {
   final int shard;
-  private final Arrivals arrivals;
+  private final UnindexedChanges arrivals;
   private final AscendingLongs addresses = new AscendingLongs();
   private long from;
   private boolean isOpen = true;
 
-  Segment(int shard, long from, Arrivals arrivals) {
+  Segment(int shard, long from, UnindexedChanges arrivals) {
     this.arrivals = arrivals;
     this.shard = shard;
     this.from = from;

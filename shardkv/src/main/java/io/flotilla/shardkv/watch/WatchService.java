@@ -2,7 +2,7 @@ package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -15,8 +15,8 @@ import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.WatchMemory;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.history.DiskHistory;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

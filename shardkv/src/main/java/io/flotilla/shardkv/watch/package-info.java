@@ -5,7 +5,7 @@
  * <ul>
  *   <li>History: a {@code WatchedReplica} appends each change to the node's {@code History}, whose
  *       bytes are in {@code HistoryPage}s. A {@code Segment} indexes a run of one shard's changes,
- *       which wait in {@code Arrivals} until somebody asks.
+ *       which wait in {@code UnindexedChanges} until somebody asks.
  *   <li>Polls: {@code PollConnection} receives a {@code Poll}, {@code Polls} decides what to do
  *       with it, and {@code HistoryRead} builds the response. Without a change it waits in a {@code
  *       Topic}. {@code DiskPolls} serves it from {@code shardkv/history} if memory lacks its

@@ -5,8 +5,8 @@ import static io.flotilla.shardkv.rules.TestGroup.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.TestGroup;
+import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;

@@ -6,23 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.OpId;
-import io.flotilla.shardkv.rules.Outage;
-import io.flotilla.shardkv.rules.PieceCursor;
-import io.flotilla.shardkv.rules.ReservedStep;
-import io.flotilla.shardkv.rules.Stamp;
-import io.flotilla.shardkv.rules.Term;
 import io.flotilla.shardkv.rules.TestGroup;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionId;
-import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.command.ReservedStep;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionId;
+import io.flotilla.shardkv.rules.command.Verdict;
+import io.flotilla.shardkv.rules.state.Stamp;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyRange;
 import java.lang.reflect.RecordComponent;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 final class EveryCommandTest {
   private static final ByteString BYTES = bytes("1");
   private static final OpId ID = new OpId(TestGroup.EARLY, 1, 1);
-  private static final Now NOW = new Now(100, 101);
+  private static final TimeBounds NOW = new TimeBounds(100, 101);
   private static final Stamp STAMP = new Stamp(2, SHARD, 2, new GroupId(1, 1));
   private static final Part.Key KEY = new Part.Key(SHARD, BYTES);
   private static final TransactionId TRANSACTION = TransactionId.of(SHARD, ID);
@@ -58,10 +58,10 @@ final class EveryCommandTest {
           Optional.of(BYTES),
           OptionalLong.class,
           OptionalLong.of(1),
-          Now.class,
+          TimeBounds.class,
           NOW,
-          Term.class,
-          new Term(1, 0, 1, BYTES));
+          RequestedLifetime.class,
+          new RequestedLifetime(1, 0, 1, BYTES));
   private static final List<Change> CHANGES = changes(Change.class).toList();
 
   private static final List<Part.Compare> COMPARES =

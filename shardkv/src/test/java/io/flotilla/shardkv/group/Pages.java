@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.ArrayList;

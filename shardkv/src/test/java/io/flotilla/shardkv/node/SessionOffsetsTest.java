@@ -2,7 +2,7 @@ package io.flotilla.shardkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.command.OpId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

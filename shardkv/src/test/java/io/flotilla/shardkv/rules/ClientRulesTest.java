@@ -10,8 +10,13 @@ import static io.flotilla.shardkv.rules.TestGroup.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.shardkv.rules.Answer.Kind;
-import io.flotilla.shardkv.rules.KvResult.Reason;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.KvResult.Reason;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.state.ShardState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -10,13 +10,23 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.digest.EffectChain;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.rules.Answer.Kind;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionId;
-import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.command.ReservedStep;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionId;
+import io.flotilla.shardkv.rules.command.Verdict;
+import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
@@ -30,10 +40,11 @@ import org.junit.jupiter.api.Test;
 /** Heads and pages in one group. Each command passes through its encoding, as in the log. */
 final class CollectionRulesTest {
   private static final ByteString HEAD = bytes("head");
-  private static final Now NOW = new Now(100, 100);
+  private static final TimeBounds NOW = new TimeBounds(100, 100);
   private static final Change PUT = new Change.Put(bytes("1"));
   private static final Change KEEP = new Change.Replace(OptionalLong.empty(), bytes("2"));
-  private static final Change TIMED = new Change.PutWith(NOW, Term.until(900), bytes("3"));
+  private static final Change TIMED =
+      new Change.PutWith(NOW, RequestedLifetime.until(900), bytes("3"));
   private static final List<Change> OF_STRINGS =
       List.of(new Change.Append(bytes("1")), new Change.Increment(1));
 
@@ -54,7 +65,8 @@ final class CollectionRulesTest {
       assertThat(lifetime(HEAD)).isEqualTo(end);
     }
     decide(typed(HEAD, PUT));
-    group.apply(0, 0, 0, "head", new Change.Touch(NOW, Term.until(700), OptionalLong.empty()));
+    group.apply(
+        0, 0, 0, "head", new Change.Touch(NOW, RequestedLifetime.until(700), OptionalLong.empty()));
     assertThat(lifetime(HEAD)).isEqualTo(Lifetime.until(700).ofCollection(true));
   }
 
@@ -81,7 +93,7 @@ final class CollectionRulesTest {
             new Change.CompareAndSet(Optional.of(bytes("1")), HEAD),
             new Change.PutIfVersion(1, HEAD),
             new Change.Replace(OptionalLong.of(1), HEAD),
-            new Change.PutWith(NOW, Term.until(900), OptionalLong.of(1), HEAD))) {
+            new Change.PutWith(NOW, RequestedLifetime.until(900), OptionalLong.of(1), HEAD))) {
       assertThat(group.apply(0, 0, 0, "head", change)).isEqualTo(answered(Kind.WRONG_TYPE));
     }
     assertThat(group.apply(0, 0, 0, "head", new Change.PutIfVersion(0, HEAD)))
@@ -124,9 +136,11 @@ final class CollectionRulesTest {
 
   @Test
   void aRewriteOfItsDeadlineKeepsAHead() throws Exception {
-    KvResult granted = group.apply(0, 0, 0, "head", new Change.Grant(NOW, Term.ofTtl(500)));
+    KvResult granted =
+        group.apply(0, 0, 0, "head", new Change.Grant(NOW, RequestedLifetime.ofTtl(500)));
     long lease = ((KvResult.Answered) granted).answer().version();
-    decide(typed(HEAD, new Change.PutWith(NOW, Term.ofLease(lease, HEAD), bytes("1"))));
+    decide(
+        typed(HEAD, new Change.PutWith(NOW, RequestedLifetime.ofLease(lease, HEAD), bytes("1"))));
     for (ReservedStep step :
         List.of(
             new ReservedStep.Reserve(Reservation.Use.DEMOTED, 0, 0, Optional.empty()),

@@ -1,11 +1,13 @@
 package io.flotilla.shardkv.rules;
 
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.move.GroupCommands;
 import io.flotilla.shardctrler.move.Step;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
 import io.flotilla.shardkv.group.MoveMessages;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.state.Stamp;
 import java.util.EnumMap;
 import java.util.List;
 
@@ -67,6 +69,6 @@ record Commands(Move copying, Move ending, EnumMap<Step, Integer> numbers, int f
         move.isFirstOwnership() && phase != Move.Phase.COPY,
         false,
         "",
-        MoveTally.NONE);
+        MoveStats.NONE);
   }
 }

@@ -5,9 +5,13 @@ import static io.flotilla.shardkv.rules.TestGroup.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.KvCommand.MovedRow.Kind;
-import io.flotilla.shardkv.rules.PieceCursor.Stage;
-import io.flotilla.shardkv.rules.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvCommand.MovedRow.Kind;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.command.PieceCursor.Stage;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardStatus.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -6,10 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.Verdict;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -28,7 +35,7 @@ final class DatedRulesTest {
 
   @Test
   void commandWithoutATimeHasNoEffectOnAKeyWithALifetime() {
-    change(put(100, Term.ofTtl(10)));
+    change(put(100, RequestedLifetime.ofTtl(10)));
     List<?> before = group.rows();
 
     assertThat(Stream.of(INCREMENT, prepare(EXISTS), decide(EXISTS)).map(each -> at(0, each)))
@@ -41,17 +48,17 @@ final class DatedRulesTest {
 
   @Test
   void comparesFindADueKeyAbsent() {
-    change(put(100, Term.ofTtl(10)));
+    change(put(100, RequestedLifetime.ofTtl(10)));
     assertThat(at(109, decide(EXISTS))).isEqualTo(TestGroup.answered(Answer.Kind.TOOK_THEN));
     assertThat(at(110, decide(EXISTS))).isEqualTo(TestGroup.failedAt(KEY.bytes()));
 
-    change(put(110, Term.ofTtl(10)));
+    change(put(110, RequestedLifetime.ofTtl(10)));
     assertThat(((KvResult.Prepared) at(120, prepare(EXISTS))).vote().holds()).isFalse();
   }
 
   @Test
   void ttlOfALockedPutRunsFromItsLock() {
-    KvCommand.Prepare prepare = prepare(writing(put(100, Term.ofTtl(10))));
+    KvCommand.Prepare prepare = prepare(writing(put(100, RequestedLifetime.ofTtl(10))));
     long ticket = ((KvResult.Prepared) at(100, prepare)).ticket();
     group.apply(new KvCommand.Reap(500, 1, List.of(SHARD)));
 
@@ -66,26 +73,26 @@ final class DatedRulesTest {
     Change append = new Change.Append(bytes("+"));
 
     assertThat(changes(new Change.Put(bytes("x")), new Change.Delete())).isZero();
-    assertThat(changes(put(100, Term.until(100)))).isZero();
+    assertThat(changes(put(100, RequestedLifetime.until(100)))).isZero();
     assertThat(changes(append, append)).isOne();
     assertThat(changes(append, append)).isOne();
     assertThat(group.value("k")).contains("++++");
     assertThat(changes(new Change.Delete(), append)).isOne();
     assertThat(group.value("k")).contains("+");
-    assertThat(changes(put(100, Term.until(100)), append)).isOne();
+    assertThat(changes(put(100, RequestedLifetime.until(100)), append)).isOne();
     assertThat(group.value("k")).contains("+");
     assertThat(group.states.hasDeadlines()).isFalse();
-    assertThat(changes(put(100, Term.ofTtl(10)), append)).isOne();
+    assertThat(changes(put(100, RequestedLifetime.ofTtl(10)), append)).isOne();
     assertThat(group.value("k")).contains("5+");
     assertThat(group.states.time(SHARD).nextDue()).isEqualTo(110);
-    assertThat(changes(put(100, Term.until(100)))).isOne();
+    assertThat(changes(put(100, RequestedLifetime.until(100)))).isOne();
     assertThat(group.value("k")).isEmpty();
   }
 
   @Test
   void replaceKeepsTheLifetimeThatTheKeyHasThen() {
     Change replace = new Change.Replace(OptionalLong.empty(), bytes("7"));
-    change(put(100, Term.ofTtl(10)));
+    change(put(100, RequestedLifetime.ofTtl(10)));
 
     assertThat(changes(replace, new Change.Increment(1))).isOne();
     at(109, mutate(new Change.Replace(OptionalLong.of(1), bytes("stale"))));
@@ -103,7 +110,7 @@ final class DatedRulesTest {
 
   @Test
   void transactionThatFindsALeaseDueRemovesItsKeys() {
-    Term lease = grant();
+    RequestedLifetime lease = grant();
     group.apply(0, 0, 0, "other", put(100, lease));
 
     assertThat(at(110, decide(writing(put(110, lease)))))
@@ -113,7 +120,8 @@ final class DatedRulesTest {
 
   @Test
   void commandsWithoutADateKeepTheirEffect() {
-    group.apply(decide(writing(put(100, Term.until(5)), new Change.Append(bytes("0")))));
+    group.apply(
+        decide(writing(put(100, RequestedLifetime.until(5)), new Change.Append(bytes("0")))));
     group.apply(INCREMENT);
 
     assertThat(group.value("k")).contains("51");
@@ -122,7 +130,7 @@ final class DatedRulesTest {
 
   @Test
   void dateThatIsCutOrNestedIsMalformed() {
-    KvCommand dated = new KvCommand.Dated(new Now(100, 101), INCREMENT);
+    KvCommand dated = new KvCommand.Dated(new TimeBounds(100, 101), INCREMENT);
     ByteString whole = KvCommandCodec.encode(dated);
 
     assertThat(KvCommandCodec.decode(whole)).contains(dated);
@@ -130,7 +138,8 @@ final class DatedRulesTest {
       assertThat(KvCommandCodec.decode(whole.substring(0, end))).isEmpty();
     }
     assertThat(
-            KvCommandCodec.decode(KvCommandCodec.encode(new KvCommand.Dated(Now.UNKNOWN, dated))))
+            KvCommandCodec.decode(
+                KvCommandCodec.encode(new KvCommand.Dated(TimeBounds.UNKNOWN, dated))))
         .isEmpty();
   }
 
@@ -140,9 +149,10 @@ final class DatedRulesTest {
     return group.state().tally().counter() - before;
   }
 
-  private Term grant() {
-    KvResult granted = change(new Change.Grant(new Now(100, 100), Term.ofTtl(10)));
-    return Term.ofLease(((KvResult.Answered) granted).answer().version(), KEY.bytes());
+  private RequestedLifetime grant() {
+    KvResult granted =
+        change(new Change.Grant(new TimeBounds(100, 100), RequestedLifetime.ofTtl(10)));
+    return RequestedLifetime.ofLease(((KvResult.Answered) granted).answer().version(), KEY.bytes());
   }
 
   private KvResult change(Change change) {
@@ -150,12 +160,13 @@ final class DatedRulesTest {
   }
 
   private KvResult at(long now, KvCommand command) {
-    ByteString entry = KvCommandCodec.encode(new KvCommand.Dated(new Now(now, now), command));
+    ByteString entry =
+        KvCommandCodec.encode(new KvCommand.Dated(new TimeBounds(now, now), command));
     return group.apply(KvCommandCodec.decode(entry).orElseThrow());
   }
 
-  private static Change put(long now, Term term) {
-    return new Change.PutWith(new Now(now, now), term, bytes("5"));
+  private static Change put(long now, RequestedLifetime term) {
+    return new Change.PutWith(new TimeBounds(now, now), term, bytes("5"));
   }
 
   private static Part writing(Change... changes) {

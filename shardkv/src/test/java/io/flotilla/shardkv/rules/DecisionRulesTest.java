@@ -10,15 +10,23 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Decision;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Report;
-import io.flotilla.shardkv.rules.txn.RequestId;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.TransactionId;
-import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Decision;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.Report;
+import io.flotilla.shardkv.rules.command.RequestId;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.TransactionId;
+import io.flotilla.shardkv.rules.command.Verdict;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
@@ -149,9 +157,11 @@ class DecisionRulesTest {
 
   @Test
   void aLockedPutKeepsItsLeaseAndItsRoomInIt() {
-    KvResult granted = timed("key", new Change.Grant(new Now(5, 6), Term.ofTtl(100)));
-    Term lease = Term.ofLease(((KvResult.Answered) granted).answer().version(), KEY.bytes());
-    Change put = new Change.PutWith(new Now(5, 6), lease, bytes("v"));
+    KvResult granted =
+        timed("key", new Change.Grant(new TimeBounds(5, 6), RequestedLifetime.ofTtl(100)));
+    RequestedLifetime lease =
+        RequestedLifetime.ofLease(((KvResult.Answered) granted).answer().version(), KEY.bytes());
+    Change put = new Change.PutWith(new TimeBounds(5, 6), lease, bytes("v"));
     for (int i = 1; i < ExpiryLimits.LEASE_KEYS_MAX; i++) {
       timed("key" + i, put);
     }
@@ -159,7 +169,7 @@ class DecisionRulesTest {
     assertThat(group.apply(new KvCommand.Prepare(SHARD, 9, id(1), 1, part)))
         .isInstanceOf(KvResult.Prepared.class);
     assertThat(timed("one more", put)).isEqualTo(answered(Answer.Kind.LEASE_FULL));
-    assertThat(timed("key", new Change.Revoke(new Now(5, 6), lease)))
+    assertThat(timed("key", new Change.Revoke(new TimeBounds(5, 6), lease)))
         .isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
   }
 
@@ -192,7 +202,10 @@ class DecisionRulesTest {
             List.of(new Part.Write(KEY, new Change.Put(bytes("v")))),
             List.of(
                 new Part.Write(KEY, new Change.Delete()),
-                new Part.Write(KEY, new Change.PutWith(new Now(5, 6), Term.ofTtl(7), bytes("t")))),
+                new Part.Write(
+                    KEY,
+                    new Change.PutWith(
+                        new TimeBounds(5, 6), RequestedLifetime.ofTtl(7), bytes("t")))),
             List.of());
     TransactionId transaction = TransactionId.of(SHARD, id(1));
     List<Step> steps =

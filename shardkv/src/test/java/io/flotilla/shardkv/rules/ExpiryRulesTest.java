@@ -5,7 +5,10 @@ import static io.flotilla.shardkv.rules.TestGroup.LATE;
 import static io.flotilla.shardkv.rules.TestGroup.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.shardkv.rules.KvResult.Reason;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.KvResult.Reason;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.state.ShardState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,13 @@ package io.flotilla.shardkv.rules;
 
 import static io.flotilla.shardkv.rules.World.with;
 
-import io.flotilla.shardkv.rules.KvResult.Reason;
 import io.flotilla.shardkv.rules.World.Field;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.KvResult.Reason;
+import io.flotilla.shardkv.rules.command.OpId;
 
 /** One session, its attempts on the network, and what it concludes from the answers. */
 final class ModelClient {

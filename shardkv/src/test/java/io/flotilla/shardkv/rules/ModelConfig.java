@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.OpId;
 import java.util.List;
 
 /**

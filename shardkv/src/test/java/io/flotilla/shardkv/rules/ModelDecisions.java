@@ -4,15 +4,15 @@ import static io.flotilla.shardkv.rules.World.with;
 
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlCommand.Ack;
+import io.flotilla.shardctrler.command.CtrlCommand.Ready;
+import io.flotilla.shardctrler.command.MoveStats;
+import io.flotilla.shardctrler.rebalance.ActiveMove;
+import io.flotilla.shardctrler.rebalance.ActiveMove.Awaited;
 import io.flotilla.shardctrler.rebalance.MoveLimits;
 import io.flotilla.shardctrler.rebalance.MovePlanner;
-import io.flotilla.shardctrler.rebalance.Route;
-import io.flotilla.shardctrler.rebalance.Route.Awaited;
-import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardctrler.state.CtrlCommand.Ack;
-import io.flotilla.shardctrler.state.CtrlCommand.Ready;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
 import io.flotilla.shardkv.rules.ModelMoves.Next;
 import io.flotilla.shardkv.rules.World.Field;
 import java.util.ArrayList;
@@ -75,10 +75,11 @@ final class ModelDecisions {
   /** Starts the moves that the planner proposes. */
   int[] start(int[] world) {
     ModelController.View view = view(world);
-    List<Route> live = new ArrayList<>();
+    List<ActiveMove> live = new ArrayList<>();
     view.live()
         .ifPresent(
-            move -> live.add(new Route(move.shard(), move.from(), move.to(), Awaited.NOTHING)));
+            move ->
+                live.add(new ActiveMove(move.shard(), move.from(), move.to(), Awaited.NOTHING)));
     List<Integer> shards =
         MovePlanner.plan(view.map(), live, view.leaving(), new TreeSet<>(), MoveLimits.DEFAULT);
     return shards.isEmpty() ? world : apply(world, new CtrlCommand.StartMoves(shards));
@@ -103,7 +104,7 @@ final class ModelDecisions {
       before = edited(world, blob -> blob.getMovesBuilder(0).setToIncarnation(present));
       life = present;
     }
-    Ready ready = new Ready(move.id(), life, MoveTally.NONE);
+    Ready ready = new Ready(move.id(), life, MoveStats.NONE);
     return apply(before, new CtrlCommand.CommitMoves(List.of(ready)));
   }
 
@@ -129,10 +130,10 @@ final class ModelDecisions {
             && move.phase() == Move.Phase.COMMITTED;
     List<Ack> acks = new ArrayList<>();
     if (target) {
-      acks.add(new Ack(move.id(), true, move.toIncarnation(), MoveTally.NONE));
+      acks.add(new Ack(move.id(), true, move.toIncarnation(), MoveStats.NONE));
     }
     if (source) {
-      acks.add(new Ack(move.id(), false, move.fromIncarnation(), MoveTally.NONE));
+      acks.add(new Ack(move.id(), false, move.fromIncarnation(), MoveStats.NONE));
     }
     return acks.isEmpty() ? world : apply(world, new CtrlCommand.Acknowledge(acks));
   }
@@ -147,8 +148,8 @@ final class ModelDecisions {
     int[] after = apply(world, new CtrlCommand.Leave(List.of(gid), false, false));
     if (config.mutant() == Mutant.LEAVE_WITHOUT_WAITING && view(after).live().isPresent()) {
       Move move = view(after).live().get();
-      Ack target = new Ack(move.id(), true, move.toIncarnation(), MoveTally.NONE);
-      Ack source = new Ack(move.id(), false, move.fromIncarnation(), MoveTally.NONE);
+      Ack target = new Ack(move.id(), true, move.toIncarnation(), MoveStats.NONE);
+      Ack source = new Ack(move.id(), false, move.fromIncarnation(), MoveStats.NONE);
       after = apply(after, new CtrlCommand.Acknowledge(List.of(target, source)));
     }
     return after;

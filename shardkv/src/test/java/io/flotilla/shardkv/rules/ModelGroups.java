@@ -3,6 +3,11 @@ package io.flotilla.shardkv.rules;
 import com.google.protobuf.ByteString;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.shardkv.group.MoveMessages;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
@@ -163,10 +168,10 @@ final class ModelGroups {
         cursors.number(cursor),
         PieceCursor.decode(cursor).orElseThrow().counter(),
         MoveMessages.toProto(
-            io.flotilla.shardkv.rules.ShardStatus.of(
+            io.flotilla.shardkv.rules.state.ShardStatus.of(
                 image.id(),
                 GroupImage.SHARD,
                 state,
-                io.flotilla.shardkv.rules.ShardStatus.Verdict.ACCEPTED)));
+                io.flotilla.shardkv.rules.state.ShardStatus.Verdict.ACCEPTED)));
   }
 }

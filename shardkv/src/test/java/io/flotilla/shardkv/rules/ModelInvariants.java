@@ -4,6 +4,8 @@ import io.flotilla.shardctrler.move.MoveSteps;
 import io.flotilla.shardctrler.move.Step;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardkv.rules.World.Field;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.state.Phase;
 import java.util.Optional;
 
 /** Checks the invariants of every state, and that every state can still settle. */

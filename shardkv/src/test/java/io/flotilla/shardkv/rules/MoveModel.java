@@ -7,6 +7,7 @@ import io.flotilla.shardctrler.move.GroupCommands;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.World.Field;
+import io.flotilla.shardkv.rules.command.KvCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

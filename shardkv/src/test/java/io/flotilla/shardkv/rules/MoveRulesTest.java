@@ -6,7 +6,17 @@ import static io.flotilla.shardkv.rules.TestGroup.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.rules.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.ReservedStep;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardStatus;
+import io.flotilla.shardkv.rules.state.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.row.Namespace;
 import java.util.List;
 import java.util.Optional;

@@ -9,9 +9,14 @@ import static io.flotilla.shardkv.rules.TestGroup.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.rules.Answer.Kind;
-import io.flotilla.shardkv.rules.KvResult.Reason;
-import io.flotilla.shardkv.rules.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.KvResult.Reason;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.state.Stamp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,19 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.KvCommand.FinalCounts;
-import io.flotilla.shardkv.rules.KvCommand.MovedRow.Kind;
-import io.flotilla.shardkv.rules.KvCommand.Mutate;
-import io.flotilla.shardkv.rules.KvResult.Reason;
-import io.flotilla.shardkv.rules.ShardState.Tally;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvCommand.FinalCounts;
+import io.flotilla.shardkv.rules.command.KvCommand.MovedRow.Kind;
+import io.flotilla.shardkv.rules.command.KvCommand.Mutate;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.KvResult.Reason;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState.Tally;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;

@@ -7,8 +7,14 @@ import static io.flotilla.shardkv.rules.TestGroup.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.KvCommand.FinalCounts;
-import io.flotilla.shardkv.rules.ShardStatus.Verdict;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvCommand.FinalCounts;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardStatus;
+import io.flotilla.shardkv.rules.state.ShardStatus.Verdict;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,17 @@ import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Outage;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.ShardTime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import java.util.List;
@@ -14,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** TTLs that started by a clock that was ahead start again when the clocks agree. */
 final class ProvisionalRulesTest {
-  private static final Now DISPUTED = new Now(100, 9_000);
-  private static final Term TTL = Term.ofTtl(10);
+  private static final TimeBounds DISPUTED = new TimeBounds(100, 9_000);
+  private static final RequestedLifetime TTL = RequestedLifetime.ofTtl(10);
 
   private final TestGroup group = TestGroup.serving(1);
 
@@ -23,7 +32,7 @@ final class ProvisionalRulesTest {
   void ttlsOfKeysAndLeasesStartAgainAndFixedDeadlinesStay() {
     put("key", TTL);
     put("leased", grant());
-    put("fixed", Term.until(9_010));
+    put("fixed", RequestedLifetime.until(9_010));
     act("counter", new Change.IncrementWith(DISPUTED, TTL, 1));
     act("counter", new Change.Increment(1));
     act("key", new Change.Append(bytes("0")));
@@ -46,10 +55,10 @@ final class ProvisionalRulesTest {
 
   @Test
   void extraTimeAfterAnOutageStartsAgain() {
-    Now early = new Now(50, 50);
+    TimeBounds early = new TimeBounds(50, 50);
     KvResult granted = group.apply(0, 0, 0, "owner", new Change.Grant(early, TTL));
     long id = ((KvResult.Answered) granted).answer().version();
-    Term lease = Term.ofLease(id, bytes("owner"));
+    RequestedLifetime lease = RequestedLifetime.ofLease(id, bytes("owner"));
     group.apply(0, 0, 0, "leased", new Change.PutWith(early, lease, bytes("1")));
     KvCommand reap = new KvCommand.Reap(100, 100, List.of(SHARD));
     group.apply(new KvCommand.Dated(DISPUTED, List.of(new Outage(9_000, 10)), true, reap));
@@ -60,7 +69,7 @@ final class ProvisionalRulesTest {
   @Test
   void clockThatIsCorrectedInStepsIsFollowed() {
     put("k", TTL);
-    reap(group, new Now(100, 5_000));
+    reap(group, new TimeBounds(100, 5_000));
 
     assertEndsTenAfter(group, 200, 0);
   }
@@ -70,7 +79,7 @@ final class ProvisionalRulesTest {
     put("k", TTL);
     var before = group.rows();
 
-    reap(group, new Now(9_005, 9_005));
+    reap(group, new TimeBounds(9_005, 9_005));
 
     assertThat(group.rows()).isEqualTo(before);
   }
@@ -83,10 +92,10 @@ final class ProvisionalRulesTest {
     group.apply(new KvCommand.Prepare(SHARD, SHARD + 1, new OpId(TestGroup.EARLY, 1, 1), 0, reads));
     var before = group.rows();
 
-    reap(group, new Now(200, 200));
+    reap(group, new TimeBounds(200, 200));
 
     assertThat(group.rows()).isEqualTo(before);
-    assertThat(group.states.time(SHARD).hasLateStart(new Now(200, 200))).isTrue();
+    assertThat(group.states.time(SHARD).hasLateStart(new TimeBounds(200, 200))).isTrue();
   }
 
   @Test
@@ -94,7 +103,7 @@ final class ProvisionalRulesTest {
     for (int i = 0; i < 150; i++) {
       put("k" + i, TTL);
     }
-    Now now = new Now(200, 200);
+    TimeBounds now = new TimeBounds(200, 200);
 
     assertThat(reap(group, now)).isEqualTo(new KvResult.Reaped(0));
     assertThat(reap(group, now)).isEqualTo(new KvResult.Reaped(1));
@@ -134,8 +143,8 @@ final class ProvisionalRulesTest {
     put("appended", TTL);
     long ceiling = group.state().tally().counter();
     put("new", TTL);
-    correct(new Now(100, 5_000), true);
-    correct(new Now(200, 200), true);
+    correct(new TimeBounds(100, 5_000), true);
+    correct(new TimeBounds(200, 200), true);
     act("appended", new Change.Append(bytes("0")));
 
     deleteUpTo(ceiling);
@@ -148,7 +157,7 @@ final class ProvisionalRulesTest {
   @Test
   void correctionOfAnOldLogCountsAsAWrite() {
     put("old", TTL);
-    correct(new Now(200, 200), false);
+    correct(new TimeBounds(200, 200), false);
 
     deleteUpTo(1);
 
@@ -163,7 +172,7 @@ final class ProvisionalRulesTest {
     }
   }
 
-  private void correct(Now now, boolean marksRewrites) {
+  private void correct(TimeBounds now, boolean marksRewrites) {
     KvCommand reap =
         new KvCommand.Dated(
             now, new KvCommand.Reap(now.earliest(), 100, List.of(SHARD), marksRewrites));
@@ -178,18 +187,19 @@ final class ProvisionalRulesTest {
 
   private static void assertEndsTenAfter(TestGroup at, long millis, int rowsLeft) {
     long rows = at.state().tally().rows();
-    reap(at, new Now(millis, millis));
-    reap(at, new Now(millis + 9, millis + 9));
+    reap(at, new TimeBounds(millis, millis));
+    reap(at, new TimeBounds(millis + 9, millis + 9));
     assertThat(at.state().tally().rows()).isEqualTo(rows);
-    reap(at, new Now(millis + 10, millis + 10));
+    reap(at, new TimeBounds(millis + 10, millis + 10));
     assertThat(at.state().tally().rows()).isEqualTo(rowsLeft).isLessThan(rows);
   }
 
-  private Term grant() {
-    return Term.ofLease(act("owner", new Change.Grant(DISPUTED, TTL)).version(), bytes("owner"));
+  private RequestedLifetime grant() {
+    return RequestedLifetime.ofLease(
+        act("owner", new Change.Grant(DISPUTED, TTL)).version(), bytes("owner"));
   }
 
-  private void put(String key, Term term) {
+  private void put(String key, RequestedLifetime term) {
     act(key, new Change.PutWith(DISPUTED, term, bytes("1")));
   }
 
@@ -208,7 +218,7 @@ final class ProvisionalRulesTest {
     return group.apply(KvCommandCodec.decode(KvCommandCodec.encode(dated)).orElseThrow());
   }
 
-  private static KvResult reap(TestGroup at, Now now) {
+  private static KvResult reap(TestGroup at, TimeBounds now) {
     return at.apply(
         new KvCommand.Dated(now, new KvCommand.Reap(now.earliest(), 100, List.of(SHARD))));
   }

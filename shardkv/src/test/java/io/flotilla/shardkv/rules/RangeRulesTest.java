@@ -7,9 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.LockKeys;
-import io.flotilla.shardkv.rules.Answer.Kind;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.command.ReservedStep;
+import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.List;
@@ -181,7 +190,12 @@ final class RangeRulesTest {
   }
 
   private void putDueAt(String key, long millis) {
-    group.apply(0, 0, 0, key, new Change.PutWith(new Now(100, 100), Term.until(millis), bytes("")));
+    group.apply(
+        0,
+        0,
+        0,
+        key,
+        new Change.PutWith(new TimeBounds(100, 100), RequestedLifetime.until(millis), bytes("")));
   }
 
   private KvCommand step(int rows, long ceiling, boolean ifUnchanged) {
@@ -201,7 +215,7 @@ final class RangeRulesTest {
   }
 
   private static KvCommand at(long millis, KvCommand command) {
-    return new KvCommand.Dated(new Now(millis, millis), command);
+    return new KvCommand.Dated(new TimeBounds(millis, millis), command);
   }
 
   private static Part span(int count, long newest) {

@@ -3,7 +3,8 @@ package io.flotilla.shardkv.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.state.Stamp;
 import java.util.List;
 
 /** Commands addressed to another incarnation of their group. */

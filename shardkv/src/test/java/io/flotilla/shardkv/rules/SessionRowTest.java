@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import io.flotilla.shardkv.rules.txn.Report;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Report;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

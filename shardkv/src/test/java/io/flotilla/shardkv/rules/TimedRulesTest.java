@@ -6,7 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.ShardTime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.List;
@@ -22,8 +31,8 @@ final class TimedRulesTest {
 
   @Test
   void appendKeepsATtlAndPutEndsIt() {
-    put(100, "appended", Term.ofTtl(10));
-    put(100, "replaced", Term.ofTtl(10));
+    put(100, "appended", RequestedLifetime.ofTtl(10));
+    put(100, "replaced", RequestedLifetime.ofTtl(10));
     group.append(0, 0, 0, "appended", "x");
     group.put(0, 0, 0, "replaced", "x");
     reap(group, 109);
@@ -36,18 +45,20 @@ final class TimedRulesTest {
 
   @Test
   void lateReapSparesAKeyThatWasTouched() {
-    put(100, "k", Term.ofTtl(10));
-    act("k", new Change.Touch(at(105), Term.ofTtl(10), OptionalLong.empty()));
+    put(100, "k", RequestedLifetime.ofTtl(10));
+    act("k", new Change.Touch(at(105), RequestedLifetime.ofTtl(10), OptionalLong.empty()));
     group.apply(new KvCommand.ReapKey(110, SHARD, bytes("k")));
     assertThat(group.value("k")).contains("v");
-    assertThat(act("k", new Change.Touch(at(115), Term.ofTtl(10), OptionalLong.empty())).kind())
+    assertThat(
+            act("k", new Change.Touch(at(115), RequestedLifetime.ofTtl(10), OptionalLong.empty()))
+                .kind())
         .isEqualTo(Answer.Kind.NOT_STORED);
   }
 
   @Test
   void ttlStartsAtTheShardsTimeIfTheLeaderIsBehind() {
     reap(group, 500);
-    put(100, "k", Term.ofTtl(10));
+    put(100, "k", RequestedLifetime.ofTtl(10));
     reap(group, 509);
     assertThat(group.value("k")).isPresent();
   }
@@ -58,14 +69,15 @@ final class TimedRulesTest {
             LongStream.of(100, 109, 110, 119)
                 .map(
                     now ->
-                        act("k", new Change.IncrementWith(at(now), Term.ofTtl(10), 1)).version()))
+                        act("k", new Change.IncrementWith(at(now), RequestedLifetime.ofTtl(10), 1))
+                            .version()))
         .containsExactly(1L, 2L, 1L, 2L);
   }
 
   @Test
   void oneReapRemovesNoMoreThanItsBudget() {
     for (int i = 0; i < 150; i++) {
-      put(100, "k" + i, Term.ofTtl(10));
+      put(100, "k" + i, RequestedLifetime.ofTtl(10));
     }
     assertThat(reap(group, 200)).isEqualTo(new KvResult.Reaped(0));
     assertThat(group.state().tally().rows()).isEqualTo(50);
@@ -75,7 +87,7 @@ final class TimedRulesTest {
 
   @Test
   void leaseHoldsABoundedNumberOfKeysAndEndsWithAllOfThem() {
-    Term lease = grant();
+    RequestedLifetime lease = grant();
     for (int i = 0; i < ExpiryLimits.LEASE_KEYS_MAX; i++) {
       put(100, "k" + i, lease);
     }
@@ -90,25 +102,30 @@ final class TimedRulesTest {
 
   @Test
   void secondLeaseAndLeaseUnderAnotherKeyAreRefused() {
-    Term first = grant();
-    Term second = grant();
+    RequestedLifetime first = grant();
+    RequestedLifetime second = grant();
     put(100, "k", first);
     List<Row> before = group.rows();
     assertThat(put(100, "k", second)).isEqualTo(Answer.Kind.OTHER_LEASE);
-    assertThat(act("x", new Change.Revoke(at(100), Term.ofLease(first.lease(), bytes("x")))).kind())
+    assertThat(
+            act(
+                    "x",
+                    new Change.Revoke(
+                        at(100), RequestedLifetime.ofLease(first.lease(), bytes("x"))))
+                .kind())
         .isEqualTo(Answer.Kind.NO_LEASE);
     assertThat(group.rows()).isEqualTo(before);
   }
 
   @Test
   void lifetimesThatChangeDuringACopyArriveWithTheShard() {
-    Term lease = grant();
+    RequestedLifetime lease = grant();
     put(100, "leased", lease);
-    put(100, "touched", Term.ofTtl(10));
+    put(100, "touched", RequestedLifetime.ofTtl(10));
     target.beginImport(2, 2, 1);
     group.beginExport(2, 2, target);
     group.copyTo(target);
-    act("touched", new Change.Touch(at(105), Term.ofTtl(10), OptionalLong.empty()));
+    act("touched", new Change.Touch(at(105), RequestedLifetime.ofTtl(10), OptionalLong.empty()));
     act("owner", new Change.KeepAlive(at(105), lease));
     group.freeze(2, 2);
     reap(group, 900);
@@ -143,11 +160,11 @@ final class TimedRulesTest {
 
   @Test
   void lockedKeyAndItsLeaseOutliveTheirDeadline() {
-    Term lease = grant();
-    put(100, "locked", Term.ofTtl(5));
+    RequestedLifetime lease = grant();
+    put(100, "locked", RequestedLifetime.ofTtl(5));
     put(100, "locked and leased", lease);
     put(100, "leased", lease);
-    put(100, "free", Term.ofTtl(20));
+    put(100, "free", RequestedLifetime.ofTtl(20));
     List<Part.Key> reads =
         List.of(
             new Part.Key(SHARD, bytes("locked")), new Part.Key(SHARD, bytes("locked and leased")));
@@ -183,12 +200,13 @@ final class TimedRulesTest {
     return group.apply(0, 0, 0, "owner", change);
   }
 
-  private Term grant() {
-    return Term.ofLease(
-        act("owner", new Change.Grant(at(100), Term.ofTtl(10))).version(), bytes("owner"));
+  private RequestedLifetime grant() {
+    return RequestedLifetime.ofLease(
+        act("owner", new Change.Grant(at(100), RequestedLifetime.ofTtl(10))).version(),
+        bytes("owner"));
   }
 
-  private Answer.Kind put(long now, String key, Term term) {
+  private Answer.Kind put(long now, String key, RequestedLifetime term) {
     return act(key, new Change.PutWith(at(now), term, bytes("v"))).kind();
   }
 
@@ -196,8 +214,8 @@ final class TimedRulesTest {
     return ((KvResult.Answered) group.apply(0, 0, 0, key, change)).answer();
   }
 
-  private static Now at(long millis) {
-    return new Now(millis, millis);
+  private static TimeBounds at(long millis) {
+    return new TimeBounds(millis, millis);
   }
 
   private static KvResult reap(TestGroup at, long now) {

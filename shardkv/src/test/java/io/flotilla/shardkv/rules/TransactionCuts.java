@@ -2,7 +2,9 @@ package io.flotilla.shardkv.rules;
 
 import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.cut.Looks;
+import io.flotilla.shardkv.cut.DoubleCollect;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -12,9 +14,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Attempts at a cut in {@link TransactionModel}, over the real {@link Looks}. Nothing pauses here,
- * so the pauses cannot contribute to safety. The request arrives as late as the rules allow. The
- * transactions may only append, so that the length of a value gives its shard's counter.
+ * Attempts at a cut in {@link TransactionModel}, over the real {@link DoubleCollect}. Nothing
+ * pauses here, so the pauses cannot contribute to safety. The request arrives as late as the rules
+ * allow. The transactions may only append, so that the length of a value gives its shard's counter.
  */
 final class TransactionCuts {
   private static final List<Integer> GROUPS = List.of(0, 1);
@@ -100,7 +102,7 @@ final class TransactionCuts {
     if (!hasAllLooks(world)) {
       return;
     }
-    if (Looks.obstacle(looks(world), TransactionWorld.SHARDS, shard -> 0).isPresent()) {
+    if (DoubleCollect.obstacle(looks(world), TransactionWorld.SHARDS, shard -> 0).isPresent()) {
       end(world);
     } else {
       request(world);
@@ -110,7 +112,7 @@ final class TransactionCuts {
   private GroupLook lookAt(TransactionWorld world, int group) {
     int image = world.groups().get(group);
     GroupLook.Builder look =
-        Looks.at(
+        DoubleCollect.at(
             new GroupId(group + 1, 1),
             1,
             0,
@@ -136,7 +138,8 @@ final class TransactionCuts {
           case ONLY_COUNTERS_COMPARED ->
               lookAt(world, group).getCountersList().equals(first.getCountersList());
           default ->
-              Looks.isUnchanged(first, new GroupId(group + 1, 1), 1, visit.hasAppended() ? 1 : 0);
+              DoubleCollect.isUnchanged(
+                  first, new GroupId(group + 1, 1), 1, visit.hasAppended() ? 1 : 0);
         };
     return isUnchanged && (!visit.isDeposed() || flaw == Flaw.NO_QUORUM);
   }
@@ -145,7 +148,9 @@ final class TransactionCuts {
     world.visits().set(group, new Visit(world.visits().get(group).look(), false, false, true));
     if (world.visits().stream().allMatch(Visit::isConfirmed)) {
       List<Long> cut =
-          Arrays.stream(Looks.positions(looks(world), TransactionWorld.SHARDS)).boxed().toList();
+          Arrays.stream(DoubleCollect.positions(looks(world), TransactionWorld.SHARDS))
+              .boxed()
+              .toList();
       Violation.unless(
           world.moments().stream().map(TransactionCuts::counters).anyMatch(cut::equals),
           "a cut is not the single copy at any moment since its request");

@@ -1,11 +1,13 @@
 package io.flotilla.shardkv.rules;
 
-import io.flotilla.shardkv.rules.txn.Decision;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.Step;
-import io.flotilla.shardkv.rules.txn.Verdict;
-import io.flotilla.shardkv.rules.txn.Vote;
+import io.flotilla.shardkv.rules.command.Decision;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.Step;
+import io.flotilla.shardkv.rules.command.Verdict;
+import io.flotilla.shardkv.rules.command.Vote;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,8 @@ package io.flotilla.shardkv.rules;
 
 import static io.flotilla.shardkv.rules.TransactionGroups.stamp;
 
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.state.Stamp;
 import java.util.List;
 
 /**

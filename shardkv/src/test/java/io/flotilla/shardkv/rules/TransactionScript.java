@@ -1,8 +1,11 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;

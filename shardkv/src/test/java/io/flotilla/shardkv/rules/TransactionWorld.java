@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.rules;
 
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

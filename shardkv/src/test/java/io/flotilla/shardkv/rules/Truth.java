@@ -1,7 +1,9 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Answer.Kind;
+import io.flotilla.shardkv.rules.command.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

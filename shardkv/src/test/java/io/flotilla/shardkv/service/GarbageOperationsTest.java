@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.sim.SimEventLoop;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Operation;

@@ -6,7 +6,8 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.expiry.GroupTime;
-import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.state.TimeBounds;
+import io.flotilla.shardkv.service.gate.Shortages;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
@@ -21,7 +22,7 @@ public final class LoneOperations {
         loop, Meter.NONE, () -> FeatureLevel.LATEST, () -> loop.nanoTime() / 1_000_000, () -> 0);
   }
 
-  static Operations on(
+  public static Operations on(
       EventLoop loop, Meter meter, IntSupplier level, WallClock clock, DoubleSupplier pressure) {
     Shortages room = new Shortages(group -> Optional.empty(), group -> Optional.empty(), pressure);
     return new Operations(loop, meter, level, new OneClock(clock), room, () -> 0);
@@ -29,9 +30,9 @@ public final class LoneOperations {
 
   private record OneClock(WallClock clock) implements GroupTime {
     @Override
-    public Optional<Now> now(RaftGroup<?> group) {
+    public Optional<TimeBounds> now(RaftGroup<?> group) {
       long millis = clock.millis();
-      return Optional.of(new Now(millis, millis));
+      return Optional.of(new TimeBounds(millis, millis));
     }
 
     @Override

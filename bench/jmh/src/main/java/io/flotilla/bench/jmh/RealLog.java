@@ -5,7 +5,7 @@ import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.raft.wal.Wal;
 import io.flotilla.raft.wal.WalConfig;
-import io.flotilla.raft.wal.WalHome;
+import io.flotilla.raft.wal.WalLocation;
 import io.flotilla.raft.wal.WalRecord;
 import io.flotilla.raft.wal.WalRecovery;
 import java.util.List;
@@ -55,7 +55,7 @@ final class RealLog implements AutoCloseable {
   }
 
   private WalRecovery.Result recover() {
-    WalHome home = new WalHome(disk, "wal", STORE, List::of);
+    WalLocation home = new WalLocation(disk, "wal", STORE, List::of);
     return onLoop(
         () -> {
           Wal.create(home, WalConfig.DEFAULT);

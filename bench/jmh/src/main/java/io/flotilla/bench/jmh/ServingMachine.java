@@ -9,12 +9,12 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.rules.Stamp;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.SortedFileStore;
-import io.flotilla.shardkv.store.StoreSeams;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import java.util.ArrayList;
 import java.util.List;
 

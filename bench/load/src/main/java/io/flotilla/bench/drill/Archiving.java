@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 final class Archiving implements AutoCloseable {
   private static final Pattern SPAN = Pattern.compile("(?m)^restores +\\S+ to (\\S+)$");
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final Toolbox tools;
   private final String target;
   private final CompletableFuture<Toolbox.Outcome> end = new CompletableFuture<>();
   private final Thread thread;
 
   /** Starts the command. */
-  Archiving(Stage stage, String target) throws IOException {
+  Archiving(DrillContext stage, String target) throws IOException {
     this.stage = stage;
     this.tools = stage.site().toolbox();
     this.target = target;

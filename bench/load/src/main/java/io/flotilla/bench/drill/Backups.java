@@ -27,7 +27,7 @@ final class Backups {
   /** Long enough for a group to come back on a very busy machine. */
   private static final String TIMEOUT = "--timeout=120s";
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final Toolbox tools;
   private final String series;
   private final String archive;
@@ -44,14 +44,14 @@ final class Backups {
    */
   private record Taken(List<String> receipts, Instant began, Toolbox.Outcome outcome) {}
 
-  private Backups(Stage stage) throws IOException {
+  private Backups(DrillContext stage) throws IOException {
     this.stage = stage;
     this.tools = stage.site().toolbox();
     this.series = tools.directory().resolve("backups").toString();
     this.archive = tools.directory().resolve("archive").toString();
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     Backups drill = new Backups(stage);
     Banks banks = Transfers.during(stage, drill::archiveAndBackUp);
     String spare = drill.tools.newCluster();

@@ -1,6 +1,7 @@
 package io.flotilla.bench.drill;
 
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import java.util.List;
@@ -16,7 +17,7 @@ final class ConfigChanges {
   private ConfigChanges() {}
 
   /** Repeatedly joins a group, waits until it has its shards, and removes it again. */
-  static void joinLeave(Stage stage) {
+  static void joinLeave(DrillContext stage) {
     while (stage.goesOn()) {
       int gid = stage.map().groups().lastKey() + 1;
       JoinRequest join = JoinRequest.newBuilder().addGroups(stage.site().group(gid)).build();
@@ -36,14 +37,14 @@ final class ConfigChanges {
   }
 
   /** Moves random shards to random groups, in rounds without a pause. */
-  static void moveStorm(Stage stage) {
+  static void moveStorm(DrillContext stage) {
     while (stage.goesOn()) {
       moveSome(stage);
     }
   }
 
   /** Moves random shards to random groups, and waits for them. */
-  static void moveSome(Stage stage) {
+  static void moveSome(DrillContext stage) {
     ShardMap map = stage.map();
     List<Integer> gids = List.copyOf(map.groups().keySet());
     RecordedLoad.Fault storm = stage.fault("%d shards are moved", STORM_SHARDS);

@@ -72,7 +72,7 @@ public enum Drill {
     return this == MOVE_AND_KILL;
   }
 
-  void play(Stage stage) throws IOException {
+  void play(DrillContext stage) throws IOException {
     switch (this) {
       case JOIN_LEAVE -> ConfigChanges.joinLeave(stage);
       case MOVE_STORM -> ConfigChanges.moveStorm(stage);

@@ -2,6 +2,9 @@ package io.flotilla.bench.drill;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.drill.history.HistoryCheck;
+import io.flotilla.bench.drill.history.Judgement;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.bench.drill.report.Analysis;
 import io.flotilla.bench.drill.report.DrillReport;
 import io.flotilla.bench.drill.report.ReportJson;
@@ -114,7 +117,7 @@ public final class DrillRun {
       load.start(CLIENTS);
       progress.accept(CLIENTS + " clients run; " + drill.about());
       long end = System.nanoTime() + (long) (plan.seconds() * 1e9);
-      Stage stage = new Stage(site, operator.admin(), random, load, end);
+      DrillContext stage = new DrillContext(site, operator.admin(), random, load, end);
       stage.hold(CALM_MILLIS);
       drill.steps().play(stage);
       stage.settle();
@@ -175,7 +178,7 @@ public final class DrillRun {
     inFlight.forEach(CompletableFuture::join);
   }
 
-  private DrillReport judge(Stage stage, RecordedLoad load, long ended) throws IOException {
+  private DrillReport judge(DrillContext stage, RecordedLoad load, long ended) throws IOException {
     Judgement judgement = load.judge();
     Analysis.Collector watch = new Analysis.Collector(ended, stage.map().shardCount());
     WriteAudit.Collector writes = new WriteAudit.Collector();
@@ -206,7 +209,7 @@ public final class DrillRun {
    * Checks ownership in the map and at the groups. It retries, because a group may be in an
    * election.
    */
-  private void requireOwned(Stage stage) {
+  private void requireOwned(DrillContext stage) {
     List<String> addresses =
         stage.ask(() -> stage.admin().nodes()).getNodesList().stream()
             .map(node -> node.getNode().getClient())

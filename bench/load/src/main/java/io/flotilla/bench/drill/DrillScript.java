@@ -1,5 +1,6 @@
 package io.flotilla.bench.drill;
 
+import io.flotilla.bench.drill.history.RecordedLoad;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ public record DrillScript(
   public static final String LARGE = "large";
 
   interface Steps {
-    void play(Stage stage) throws IOException;
+    void play(DrillContext stage) throws IOException;
   }
 
   private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
@@ -68,7 +69,7 @@ public record DrillScript(
         LARGE, "a large node is killed, restarted and replaced", false, drill::play, drill::fill);
   }
 
-  private static void follow(Stage stage, InputStream steps) throws IOException {
+  private static void follow(DrillContext stage, InputStream steps) throws IOException {
     // TextLines reads ahead to detect the encoding, so it would record the steps too late.
     BufferedReader lines = new BufferedReader(new InputStreamReader(steps, StandardCharsets.UTF_8));
     String line = lines.readLine();

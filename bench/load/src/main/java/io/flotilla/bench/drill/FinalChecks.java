@@ -17,10 +17,10 @@ import java.util.TreeMap;
 final class FinalChecks {
   private static final int PAGE_ROWS = 1_000;
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final FlotillaClient client;
 
-  FinalChecks(Stage stage, FlotillaClient client) {
+  FinalChecks(DrillContext stage, FlotillaClient client) {
     this.stage = stage;
     this.client = client;
   }

@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -41,7 +42,7 @@ final class FullDisk {
   /** The deadline of a call that must succeed even on a very busy machine. */
   private static final Duration CALL_MAX = Duration.ofMinutes(2);
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final FlotillaClient client;
   private final ByteString noise;
   private final TreeSet<Integer> stored = new TreeSet<>();
@@ -49,7 +50,7 @@ final class FullDisk {
   private String refusal = "";
   private int nextKey;
 
-  private FullDisk(Stage stage, FlotillaClient client) {
+  private FullDisk(DrillContext stage, FlotillaClient client) {
     this.stage = stage;
     this.client = client;
     byte[] bytes = new byte[VALUE_BYTES];
@@ -57,7 +58,7 @@ final class FullDisk {
     this.noise = ByteString.copyFrom(bytes);
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     ClientConfig config =
         ClientConfig.of(stage.site().endpoints())
             .withTls(stage.site().tls())

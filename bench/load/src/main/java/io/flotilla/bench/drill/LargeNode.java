@@ -2,6 +2,7 @@ package io.flotilla.bench.drill;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class LargeNode {
     fillSeconds = secondsSince(begin);
   }
 
-  void play(Stage stage) throws IOException {
+  void play(DrillContext stage) throws IOException {
     note(stage, "storing " + gigabytes(documents) + " on each node", fillSeconds);
     int node = stage.any(stage.site().nodes());
     RecordedLoad.Fault dead = NodeFaults.kill(stage, node);
@@ -82,7 +83,7 @@ final class LargeNode {
   }
 
   /** Reads a sample. The final comparison of the replicas covers every row of the new disk. */
-  private void requireDocuments(Stage stage) {
+  private void requireDocuments(DrillContext stage) {
     try (FlotillaClient client = connect(stage.site())) {
       long step = Math.max(1, documents / DOCUMENTS_CHECKED);
       for (long number = 0; number < documents; number += step) {
@@ -140,7 +141,7 @@ final class LargeNode {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
-  private static void note(Stage stage, String what, double seconds) {
+  private static void note(DrillContext stage, String what, double seconds) {
     stage.note(String.format(Locale.ROOT, "%s took %.0f s", what, seconds));
   }
 }

@@ -1,5 +1,7 @@
 package io.flotilla.bench.drill;
 
+import io.flotilla.bench.drill.history.RecordedLoad;
+import io.flotilla.bench.drill.history.StepCost;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
@@ -22,14 +24,14 @@ final class LostZone {
   /** Calls that have waited for a lost leader end in this time, and so count for the loss. */
   private static final long ABSENT_MILLIS = 3_000;
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final Map<Integer, String> zones = new TreeMap<>();
 
-  private LostZone(Stage stage) {
+  private LostZone(DrillContext stage) {
     this.stage = stage;
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     LostZone drill = new LostZone(stage);
     drill.chooseZones();
     Transfers.during(stage, transfers -> drill.loseAndReturn());

@@ -18,7 +18,7 @@ final class MirrorService implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
   private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final Toolbox tools;
   private final List<String> command = new ArrayList<>(List.of("mirror", "--interval=500ms"));
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -26,7 +26,7 @@ final class MirrorService implements AutoCloseable {
   private volatile String lastWords = "";
 
   /** Does not start it yet. */
-  MirrorService(Stage stage, String from, String to, String... options) throws IOException {
+  MirrorService(DrillContext stage, String from, String to, String... options) throws IOException {
     this.stage = stage;
     this.tools = stage.site().toolbox();
     command.addAll(List.of("--from", from, "--endpoints", to));

@@ -2,6 +2,7 @@ package io.flotilla.bench.drill;
 
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ final class MovesAmongKills {
   private static final long KILL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final List<Trip> trips = new ArrayList<>();
 
   /** A shard on its way to another group, or back. */
@@ -27,11 +28,11 @@ final class MovesAmongKills {
     }
   }
 
-  MovesAmongKills(Stage stage) {
+  MovesAmongKills(DrillContext stage) {
     this.stage = stage;
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     MovesAmongKills script = new MovesAmongKills(stage);
     while (stage.goesOn()) {
       script.killOne();

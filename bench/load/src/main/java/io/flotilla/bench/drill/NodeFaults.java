@@ -1,5 +1,6 @@
 package io.flotilla.bench.drill;
 
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
@@ -27,7 +28,7 @@ final class NodeFaults {
   private NodeFaults() {}
 
   /** Kills a node with SIGKILL and restarts it on its data a few seconds later. */
-  static void killLeaders(Stage stage) throws IOException {
+  static void killLeaders(DrillContext stage) throws IOException {
     while (stage.goesOn()) {
       int node = victim(stage);
       RecordedLoad.Fault dead = kill(stage, node);
@@ -39,7 +40,7 @@ final class NodeFaults {
   }
 
   /** Kills one, some or all nodes with SIGKILL, sometimes again during their recovery. */
-  static void killAny(Stage stage) throws IOException {
+  static void killAny(DrillContext stage) throws IOException {
     while (stage.goesOn()) {
       List<Integer> nodes = some(stage);
       RecordedLoad.Fault dead = stage.fault("kill -9 of nodes %s", nodes);
@@ -59,13 +60,13 @@ final class NodeFaults {
   }
 
   /** Kills a node, and returns the fault, which lasts until the node serves again. */
-  static RecordedLoad.Fault kill(Stage stage, int node) throws IOException {
+  static RecordedLoad.Fault kill(DrillContext stage, int node) throws IOException {
     RecordedLoad.Fault dead = stage.fault("kill -9 of node %d, %s", node, duties(stage, node));
     stage.servers().kill(node);
     return dead;
   }
 
-  private static List<Integer> some(Stage stage) {
+  private static List<Integer> some(DrillContext stage) {
     List<Integer> nodes = new ArrayList<>(stage.site().nodes());
     int count = 1 + stage.random().nextInt(nodes.size());
     while (nodes.size() > count) {
@@ -74,20 +75,20 @@ final class NodeFaults {
     return nodes;
   }
 
-  private static void killAll(Stage stage, List<Integer> nodes) throws IOException {
+  private static void killAll(DrillContext stage, List<Integer> nodes) throws IOException {
     for (int node : nodes) {
       stage.servers().kill(node);
     }
   }
 
-  private static void launchAll(Stage stage, List<Integer> nodes) throws IOException {
+  private static void launchAll(DrillContext stage, List<Integer> nodes) throws IOException {
     for (int node : nodes) {
       stage.servers().launch(node);
     }
   }
 
   /** Suspends a node and resumes it later. */
-  static void pause(Stage stage) throws IOException {
+  static void pause(DrillContext stage) throws IOException {
     while (stage.goesOn()) {
       int node = victim(stage);
       RecordedLoad.Fault frozen = stage.fault("pause of node %d, %s", node, duties(stage, node));
@@ -103,7 +104,7 @@ final class NodeFaults {
   }
 
   /** Isolates one node after another. */
-  static void partition(Stage stage) {
+  static void partition(DrillContext stage) {
     while (stage.goesOn()) {
       isolate(stage, stage::holdFully);
       stage.hold(REST_MILLIS);
@@ -114,7 +115,7 @@ final class NodeFaults {
    * Isolates one node, sometimes in one direction only, while {@code hold} spends the given
    * milliseconds.
    */
-  static void isolate(Stage stage, LongConsumer hold) {
+  static void isolate(DrillContext stage, LongConsumer hold) {
     int node = victim(stage);
     int kind = stage.random().nextInt(4);
     String how = kind == 0 ? "cannot send" : kind == 1 ? "cannot receive" : "is cut off";
@@ -136,7 +137,7 @@ final class NodeFaults {
   }
 
   /** Restarts the nodes one by one, as for an upgrade. */
-  static void rollingRestart(Stage stage) throws IOException {
+  static void rollingRestart(DrillContext stage) throws IOException {
     while (stage.goesOn()) {
       for (int node : stage.site().nodes()) {
         if (stage.goesOn()) {
@@ -151,7 +152,7 @@ final class NodeFaults {
   }
 
   /** Picks a group's leader, the controller's leader, or a random node. */
-  private static int victim(Stage stage) {
+  private static int victim(DrillContext stage) {
     int anyNode = stage.any(stage.site().nodes());
     int kind = stage.random().nextInt(4);
     StatusResponse status = stage.status();
@@ -170,7 +171,7 @@ final class NodeFaults {
   }
 
   /** Describes which groups the node leads. */
-  private static String duties(Stage stage, int node) {
+  private static String duties(DrillContext stage, int node) {
     StatusResponse status = stage.status();
     String groups =
         status.getGroupsList().stream()

@@ -33,18 +33,18 @@ final class RedisDrill {
   private static final List<String> EXPECTED_ERRORS =
       List.of("UNKNOWN", "CLUSTERDOWN", "TRYAGAIN", "LOADING");
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final Map<String, String> problems = new ConcurrentSkipListMap<>();
   private final LongAdder answered = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final LongAdder lost = new LongAdder();
   private volatile boolean isOver;
 
-  private RedisDrill(Stage stage) {
+  private RedisDrill(DrillContext stage) {
     this.stage = stage;
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     new RedisDrill(stage).run();
   }
 

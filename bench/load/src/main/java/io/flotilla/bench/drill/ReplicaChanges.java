@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,14 +20,14 @@ final class ReplicaChanges {
    * Kills a node, deletes its data, and waits until every group has given it a new replica. Only
    * then is the next node wiped, because a group cannot survive losing two of three disks.
    */
-  static void wipeNode(Stage stage) throws IOException {
+  static void wipeNode(DrillContext stage) throws IOException {
     while (stage.goesOn()) {
       wipe(stage, stage.any(stage.site().nodes()));
       stage.hold(REST_MILLIS);
     }
   }
 
-  static void wipe(Stage stage, int node) throws IOException {
+  static void wipe(DrillContext stage, int node) throws IOException {
     RecordedLoad.Fault lost = stage.fault("node %d loses its disk", node);
     List<Long> stores = storesOf(stage.map(), node);
     int controllers = stage.status().getControllersCount();
@@ -44,7 +45,7 @@ final class ReplicaChanges {
   }
 
   /** Moves one replica to a node outside its group, or sometimes drains a whole node. */
-  static void replaceNode(Stage stage) {
+  static void replaceNode(DrillContext stage) {
     while (stage.goesOn()) {
       if (stage.random().nextInt(DRAIN_EVERY) == 0) {
         drain(stage);
@@ -55,7 +56,7 @@ final class ReplicaChanges {
     }
   }
 
-  private static void replace(Stage stage) {
+  private static void replace(DrillContext stage) {
     GroupMembers group = stage.any(List.copyOf(stage.map().groups().values()));
     List<Integer> members = group.nodes().stream().map(NodeAddress::node).toList();
     List<Integer> others = new ArrayList<>(stage.site().nodes());
@@ -69,7 +70,7 @@ final class ReplicaChanges {
     replaced.over();
   }
 
-  private static void drain(Stage stage) {
+  private static void drain(DrillContext stage) {
     int node = stage.any(stage.site().nodes());
     RecordedLoad.Fault drained = stage.fault("node %d is drained", node);
     stage.ask(() -> stage.admin().drain(node));
@@ -78,7 +79,7 @@ final class ReplicaChanges {
     drained.over();
   }
 
-  private static boolean isQuiet(Stage stage) {
+  private static boolean isQuiet(DrillContext stage) {
     return stage.ask(() -> stage.admin().moves(false)).getReplacementsCount() == 0;
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.bench.drill;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import java.io.IOException;
 
 /**
@@ -10,7 +11,7 @@ import java.io.IOException;
 public final class RollingUpgrade {
   private static final long REST_MILLIS = 1_500;
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final Installer installer;
 
   /** The releases of an upgrade. */
@@ -24,7 +25,7 @@ public final class RollingUpgrade {
     void install(int node, Release release);
   }
 
-  RollingUpgrade(Stage stage, Installer installer) {
+  RollingUpgrade(DrillContext stage, Installer installer) {
     this.stage = stage;
     this.installer = installer;
   }

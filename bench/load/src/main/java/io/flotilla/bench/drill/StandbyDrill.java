@@ -1,6 +1,7 @@
 package io.flotilla.bench.drill;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.request.Requests;
@@ -25,7 +26,7 @@ final class StandbyDrill {
   private static final int TOKEN_KEYS = 32;
   private static final long TOKEN_PAUSE_MILLIS = 20;
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final Toolbox tools;
   private final String endpoint;
   private final FlotillaClient standby;
@@ -33,7 +34,8 @@ final class StandbyDrill {
   private final AtomicLong highestToken = new AtomicLong();
   private final MirrorService mirror;
 
-  private StandbyDrill(Stage stage, String endpoint, FlotillaClient standby) throws IOException {
+  private StandbyDrill(DrillContext stage, String endpoint, FlotillaClient standby)
+      throws IOException {
     this.stage = stage;
     this.tools = stage.site().toolbox();
     this.endpoint = endpoint;
@@ -41,7 +43,7 @@ final class StandbyDrill {
     this.mirror = new MirrorService(stage, String.join(",", stage.site().endpoints()), endpoint);
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     String endpoint = stage.site().toolbox().newCluster();
     ClientConfig config = ClientConfig.of(stage.site().endpoints());
     try (FlotillaClient standby = FlotillaClient.connect(endpoint);
@@ -94,7 +96,7 @@ final class StandbyDrill {
   }
 
   /** The primary returns after the promotion, because the drill ends with checks of its history. */
-  static void losePrimary(Stage stage, String standby) throws IOException {
+  static void losePrimary(DrillContext stage, String standby) throws IOException {
     RecordedLoad.Fault fault = stage.fault("the loss of the primary, and the promotion");
     for (int node : stage.site().nodes()) {
       stage.servers().kill(node);

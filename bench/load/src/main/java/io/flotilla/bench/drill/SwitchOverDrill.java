@@ -1,5 +1,6 @@
 package io.flotilla.bench.drill;
 
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.Purpose;
@@ -14,7 +15,7 @@ import java.util.Set;
  * restarted. At the end the primary is lost, returns as a standby, and takes over again.
  */
 final class SwitchOverDrill {
-  private final Stage stage;
+  private final DrillContext stage;
   private final Toolbox tools;
   private final Cluster home;
   private final Cluster spare;
@@ -33,14 +34,14 @@ final class SwitchOverDrill {
     }
   }
 
-  private SwitchOverDrill(Stage stage, Cluster home, Cluster spare) throws IOException {
+  private SwitchOverDrill(DrillContext stage, Cluster home, Cluster spare) throws IOException {
     this.stage = stage;
     this.tools = stage.site().toolbox();
     this.home = home;
     this.spare = spare;
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     try (Cluster home = Cluster.at("first", stage.site().endpoints());
         Cluster spare = Cluster.at("second", List.of(stage.site().toolbox().newCluster()))) {
       SwitchOverDrill drill = new SwitchOverDrill(stage, home, spare);

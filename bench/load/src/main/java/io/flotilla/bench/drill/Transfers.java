@@ -24,13 +24,13 @@ final class Transfers {
   private static final int AUDIT_EVERY = 8;
   private static final long THINK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final Stage stage;
+  private final DrillContext stage;
   private final ClientConfig config;
   private final Banks banks = new Banks();
   private volatile FlotillaClient client;
   private volatile boolean isOver;
 
-  private Transfers(Stage stage) {
+  private Transfers(DrillContext stage) {
     this.stage = stage;
     this.config = ClientConfig.of(stage.site().endpoints()).withTls(stage.site().tls());
     this.client = FlotillaClient.connect(config);
@@ -41,12 +41,12 @@ final class Transfers {
     void play(Transfers transfers) throws IOException;
   }
 
-  static void play(Stage stage) throws IOException {
+  static void play(DrillContext stage) throws IOException {
     during(stage, Transfers::killAndCut);
   }
 
   /** Transfers money until {@code script} ends, and then checks all accounts. */
-  static Banks during(Stage stage, Script script) throws IOException {
+  static Banks during(DrillContext stage, Script script) throws IOException {
     Transfers drill = new Transfers(stage);
     try {
       drill.openAccounts();

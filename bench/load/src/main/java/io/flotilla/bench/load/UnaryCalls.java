@@ -1,8 +1,8 @@
 package io.flotilla.bench.load;
 
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;

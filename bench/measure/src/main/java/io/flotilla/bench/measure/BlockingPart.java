@@ -38,7 +38,7 @@ final class BlockingPart {
     }
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     Store futures = lab.cluster().store();
     ExecutorService pool = Executors.newFixedThreadPool(CALLERS, task -> new Thread(task, THREAD));
     lab.site().own((AutoCloseable) pool::shutdownNow);
@@ -47,7 +47,9 @@ final class BlockingPart {
     for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
       List<Turns> all =
           lab.driver.compare(
-              List.of(threads, futures), Load.of(workload, CALLERS), Plan.ofRates(3, 0.3, 12));
+              List.of(threads, futures),
+              Load.of(workload, CALLERS),
+              TurnSchedule.ofRates(3, 0.3, 12));
       table.row(workload.word(), all.get(0).rate(), all.get(0).over(all.get(1)));
     }
     section.add(table);

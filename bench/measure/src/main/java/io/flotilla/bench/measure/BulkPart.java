@@ -21,7 +21,7 @@ final class BulkPart {
   private static final int EXPIRING_KEYS = 40_000;
   private static final int FILL_OUTSTANDING = 1_024;
 
-  private final Lab lab;
+  private final Testbed lab;
   private final Servers cluster;
   private final FlotillaClient client;
   private final List<Double> deletes = new ArrayList<>();
@@ -33,21 +33,21 @@ final class BulkPart {
   /** How far ahead of their first put the deadlines of the expiring keys must be. */
   private Duration lead = Duration.ofSeconds(2);
 
-  private BulkPart(Lab lab) throws Exception {
+  private BulkPart(Testbed lab) throws Exception {
     this.lab = lab;
     this.cluster = lab.cluster();
     this.client = cluster.client;
     this.end = lab.sized(KEYS);
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     new BulkPart(lab).measure(section);
   }
 
   private void measure(Section section) throws Exception {
     client.deleteEverything().join();
     Store store = cluster.store();
-    new Filling(end, LoadConfig.VALUE_BYTES_DEFAULT).into(store);
+    new LargeKeySet(end, LoadConfig.VALUE_BYTES_DEFAULT).into(store);
     Table times = new Table("work", "seconds");
     times.row("count all " + Text.of(end) + " keys", Driver.secondsOf(() -> requireAll(cluster)));
     String backup = lab.site().directory("backup").toString();
@@ -63,12 +63,12 @@ final class BulkPart {
     EventParts.addWriter(
         writer,
         "beside a range delete",
-        lab.driver.compare(List.of(alone, deleting), Plan.ofRates(0, 0.5, 20)));
+        lab.driver.compare(List.of(alone, deleting), TurnSchedule.ofRates(0, 0.5, 20)));
     Side expiring = new Side("expiries", store.pids(), seconds -> expire());
     EventParts.addWriter(
         writer,
         "beside expiring keys",
-        lab.driver.compare(List.of(alone, expiring), Plan.ofRates(0, 0.5, 25)));
+        lab.driver.compare(List.of(alone, expiring), TurnSchedule.ofRates(0, 0.5, 25)));
     times.row(
         "delete a range of " + Text.of(lab.sized(DELETED_KEYS)) + " keys, beside the writer",
         Quantiles.median().compute(deletes));
@@ -89,14 +89,14 @@ final class BulkPart {
   private Turn delete() throws Exception {
     if (end < 2 * lab.sized(DELETED_KEYS)) {
       end = lab.sized(KEYS);
-      new Filling(end, LoadConfig.VALUE_BYTES_DEFAULT).into(cluster.store());
+      new LargeKeySet(end, LoadConfig.VALUE_BYTES_DEFAULT).into(cluster.store());
     }
     return lab.driver.during(this::deleteLastKeys, cluster.store(), Load.PUT_FEW).asOne();
   }
 
   private void deleteLastKeys() throws IOException {
     int count = lab.sized(DELETED_KEYS);
-    Range range = Range.all().from(Filling.key(end - count)).to(Filling.key(end));
+    Range range = Range.all().from(LargeKeySet.key(end - count)).to(LargeKeySet.key(end));
     end -= count;
     long start = System.nanoTime();
     long gone = client.deleteRange(range).join();

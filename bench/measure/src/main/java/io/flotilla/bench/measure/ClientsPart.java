@@ -14,7 +14,7 @@ final class ClientsPart {
 
   private ClientsPart() {}
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     int count = lab.sized(CLIENTS);
     List<Store> stores =
         List.of(

@@ -37,7 +37,7 @@ final class CollectionSizes {
       List<Turns> both =
           driver.compare(
               List.of(sizes.side(command, SMALL), sizes.side(command, large)),
-              new Plan(3, 0.3, 12, Turn::serverMicros));
+              new TurnSchedule(3, 0.3, 12, Turn::serverMicros));
       table.row(
           command, both.get(0).serverMicros(), both.get(1).over(both.get(0), Turn::serverMicros));
     }

@@ -68,7 +68,7 @@ final class Comparison {
 
   private final Machine machine;
   private final List<Side> sides;
-  private final Plan plan;
+  private final TurnSchedule plan;
   private final BiPredicate<String, Driver.Event> attempt;
   private final Map<Side, List<Account>> accounts = new HashMap<>();
   private final Multiset<Side> failures = HashMultiset.create();
@@ -82,7 +82,10 @@ final class Comparison {
    * @param attempt runs a named step, reports its failure, and returns whether it succeeded
    */
   Comparison(
-      Machine machine, List<Side> sides, Plan plan, BiPredicate<String, Driver.Event> attempt) {
+      Machine machine,
+      List<Side> sides,
+      TurnSchedule plan,
+      BiPredicate<String, Driver.Event> attempt) {
     this.machine = machine;
     this.sides = sides;
     this.plan = plan;

@@ -79,7 +79,7 @@ final class CountingRelay implements Closeable {
       ServerSocket port = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
       ports.add(port);
       inBackground(() -> accept(port, handler));
-      return Site.HOST + ":" + port.getLocalPort();
+      return ProcessScope.HOST + ":" + port.getLocalPort();
     } catch (IOException refused) {
       throw new UncheckedIOException(refused);
     }

@@ -20,15 +20,15 @@ final class CutsPart {
   private static final long BETWEEN_MILLIS = 200;
   private static final String PAUSE = "flotilla_cut_pause_seconds_sum";
 
-  private final Lab lab;
+  private final Testbed lab;
   private final Servers cluster;
 
-  private CutsPart(Lab lab) throws Exception {
+  private CutsPart(Testbed lab) throws Exception {
     this.lab = lab;
     this.cluster = lab.cluster();
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     CutsPart part = new CutsPart(lab);
     Driver.fill(lab.sized(100), 1, cut -> part.cluster.client.cut());
     Table table =
@@ -55,7 +55,7 @@ final class CutsPart {
                 driver.side(cluster.store(), Load.PUT_MANY),
                 driver.side(feeding.store(), Load.PUT_MANY),
                 new Side("a feed", feeding.store().pids(), seconds -> fed(feeding, seconds))),
-            Plan.ofRates(9, 0.6, 30));
+            TurnSchedule.ofRates(9, 0.6, 30));
     Table table = new Table("the cluster", "puts, times those without a history");
     table.row("keeps its history on disk", all.get(1).over(all.get(0)));
     table.row("keeps it, and a feed reads all changes", all.get(2).over(all.get(0)));

@@ -72,18 +72,19 @@ final class Driver {
   }
 
   /** The same load on each store. */
-  List<Turns> compare(List<Store> stores, Load load, Plan plan) throws InterruptedException {
+  List<Turns> compare(List<Store> stores, Load load, TurnSchedule plan)
+      throws InterruptedException {
     return compare(stores.stream().map(store -> side(store, load)).toList(), plan);
   }
 
   /** Warms the sides up, and then lets them take turns for the rest of the plan's time. */
-  List<Turns> compare(List<Side> sides, Plan plan) throws InterruptedException {
+  List<Turns> compare(List<Side> sides, TurnSchedule plan) throws InterruptedException {
     long start = System.nanoTime();
     for (Side side : plan.warm() > 0 ? sides : List.<Side>of()) {
       attempt("The warm-up of " + side.name(), () -> warm(side, plan.warm()));
     }
     double left = plan.limit() * scale * patience - secondsSince(start);
-    Plan scaled = new Plan(0, plan.turn() * scale, left, plan.figure());
+    TurnSchedule scaled = new TurnSchedule(0, plan.turn() * scale, left, plan.figure());
     List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, this::attempt).run();
     for (int i = 0; i < sides.size(); i++) {
       List<String> figures =

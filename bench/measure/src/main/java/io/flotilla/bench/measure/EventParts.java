@@ -23,7 +23,7 @@ final class EventParts {
 
   private EventParts() {}
 
-  static void moves(Lab lab, Section section) throws Exception {
+  static void moves(Testbed lab, Section section) throws Exception {
     Servers cluster = lab.cluster();
     Driver.fill(
         lab.sized(MOVED_VALUES),
@@ -39,7 +39,7 @@ final class EventParts {
     List<Turns> all =
         lab.driver.compare(
             List.of(lab.driver.alone(cluster.store(), Load.PUT_FEW), moving),
-            Plan.ofRates(0, 1, 40));
+            TurnSchedule.ofRates(0, 1, 40));
     Table table = writerTable();
     addWriter(table, "while shards move", all);
     section.add(table);
@@ -61,7 +61,7 @@ final class EventParts {
   }
 
   /** Restarts a node of the shared cluster, doubles that cluster, and kills one of its nodes. */
-  static void nodes(Lab lab, Section section) throws Exception {
+  static void nodes(Testbed lab, Section section) throws Exception {
     Servers cluster = lab.cluster();
     int count = cluster.ids().size();
     Map<String, Driver.Event> events = new LinkedHashMap<>();

@@ -12,7 +12,7 @@ final class FleetPart {
 
   private FleetPart() {}
 
-  static void measure(Lab lab, Section section) throws IOException {
+  static void measure(Testbed lab, Section section) throws IOException {
     lab.discardClusters();
     int nodes = lab.options.isSmoke ? SMOKE_NODES : lab.options.nodes;
     Table leader = new Table("event", "lasts, s", "calls", "MB", "CPU, s", "longest task, ms");

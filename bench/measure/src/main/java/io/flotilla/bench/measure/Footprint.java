@@ -32,7 +32,7 @@ record Footprint(double heap, double process, double files, double cached) {
    *
    * @param site holds only this store
    */
-  static Footprint of(Site site, Store store) throws IOException, InterruptedException {
+  static Footprint of(ProcessScope site, Store store) throws IOException, InterruptedException {
     double each = 1e6 * store.pids().size();
     List<String> words = new ArrayList<>(List.of(FINCORE, "-b", "-n", "-r", "-o", "SIZE,RES"));
     dataFiles(site).forEach(file -> words.add(file.toString()));
@@ -54,20 +54,20 @@ record Footprint(double heap, double process, double files, double cached) {
   }
 
   /** Reads the data files, because some machines take the pages of idle files back. */
-  static void cache(Site site) throws IOException {
+  static void cache(ProcessScope site) throws IOException {
     for (File file : dataFiles(site)) {
       Linux.cache(file);
     }
   }
 
-  private static double liveHeapBytes(Site site, long pid)
+  private static double liveHeapBytes(ProcessScope site, long pid)
       throws IOException, InterruptedException {
-    String jcmd = Path.of(Site.JAVA).resolveSibling("jcmd").toString();
+    String jcmd = Path.of(ProcessScope.JAVA).resolveSibling("jcmd").toString();
     Matcher total = HEAP_TOTAL.matcher(site.output(jcmd, "" + pid, "GC.class_histogram"));
     return total.find() ? Double.parseDouble(total.group(1)) : Double.NaN;
   }
 
-  private static List<File> dataFiles(Site site) throws IOException {
+  private static List<File> dataFiles(ProcessScope site) throws IOException {
     return dataFiles(site.directory("").toFile()).toList();
   }
 

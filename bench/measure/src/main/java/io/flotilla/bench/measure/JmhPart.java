@@ -48,7 +48,7 @@ final class JmhPart {
 
   private JmhPart() {}
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     lab.discardClusters();
     Table table = new Table("benchmark", "one operation", "ns", "operations a second");
     for (Row row : ROWS) {
@@ -73,12 +73,13 @@ final class JmhPart {
         "In `FootprintBenchmark`, an idle replica takes {} bytes of heap.", bytes.asDouble());
   }
 
-  private static JsonNode run(Lab lab, String benchmark, String options) throws Exception {
+  private static JsonNode run(Testbed lab, String benchmark, String options) throws Exception {
     Text.say("%s", benchmark);
     Path directory = lab.site().directory("jmh");
     Path result = directory.resolve("result.json");
     Path jar = lab.root.resolve("bench/jmh/target/benchmarks.jar");
-    List<String> command = new ArrayList<>(List.of(Site.JAVA, "-Djava.io.tmpdir=" + directory));
+    List<String> command =
+        new ArrayList<>(List.of(ProcessScope.JAVA, "-Djava.io.tmpdir=" + directory));
     command.addAll(List.of("-jar", jar.toString(), benchmark + "$", "-rff", result.toString()));
     command.addAll(List.of(("-rf json -foe true " + options).strip().split(" ")));
     lab.site().run("jmh", command.toArray(String[]::new));

@@ -24,19 +24,19 @@ final class LargePart {
   private static final int LIMITED_OUTSTANDING = 16;
   private static final double LIMITED_SECONDS = 5;
 
-  private final Lab lab;
+  private final Testbed lab;
   private final Servers server;
   private final File directory;
   private final long writtenAtStart = Linux.diskWrittenBytes();
   private int documents;
 
-  private LargePart(Lab lab) throws Exception {
+  private LargePart(Testbed lab) throws Exception {
     this.lab = lab;
     this.server = lab.start(Setup.PLAIN.withNodes(1));
     this.directory = server.data(1).toFile();
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     lab.discardClusters();
     int all = Math.max(10_000, lab.sized((int) (lab.options.gigabytes * GB / Documents.BYTES)));
     Table table =

@@ -99,7 +99,7 @@ final class Linux {
   }
 
   /** Drops the files of a stopped store from the page cache, and no others. */
-  static void evict(Site site, Path directory) throws IOException, InterruptedException {
+  static void evict(ProcessScope site, Path directory) throws IOException, InterruptedException {
     String each =
         "for file; do sync \"$file\" && dd if=\"$file\" iflag=nocache count=0 status=none || exit; done";
     site.run(

@@ -21,7 +21,7 @@ final class LocksPart {
 
   private LocksPart() {}
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     Servers cluster = lab.cluster();
     LocksPart part = new LocksPart();
     while (part.clients.size() < 2) {
@@ -31,7 +31,7 @@ final class LocksPart {
     List<Turns> all =
         lab.driver.compare(
             List.of(passes, lab.driver.side(cluster.store(), Load.PUT_ONE)),
-            Plan.ofLatencies(6, 15));
+            TurnSchedule.ofLatencies(6, 15));
     part.queue.forEach(lock -> lock.join().close());
     Table table = new Table("waiters", "pass, p50, ms", "times a put's p50");
     table.row(WAITERS, all.get(0).p50Millis(), all.get(0).over(all.get(1), Turn::p50Millis));

@@ -68,9 +68,9 @@ public final class Measure implements Callable<Integer> {
       return fail(USAGE, wrong);
     }
     List<Part> failed = new ArrayList<>();
-    try (Lab lab = new Lab(root, options)) {
-      Manual manual =
-          new Manual(root, out.orElse(options.isSmoke ? lab.work.resolve("smoke") : root));
+    try (Testbed lab = new Testbed(root, options)) {
+      ManualWriter manual =
+          new ManualWriter(root, out.orElse(options.isSmoke ? lab.work.resolve("smoke") : root));
       Runtime.getRuntime().addShutdownHook(new Thread(lab::close));
       for (Part part : parts) {
         if (!lab.isClosed() && !measure(part, lab, manual)) {
@@ -97,7 +97,7 @@ public final class Measure implements Callable<Integer> {
     parts.forEach(part -> part.programs().forEach(Peers::requireInstalled));
   }
 
-  private static boolean measure(Part part, Lab lab, Manual manual) {
+  private static boolean measure(Part part, Testbed lab, ManualWriter manual) {
     long start = System.nanoTime();
     Text.say("== %s", part);
     try {

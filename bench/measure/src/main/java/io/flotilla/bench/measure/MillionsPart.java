@@ -38,25 +38,25 @@ final class MillionsPart {
   private static final int SCANS_OUTSTANDING = 16;
   private static final double SCAN_LAYOUT_SECONDS = 10;
 
-  private final Lab lab;
+  private final Testbed lab;
   private final long start = System.nanoTime();
 
   /** Whole hundreds, so that every scanned prefix is full. */
   private final int keys;
 
-  private final Map<Store, Site> sites = new LinkedHashMap<>();
+  private final Map<Store, ProcessScope> sites = new LinkedHashMap<>();
   private final Map<Store, Long> readBytes = new HashMap<>();
-  private final Map<Site, Long> cachedAt = new HashMap<>();
+  private final Map<ProcessScope, Long> cachedAt = new HashMap<>();
   private final Table ratios =
       new Table("call", "Flotilla, a second", "times RheaKV", "times etcd");
   private final Table rates = new Table("call", "store", "a second", "p99, ms", "server CPU, µs");
 
-  private MillionsPart(Lab lab) {
+  private MillionsPart(Testbed lab) {
     this.lab = lab;
     this.keys = Math.max(1_000, lab.sized(lab.options.keys) / 100 * 100);
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     new MillionsPart(lab).measure(section);
   }
 
@@ -71,10 +71,10 @@ final class MillionsPart {
       throw new IOException("Flotilla has not taken its keys");
     }
     Store unary = servers.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
-    compareWithUnary("put", unary, Load.PUT_MANY, Plan.ofRates(21, 1, 250));
+    compareWithUnary("put", unary, Load.PUT_MANY, TurnSchedule.ofRates(21, 1, 250));
     prepareReads();
     sites.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    compareWithUnary("get", unary, Load.GET_MANY, Plan.ofRates(12, 0.5, 90));
+    compareWithUnary("get", unary, Load.GET_MANY, TurnSchedule.ofRates(12, 0.5, 90));
     sites
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
@@ -88,8 +88,8 @@ final class MillionsPart {
   }
 
   private void startPeers() {
-    Site rheaKv = lab.site().child();
-    Site etcd = lab.site().child();
+    ProcessScope rheaKv = lab.site().child();
+    ProcessScope etcd = lab.site().child();
     lab.driver.attempt(
         "The start of RheaKV", () -> sites.put(Peers.rheaKv(lab, rheaKv, HEAP_MIB), rheaKv));
     lab.driver.attempt("The start of etcd", () -> sites.put(Peers.etcd(lab, etcd, 1), etcd));
@@ -98,7 +98,7 @@ final class MillionsPart {
   /** Returns the sentence that says how the memory is limited. */
   private String limitMemory() {
     try {
-      for (Map.Entry<Store, Site> each : sites.entrySet()) {
+      for (Map.Entry<Store, ProcessScope> each : sites.entrySet()) {
         for (long pid : each.getKey().pids()) {
           ControlGroup group =
               each.getValue().ownAfterProcesses(new ControlGroup("memory", "" + pid));
@@ -114,7 +114,7 @@ final class MillionsPart {
 
   /** The stores load at the same time, so that one works while another waits for the disk. */
   private void fill() throws InterruptedException {
-    Filling filling = new Filling(keys, VALUE_BYTES);
+    LargeKeySet filling = new LargeKeySet(keys, VALUE_BYTES);
     Map<Store, Future<?>> loads = new LinkedHashMap<>();
     sites
         .keySet()
@@ -135,7 +135,7 @@ final class MillionsPart {
 
   /** A side whose files are in the page cache when its turn begins, as those of its rivals are. */
   private Side cached(Store store, Load load) {
-    Site site =
+    ProcessScope site =
         sites.entrySet().stream()
             .filter(each -> each.getKey().pids().equals(store.pids()))
             .findAny()
@@ -154,7 +154,8 @@ final class MillionsPart {
         });
   }
 
-  private void compareWithUnary(String call, Store unary, Load load, Plan plan) throws Exception {
+  private void compareWithUnary(String call, Store unary, Load load, TurnSchedule plan)
+      throws Exception {
     List<Store> stores = new ArrayList<>(sites.keySet());
     stores.add(unary);
     Map<String, Turns> turns = compare(call, stores, load.over(keys, VALUE_BYTES), plan);
@@ -164,10 +165,10 @@ final class MillionsPart {
 
   private void compareScans(String call, int digits) throws Exception {
     List<Store> stores = sites.keySet().stream().map(store -> scanning(store, digits)).toList();
-    compare(call, stores, scans(), Plan.ofRates(6, 0.4, 45));
+    compare(call, stores, scans(), TurnSchedule.ofRates(6, 0.4, 45));
   }
 
-  private Map<String, Turns> compare(String call, List<Store> stores, Load load, Plan plan)
+  private Map<String, Turns> compare(String call, List<Store> stores, Load load, TurnSchedule plan)
       throws InterruptedException {
     Text.say("%s, %.0f s after the start", call, Driver.secondsSince(start));
     List<Turns> all =
@@ -239,7 +240,7 @@ final class MillionsPart {
   private Store scanning(Store store, int digits) {
     Supplier<ByteString> prefix =
         () -> {
-          ByteString key = Filling.key(ThreadLocalRandom.current().nextInt(keys));
+          ByteString key = LargeKeySet.key(ThreadLocalRandom.current().nextInt(keys));
           return key.substring(0, key.size() - digits);
         };
     return PrefixReader.of(store.name(), store, prefix, 100, IntMath.pow(10, digits));

@@ -35,21 +35,21 @@ final class NeighboursPart {
   /** A node paces its scans only while it also serves single keys. */
   private static final Load FEW_GETS = new Load(Workload.GET, 16, Load.KEYS, 0, 300);
 
-  private final Lab lab;
+  private final Testbed lab;
   private final Servers cluster;
   private final Store modest;
   private final Store greedy;
-  private final Contrasts rows = new Contrasts();
+  private final RatioTable rows = new RatioTable();
   private final AtomicLong failed = new AtomicLong();
 
-  private NeighboursPart(Lab lab) throws Exception {
+  private NeighboursPart(Testbed lab) throws Exception {
     this.lab = lab;
     this.cluster = lab.cluster();
     this.modest = cluster.store();
     this.greedy = cluster.connect(lab.site(), "the neighbour", Protocol.LIBRARY, 1);
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     new NeighboursPart(lab).measure(section);
   }
 
@@ -78,7 +78,7 @@ final class NeighboursPart {
     Driver.fill(
         lab.sized(IMAGE_ROWS),
         256,
-        i -> client.put(IMAGES.concat(Filling.key(i)), Driver.value(IMAGE_BYTES, i)));
+        i -> client.put(IMAGES.concat(LargeKeySet.key(i)), Driver.value(IMAGE_BYTES, i)));
     Driver.fill(VIDEOS, 4, i -> client.put(video(i), Driver.value(VIDEO_BYTES, i)));
   }
 
@@ -87,9 +87,9 @@ final class NeighboursPart {
     Side gets = lab.driver.side(greedy, FEW_GETS);
     Side alone = beside("alone", one, Load.GET_ONE, gets);
     Side crowded = beside("beside pages", one, Load.GET_ONE, gets, pages(() -> IMAGES, 64));
-    List<Turns> all = lab.driver.compare(List.of(alone, crowded), Plan.ofLatencies(0, 15));
+    List<Turns> all = lab.driver.compare(List.of(alone, crowded), TurnSchedule.ofLatencies(0, 15));
     rows.add(
-        "a scan of one row beside 64 large pages", "alone", Contrasts.P50, all.get(1), all.get(0));
+        "a scan of one row beside 64 large pages", "alone", RatioTable.P50, all.get(1), all.get(0));
   }
 
   private void compareWriters() throws InterruptedException {
@@ -97,18 +97,18 @@ final class NeighboursPart {
     Side alone = beside("alone", modest, Load.PUT_FEW);
     Side crowded = beside("beside scans", modest, Load.PUT_FEW, videos);
     List<Turns> all =
-        lab.driver.compare(List.of(alone, crowded), new Plan(4, 1, 36, Turn::p99Millis));
+        lab.driver.compare(List.of(alone, crowded), new TurnSchedule(4, 1, 36, Turn::p99Millis));
     rows.add(
-        "8 puts beside 200 scans of 1 MB values", "alone", Contrasts.P99, all.get(1), all.get(0));
+        "8 puts beside 200 scans of 1 MB values", "alone", RatioTable.P99, all.get(1), all.get(0));
   }
 
   private void compareFloods(Load load) throws InterruptedException {
     Side usual = beside("beside 256 puts", modest, load, flood(greedy, Workload.PUT, 256));
     Side crowded = beside("beside 8,000 puts", modest, load, flood(greedy, Workload.PUT, 8_000));
     List<Turns> all =
-        lab.driver.compare(List.of(usual, crowded), new Plan(0, 1, 24, Turn::p50Millis));
+        lab.driver.compare(List.of(usual, crowded), new TurnSchedule(0, 1, 24, Turn::p50Millis));
     String call = "a " + load.workload().word() + " beside 8,000 outstanding puts";
-    rows.add(call, "beside 256", Contrasts.P50, all.get(1), all.get(0));
+    rows.add(call, "beside 256", RatioTable.P50, all.get(1), all.get(0));
   }
 
   private Side pages(Supplier<ByteString> prefix, int outstanding) {

@@ -7,7 +7,8 @@ import java.util.Set;
 
 /**
  * The parts, in the order in which they run. Most share one warm cluster, so those that leave data
- * in it come late. A new part needs a line here, and its markers in a page of the {@link Manual}.
+ * in it come late. A new part needs a line here, and its markers in a page of the {@link
+ * ManualWriter}.
  */
 enum Part {
   MILLIONS,
@@ -41,7 +42,7 @@ enum Part {
   }
 
   /** Measures, and adds the results to {@code section}. */
-  void measure(Lab lab, Section section) throws Exception {
+  void measure(Testbed lab, Section section) throws Exception {
     switch (this) {
       case MILLIONS -> MillionsPart.measure(lab, section);
       case CHECK -> CheckPart.measure(lab, section);

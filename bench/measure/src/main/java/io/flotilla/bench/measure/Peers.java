@@ -54,14 +54,15 @@ final class Peers {
     }
   }
 
-  static Store etcd(Lab lab, Site site, int clients) throws Exception {
+  static Store etcd(Testbed lab, ProcessScope site, int clients) throws Exception {
     return etcd(lab, site, clients, UnaryOperator.identity());
   }
 
   /** The same, whose members call each other at the addresses that {@code links} gives. */
-  static Store etcd(Lab lab, Site site, int clients, UnaryOperator<String> links) throws Exception {
+  static Store etcd(Testbed lab, ProcessScope site, int clients, UnaryOperator<String> links)
+      throws Exception {
     lab.uses("etcd " + version(site.output(ETCD, "--version")));
-    int base = Site.freeBase(0, 1, 2, 3, 4, 5);
+    int base = ProcessScope.freeBase(0, 1, 2, 3, 4, 5);
     List<String> addresses = addresses(base);
     List<String> peers = addresses(base + SERVERS);
     String members =
@@ -80,7 +81,7 @@ final class Peers {
               "--listen-peer-urls=http://" + peers.get(i),
               "--initial-advertise-peer-urls=http://" + links.apply(peers.get(i)),
               "--initial-cluster=" + members,
-              "--max-txn-ops=" + Filling.TRANSACTION_PUTS,
+              "--max-txn-ops=" + LargeKeySet.TRANSACTION_PUTS,
               // With the defaults of version 3.4, a large store would fill its memory and its
               // quota.
               "--snapshot-count=10000",
@@ -122,9 +123,9 @@ final class Peers {
         .toList();
   }
 
-  static Store redis(Lab lab) throws Exception {
+  static Store redis(Testbed lab) throws Exception {
     List<Path> classPath = build(lab);
-    Site site = lab.site();
+    ProcessScope site = lab.site();
     List<Long> servers = new ArrayList<>();
     String primary = redisServers(lab, servers);
     Target client =
@@ -133,42 +134,42 @@ final class Peers {
   }
 
   /** Starts Redis with two replicas, adds them to {@code servers}, and returns its address. */
-  static String redisServers(Lab lab, List<Long> servers) throws Exception {
-    Site site = lab.site();
+  static String redisServers(Testbed lab, List<Long> servers) throws Exception {
+    ProcessScope site = lab.site();
     lab.uses("Redis " + version(site.output(REDIS, "--version")));
-    int base = Site.freeBase(0, 1, 2);
+    int base = ProcessScope.freeBase(0, 1, 2);
     for (int i = 0; i < SERVERS; i++) {
       Path home = site.directory("redis" + i);
       Path config = home.resolve("redis.conf");
       Files.write(
           config,
           List.of(
-              "bind " + Site.HOST,
+              "bind " + ProcessScope.HOST,
               "port " + (base + i),
               "save \"\"",
               "appendonly yes",
               "appendfsync always",
               "repl-diskless-sync-delay 0",
-              i == 0 ? "" : "replicaof " + Site.HOST + " " + base));
+              i == 0 ? "" : "replicaof " + ProcessScope.HOST + " " + base));
       ProcessBuilder command = new ProcessBuilder(REDIS, config.toString());
       servers.add(site.start("redis" + i, command.directory(home.toFile())).pid());
       int port = base + i;
-      site.await("Redis listens", () -> Site.isListening(port));
+      site.await("Redis listens", () -> ProcessScope.isListening(port));
     }
     return addresses(base).get(0);
   }
 
-  static Store rheaKv(Lab lab, Site site, int heapMib) throws Exception {
+  static Store rheaKv(Testbed lab, ProcessScope site, int heapMib) throws Exception {
     List<Path> classPath = build(lab);
     String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(":"));
     lab.uses("RheaKV " + version(jars.substring(jars.indexOf("jraft-rheakv-core"))));
-    int base = Site.freeBase(0, 1, 2);
+    int base = ProcessScope.freeBase(0, 1, 2);
     String all = String.join(",", addresses(base));
     List<Long> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
       Path home = site.directory("rheakv" + i);
       ProcessBuilder command =
-          new ProcessBuilder(Site.JAVA, "-Xmx" + heapMib + "m", "-XX:+UseSerialGC");
+          new ProcessBuilder(ProcessScope.JAVA, "-Xmx" + heapMib + "m", "-XX:+UseSerialGC");
       List<String> words = command.command();
       ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
           .filter(option -> option.matches("--add-opens.*|.*CompilerThreads|-Dsofa.*"))
@@ -181,22 +182,23 @@ final class Peers {
       servers.add(site.start("rheakv" + i, command.directory(home.toFile())).pid());
     }
     site.await(
-        "RheaKV listens", () -> IntStream.range(base, base + SERVERS).allMatch(Site::isListening));
+        "RheaKV listens",
+        () -> IntStream.range(base, base + SERVERS).allMatch(ProcessScope::isListening));
     Target client = site.own(new IsolatedClient(classPath, "io.flotilla.peers.RheaCalls", all));
     return ready(site, new Store(RHEA_KV, servers, List.of(client)));
   }
 
   /** Builds the project with the code that calls other stores, and returns its class path. */
-  private static List<Path> build(Lab lab) throws IOException, InterruptedException {
+  private static List<Path> build(Testbed lab) throws IOException, InterruptedException {
     Path project = lab.root.resolve("bench/measure/peers");
-    Site site = lab.site();
+    ProcessScope site = lab.site();
     site.run("mvn", "mvn", "-B", "-f", "" + project, "compile", "dependency:copy-dependencies");
     return IsolatedClient.classPath(
         project.resolve("target/classes"), project.resolve("target/dependency"));
   }
 
   /** Waits until as many puts in a row succeed as there are servers to take them in turn. */
-  private static Store ready(Site site, Store store) throws Exception {
+  private static Store ready(ProcessScope site, Store store) throws Exception {
     Target client = store.client();
     site.await(
         store.name() + " serves",
@@ -208,7 +210,9 @@ final class Peers {
   }
 
   private static List<String> addresses(int base) {
-    return IntStream.range(base, base + SERVERS).mapToObj(port -> Site.HOST + ":" + port).toList();
+    return IntStream.range(base, base + SERVERS)
+        .mapToObj(port -> ProcessScope.HOST + ":" + port)
+        .toList();
   }
 
   private static String version(String text) {

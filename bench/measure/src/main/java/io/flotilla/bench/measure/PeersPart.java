@@ -8,7 +8,7 @@ import java.util.List;
 final class PeersPart {
   private PeersPart() {}
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     Servers cluster = lab.cluster();
     Store unary = cluster.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
     Store etcd = Peers.etcd(lab, lab.site(), 1);
@@ -19,7 +19,7 @@ final class PeersPart {
 
     Table table = new Table("call", "store", "p50, ms", "p99, ms", "p50, times Flotilla's");
     for (Load load : List.of(Load.GET_ONE, Load.PUT_ONE)) {
-      List<Turns> all = lab.driver.compare(stores, load, Plan.ofLatencies(3, 18));
+      List<Turns> all = lab.driver.compare(stores, load, TurnSchedule.ofLatencies(3, 18));
       for (int i = 0; i < stores.size(); i++) {
         Turns turns = all.get(i);
         table.row(
@@ -35,7 +35,7 @@ final class PeersPart {
   }
 
   /** Compares puts and then gets, each for so many seconds. The first store is Flotilla. */
-  static Table rates(Lab lab, List<Store> stores, int outstanding, double seconds)
+  static Table rates(Testbed lab, List<Store> stores, int outstanding, double seconds)
       throws Exception {
     Table table =
         new Table("call", "store", "a second", "server CPU, µs", "Flotilla, times that rate");
@@ -45,7 +45,7 @@ final class PeersPart {
       }
       List<Turns> all =
           lab.driver.compare(
-              stores, Load.of(workload, outstanding), Plan.ofRates(18, 0.4, seconds));
+              stores, Load.of(workload, outstanding), TurnSchedule.ofRates(18, 0.4, seconds));
       for (int i = 0; i < stores.size(); i++) {
         Turns turns = all.get(i);
         table.row(

@@ -22,12 +22,12 @@ final class RedisPart {
   private final List<Long> redisPids = new ArrayList<>();
   private final HostPort redis;
 
-  private RedisPart(Lab lab) throws Exception {
+  private RedisPart(Testbed lab) throws Exception {
     this.cluster = lab.cluster();
     this.redis = HostPort.parse(Peers.redisServers(lab, redisPids));
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     RedisPart part = new RedisPart(lab);
     part.loadLimiter();
     Table table =
@@ -40,7 +40,7 @@ final class RedisPart {
               side("Redis, " + call.title, part.redisPids, () -> part.ofRedis(call)),
               side("standalone, " + call.title, pids, () -> part.ofStandalone(call)),
               side("cluster mode, " + call.title, pids, () -> part.ofClusterMode(call)));
-      List<Turns> all = lab.driver.compare(sides, Plan.ofRates(12, 0.3, 18));
+      List<Turns> all = lab.driver.compare(sides, TurnSchedule.ofRates(12, 0.3, 18));
       Turns theirs = all.get(0);
       table.row(call.title, theirs.rate(), all.get(2).over(theirs), all.get(1).over(theirs));
     }

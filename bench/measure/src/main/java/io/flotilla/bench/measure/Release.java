@@ -30,7 +30,7 @@ record Release(Path command) {
   }
 
   /** The command of a checkout builds it first, if necessary. */
-  String version(Site site) throws IOException, InterruptedException {
+  String version(ProcessScope site) throws IOException, InterruptedException {
     String said = site.output(words("--version"));
     Matcher version = Pattern.compile("(?m)^flotilla (\\d\\S+)$").matcher(said);
     if (!version.find()) {

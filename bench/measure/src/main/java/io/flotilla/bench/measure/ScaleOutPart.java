@@ -26,7 +26,7 @@ final class ScaleOutPart {
 
   private ScaleOutPart() {}
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     lab.discardClusters();
     // A machine that cannot limit the nodes says so before anything starts.
     new ControlGroup("cpu", "trial").close();
@@ -50,7 +50,8 @@ final class ScaleOutPart {
     for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
       List<Side> sides = stores.stream().map(store -> side(lab, store, workload)).toList();
       List<Turns> all =
-          lab.driver.compare(sides, Plan.ofRates(1, 1.5, workload == Workload.PUT ? 150 : 70));
+          lab.driver.compare(
+              sides, TurnSchedule.ofRates(1, 1.5, workload == Workload.PUT ? 150 : 70));
 
       growth.row(workload.word(), all.get(1).over(all.get(0)), all.get(2).over(all.get(0)));
       for (int i = 0; i < SIZES.size(); i++) {
@@ -65,7 +66,7 @@ final class ScaleOutPart {
     section.add(growth);
   }
 
-  private static Side side(Lab lab, Store store, Workload workload) {
+  private static Side side(Testbed lab, Store store, Workload workload) {
     return lab.driver.side(store, Load.of(workload, store.pids().size() * OUTSTANDING_A_NODE));
   }
 }

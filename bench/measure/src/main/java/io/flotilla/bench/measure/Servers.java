@@ -40,7 +40,7 @@ final class Servers {
   private static final long POLL_MILLIS = 400;
 
   /** It holds nothing but these servers, so they can fail and end without others. */
-  final Site site;
+  final ProcessScope site;
 
   final ClientConfig config;
 
@@ -50,17 +50,18 @@ final class Servers {
   private final Release release;
   private final Setup setup;
   private final Optional<Zones> zones;
-  private final int base = Site.freeBase(IntStream.range(1, PORTS).toArray());
+  private final int base = ProcessScope.freeBase(IntStream.range(1, PORTS).toArray());
   private final Target target;
   private final Map<Integer, Process> nodes = new ConcurrentSkipListMap<>();
 
   /** Returns when the cluster is balanced. It has at most nine nodes. */
-  Servers(Site owner, Release release, Setup setup) throws Exception {
+  Servers(ProcessScope owner, Release release, Setup setup) throws Exception {
     this(owner, release, setup, Optional.empty());
   }
 
   /** The same in these zones, of which the first has the leaders. */
-  Servers(Site owner, Release release, Setup setup, Optional<Zones> zones) throws Exception {
+  Servers(ProcessScope owner, Release release, Setup setup, Optional<Zones> zones)
+      throws Exception {
     this.zones = zones;
     this.site = owner.child();
     this.release = release;
@@ -86,7 +87,8 @@ final class Servers {
       launch(node);
     }
     site.await(
-        "the servers listen", () -> ids().stream().allMatch(id -> Site.isListening(base + id)));
+        "the servers listen",
+        () -> ids().stream().allMatch(id -> ProcessScope.isListening(base + id)));
     run(init.toArray(String[]::new));
     client = site.own(FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(3))));
     target = site.own(new Crowd(1, Protocol.LIBRARY, config)).targets().get(0);
@@ -100,7 +102,7 @@ final class Servers {
   }
 
   /** The same, called by new clients that end with {@code owner}. */
-  Store connect(Site owner, String name, Protocol protocol, int clients) {
+  Store connect(ProcessScope owner, String name, Protocol protocol, int clients) {
     return new Store(
         name, store().pids(), owner.own(new Crowd(clients, protocol, config)).targets());
   }
@@ -116,7 +118,8 @@ final class Servers {
 
   /** The address of a node's Redis port, in cluster mode or standalone. */
   HostPort redis(int node, boolean isCluster) {
-    return new HostPort(Site.HOST, base + (isCluster ? REDIS_CLUSTER_PORTS : REDIS_PORTS) + node);
+    return new HostPort(
+        ProcessScope.HOST, base + (isCluster ? REDIS_CLUSTER_PORTS : REDIS_PORTS) + node);
   }
 
   Path data(int node) throws IOException {
@@ -228,7 +231,7 @@ final class Servers {
     run("certs", "ca", directory);
     run("certs", "user", "admin", directory);
     for (int node = 1; node <= setup.nodes(); node++) {
-      run("certs", "node", "" + node, Site.HOST, directory);
+      run("certs", "node", "" + node, ProcessScope.HOST, directory);
     }
   }
 
@@ -249,6 +252,6 @@ final class Servers {
   }
 
   private String address(int offset) {
-    return Site.HOST + ":" + (base + offset);
+    return ProcessScope.HOST + ":" + (base + offset);
   }
 }

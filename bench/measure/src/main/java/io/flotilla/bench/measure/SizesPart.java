@@ -30,7 +30,7 @@ final class SizesPart {
     }
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     Store shared = lab.cluster().store();
     Table table =
         new Table("call", "value bytes", "MB a second", "calls, times those of 128 bytes");
@@ -45,7 +45,7 @@ final class SizesPart {
         }
         sides.add(lab.driver.side(store, sized));
       }
-      List<Turns> all = lab.driver.compare(sides, Plan.ofRates(1, 0.4, 20));
+      List<Turns> all = lab.driver.compare(sides, TurnSchedule.ofRates(1, 0.4, 20));
       for (int i = 1; i < SIZES.size(); i++) {
         Turns turns = all.get(i);
         table.row(

@@ -28,15 +28,15 @@ final class StandbyPart {
   private static final long SAMPLE_MILLIS = 100;
   private static final double MEGA = 1e6;
 
-  private final Lab lab;
-  private final Site site;
+  private final Testbed lab;
+  private final ProcessScope site;
   private final Servers first;
   private final Servers second;
 
   /** It follows each switch, and shares no queue with the load. */
   private final FlotillaClient application;
 
-  private StandbyPart(Lab lab) throws Exception {
+  private StandbyPart(Testbed lab) throws Exception {
     this.lab = lab;
     this.site = lab.site();
     this.first = lab.cluster(Setup.HISTORY);
@@ -44,7 +44,7 @@ final class StandbyPart {
     this.application = site.own(FlotillaClient.connect(first.config));
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     new StandbyPart(lab).measure(section);
     lab.discard(Setup.HISTORY);
   }

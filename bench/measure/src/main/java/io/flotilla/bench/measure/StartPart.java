@@ -7,7 +7,7 @@ final class StartPart {
 
   private StartPart() {}
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     lab.discard(Setup.PLAIN);
     Store store = lab.coldCluster(Setup.PLAIN).store();
     Table table =

@@ -6,7 +6,7 @@ import java.util.List;
 final class TwinParts {
   private TwinParts() {}
 
-  static void release(Lab lab, Section section) throws Exception {
+  static void release(Testbed lab, Section section) throws Exception {
     Release other = Release.in(lab.options.previous.orElseThrow());
     String version = other.version(lab.site());
     Store old = new Servers(lab.site(), other, Setup.PLAIN.named("release " + version)).store();
@@ -18,7 +18,7 @@ final class TwinParts {
     section.add(table);
   }
 
-  static void tls(Lab lab, Section section) throws Exception {
+  static void tls(Testbed lab, Section section) throws Exception {
     Store plain = lab.cluster().store();
     Store secure = lab.start(Setup.SECURE).store();
     lab.warm(secure);
@@ -29,8 +29,9 @@ final class TwinParts {
     section.add(table);
   }
 
-  private static Ratio ratio(Lab lab, Store store, Store base, Load load) throws Exception {
-    List<Turns> turns = lab.driver.compare(List.of(store, base), load, Plan.ofRates(6, 0.4, 20));
+  private static Ratio ratio(Testbed lab, Store store, Store base, Load load) throws Exception {
+    List<Turns> turns =
+        lab.driver.compare(List.of(store, base), load, TurnSchedule.ofRates(6, 0.4, 20));
     return turns.get(0).over(turns.get(1));
   }
 }

@@ -28,7 +28,7 @@ final class WatchesPart {
     }
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     Store store = lab.cluster().store();
     FlotillaClient reader = lab.site().own(FlotillaClient.connect(lab.cluster().config));
     // The tag puts all three keys into one group.
@@ -41,7 +41,7 @@ final class WatchesPart {
       Watch watch = lab.site().own(reader.watch(spec).join());
       stores.add(store.through(name, new Watched(store.client(), key(name), Optional.of(watch))));
     }
-    List<Turns> all = lab.driver.compare(stores, Load.PUT_ONE, Plan.ofLatencies(3, 18));
+    List<Turns> all = lab.driver.compare(stores, Load.PUT_ONE, TurnSchedule.ofLatencies(3, 18));
     Table table = new Table("watch of", "p50, ms", "p99, ms", "p50, times a put's");
     for (int i = 1; i < stores.size(); i++) {
       Turns turns = all.get(i);

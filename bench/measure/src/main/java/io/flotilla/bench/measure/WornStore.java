@@ -20,9 +20,9 @@ final class WornStore {
   private static final String EXPIRED = NeighboursPart.TAG + "expired/";
   private static final long SPREAD_MILLIS = 1_000;
 
-  private final Lab lab;
+  private final Testbed lab;
   private final Servers cluster;
-  private final Contrasts rows;
+  private final RatioTable rows;
   private final int jobs;
 
   /** How far ahead of their first put the deadlines must be. */
@@ -30,7 +30,7 @@ final class WornStore {
 
   private int removals;
 
-  WornStore(Lab lab, Servers cluster, Contrasts rows) {
+  WornStore(Testbed lab, Servers cluster, RatioTable rows) {
     this.lab = lab;
     this.cluster = cluster;
     this.rows = rows;
@@ -51,10 +51,10 @@ final class WornStore {
     awaitRemoval(EXPIRED);
     List<Store> heads = Stream.of(FULL, DELETED, EXPIRED).map(this::head).toList();
     List<Turns> all =
-        lab.driver.compare(heads, Load.GET_ONE, new Plan(3, 0.3, 16, Turn::serverMicros));
+        lab.driver.compare(heads, Load.GET_ONE, new TurnSchedule(3, 0.3, 16, Turn::serverMicros));
     String name = "the head of a queue after " + Text.of(jobs) + " jobs ";
-    rows.add(name + "were deleted", "a full queue", Contrasts.CPU, all.get(1), all.get(0));
-    rows.add(name + "expired", "a full queue", Contrasts.CPU, all.get(2), all.get(0));
+    rows.add(name + "were deleted", "a full queue", RatioTable.CPU, all.get(1), all.get(0));
+    rows.add(name + "expired", "a full queue", RatioTable.CPU, all.get(2), all.get(0));
   }
 
   void compareRemovals() throws InterruptedException {
@@ -62,9 +62,9 @@ final class WornStore {
     Side spread = new Side("spread deadlines", pids, seconds -> remove(SPREAD_MILLIS));
     Side one = new Side("one deadline", pids, seconds -> remove(0));
     List<Turns> all =
-        lab.driver.compare(List.of(spread, one), new Plan(0, 0.25, 50, Turn::serverMicros));
+        lab.driver.compare(List.of(spread, one), new TurnSchedule(0, 0.25, 50, Turn::serverMicros));
     String name = "removing one of " + Text.of(jobs) + " keys with one deadline";
-    rows.add(name, "spread deadlines", Contrasts.CPU, all.get(1), all.get(0));
+    rows.add(name, "spread deadlines", RatioTable.CPU, all.get(1), all.get(0));
   }
 
   private Store head(String queue) {
@@ -107,6 +107,6 @@ final class WornStore {
   }
 
   private static ByteString key(String prefix, int number) {
-    return ByteString.copyFromUtf8(prefix).concat(Filling.key(number));
+    return ByteString.copyFromUtf8(prefix).concat(LargeKeySet.key(number));
   }
 }

@@ -40,11 +40,11 @@ final class ZoneCalls {
   /** A kind of call, on the key with a number. */
   interface Call extends BiFunction<Target, Integer, CompletableFuture<?>> {}
 
-  private final Lab lab;
+  private final Testbed lab;
   private final ShardMap map;
   private int used;
 
-  ZoneCalls(Lab lab, ShardMap map) {
+  ZoneCalls(Testbed lab, ShardMap map) {
     this.lab = lab;
     this.map = map;
   }

@@ -32,8 +32,8 @@ final class ZonesPart {
   /** Placement numbers its own groups from 9001. */
   private static final int GID = 1;
 
-  private final Lab lab;
-  private final Site site;
+  private final Testbed lab;
+  private final ProcessScope site;
   private final Zones zones;
   private final Servers cluster;
   private final ZoneCalls calls;
@@ -44,7 +44,7 @@ final class ZonesPart {
     static final Copies UNKNOWN = new Copies(0, Double.NaN, Double.NaN);
   }
 
-  private ZonesPart(Lab lab, String name, Duration roundTrip) throws Exception {
+  private ZonesPart(Testbed lab, String name, Duration roundTrip) throws Exception {
     this.lab = lab;
     this.site = lab.site().child();
     this.zones = site.ownAfterProcesses(new Zones(roundTrip));
@@ -57,13 +57,13 @@ final class ZonesPart {
     cluster.awaitBalance();
   }
 
-  static void measure(Lab lab, Section section) throws Exception {
+  static void measure(Testbed lab, Section section) throws Exception {
     // A smoke run saves a third of its time, because the second cluster would try nothing new.
     Copies undelayed = lab.options.isSmoke ? Copies.UNKNOWN : copyWithoutDelay(lab);
     new ZonesPart(lab, "zones", ROUND_TRIP).measure(section, undelayed);
   }
 
-  private static Copies copyWithoutDelay(Lab lab) throws Exception {
+  private static Copies copyWithoutDelay(Testbed lab) throws Exception {
     ZonesPart plain = new ZonesPart(lab, "zones without delay", Duration.ZERO);
     Copies undelayed = plain.copy();
     plain.site.clear();
@@ -71,7 +71,7 @@ final class ZonesPart {
   }
 
   private void measure(Section section, Copies undelayed) throws Exception {
-    Site etcdSite = site.child();
+    ProcessScope etcdSite = site.child();
     Store etcd = Peers.etcd(lab, etcdSite, 1, zones::fromAfar);
     List<String> members = Peers.etcdAddresses(etcd);
     calls.fill(etcd.client());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Compares stores whose true ratio is known, in virtual time on a machine with seeded noise. */
 final class ComparisonTest {
   private static final int SEEDS = 500;
-  private static final Plan MINUTE = Plan.ofRates(0, 1, 60);
+  private static final TurnSchedule MINUTE = TurnSchedule.ofRates(0, 1, 60);
 
   /** Its speed drifts, wanders, and differs from turn to turn. Each store has one server. */
   private static final class NoisyMachine implements Comparison.Machine {
@@ -52,7 +52,7 @@ final class ComparisonTest {
           });
     }
 
-    List<Turns> compare(Plan plan, Side... sides) throws InterruptedException {
+    List<Turns> compare(TurnSchedule plan, Side... sides) throws InterruptedException {
       return new Comparison(this, List.of(sides), plan, new Driver(1, 1)::attempt).run();
     }
 

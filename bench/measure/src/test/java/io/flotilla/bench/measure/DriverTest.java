@@ -38,7 +38,7 @@ final class DriverTest {
   void aStoreThatFailsLosesOnlyItsOwnFigures() throws Exception {
     List<Store> stores = List.of(store("a", call -> true), store("b", call -> false));
 
-    List<Turns> turns = driver.compare(stores, GETS, Plan.ofRates(1, 1, 1));
+    List<Turns> turns = driver.compare(stores, GETS, TurnSchedule.ofRates(1, 1, 1));
 
     assertThat(turns.get(1).rate()).isPositive();
     assertThat(turns.get(1).over(turns.get(0))).hasToString("n/a");

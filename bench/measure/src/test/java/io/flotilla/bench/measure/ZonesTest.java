@@ -20,11 +20,12 @@ final class ZonesTest {
   void aCallerInAnotherZoneWaitsForEachRoundTripAndIsCounted() throws Exception {
     try (Zones zones = new Zones(ROUND_TRIP);
         ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      String address = Site.HOST + ":" + node.getLocalPort();
+      String address = ProcessScope.HOST + ":" + node.getLocalPort();
       zones.place(1, new ProcessBuilder(), address);
       assertThat(zones.route("a", address)).isEqualTo(address);
 
-      try (Socket caller = new Socket(Site.HOST, HostPort.parse(zones.route("b", address)).port());
+      try (Socket caller =
+              new Socket(ProcessScope.HOST, HostPort.parse(zones.route("b", address)).port());
           Socket called = node.accept()) {
         assertThat(Driver.secondsOf(() -> echo(caller, called)))
             .isGreaterThanOrEqualTo(ROUND_TRIP.toMillis() / 1e3);

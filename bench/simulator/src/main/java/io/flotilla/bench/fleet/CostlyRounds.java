@@ -1,7 +1,7 @@
 package io.flotilla.bench.fleet;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
-import io.flotilla.base.rpc.Trickle;
+import io.flotilla.base.rpc.SlowTransferDetector;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
@@ -85,6 +85,6 @@ record Frame(Kind kind, ByteString body) {
       return OptionalLong.empty();
     }
     long nanos = TimeUnit.SECONDS.toNanos(Byte.toUnsignedInt(body.byteAt(0)));
-    return OptionalLong.of(Math.min(nanos, Trickle.PATIENCE_NANOS_MAX));
+    return OptionalLong.of(Math.min(nanos, SlowTransferDetector.PATIENCE_NANOS_MAX));
   }
 }

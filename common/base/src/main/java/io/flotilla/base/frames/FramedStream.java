@@ -8,7 +8,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcStream;
-import io.flotilla.base.rpc.Trickle;
+import io.flotilla.base.rpc.SlowTransferDetector;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import java.net.ProtocolException;
@@ -47,7 +47,7 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
   private final EventLoop loop;
   private final FrameLimits limits;
   private final FrameReader reader;
-  private final Trickle trickle = new Trickle(this::readsSlowly);
+  private final SlowTransferDetector trickle = new SlowTransferDetector(this::readsSlowly);
   private State state = State.OPENING;
   private Optional<Listener> listener = Optional.empty();
   private Timeout tick;
@@ -80,7 +80,7 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
   /** Takes an {@code OPEN} or {@code ACCEPT}. Returns whether the handshake expected it. */
   abstract boolean shakeHands(Frame frame);
 
-  /** A message of the other side is arriving slowly. See {@link Trickle}. */
+  /** A message of the other side is arriving slowly. See {@link SlowTransferDetector}. */
   abstract void readsSlowly(long patienceNanos);
 
   /** The other side has said the same of a message of this side. */

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>gRPC calls are not thread-safe for senders, so this lock serialises them. Listeners are called
  * without it.
  */
-abstract class BoundedStream implements RpcStream {
+public abstract class BoundedStream implements RpcStream {
   /** Frames that may be delivered before the listener has consumed the first. */
-  static final int WINDOW = 4;
+  public static final int WINDOW = 4;
 
   /** Frames consumed before more are requested. Each request is a hop to the network thread. */
   private static final int TAKEN_BATCH = WINDOW / 2;
@@ -28,24 +28,24 @@ abstract class BoundedStream implements RpcStream {
   private long queuedBytes;
   private Optional<RpcFailure> aborted = Optional.empty();
 
-  BoundedStream(RpcLimits limits) {
+  public BoundedStream(RpcLimits limits) {
     this.limits = limits;
   }
 
   /** Whether the call would send a frame at once. */
-  abstract boolean callIsReady();
+  public abstract boolean callIsReady();
 
   /** Requests this many more frames from the network. Any thread. */
-  abstract void request(int frames);
+  public abstract void request(int frames);
 
   /** Gives the call a frame. */
-  abstract void write(ByteString frame);
+  public abstract void write(ByteString frame);
 
   /** Ends the call after the frames already given to it. */
-  abstract void finish();
+  public abstract void finish();
 
   /** Ends the call and drops its queued frames. The network then reports the end. */
-  abstract void abort();
+  public abstract void abort();
 
   @Override
   public final synchronized boolean isReady() {
@@ -83,7 +83,7 @@ abstract class BoundedStream implements RpcStream {
    * Delivers a frame. Without a listener it is consumed anyway, because a call ends only after its
    * last frame.
    */
-  final void arrived(ByteString frame, Listener listener) {
+  public final void arrived(ByteString frame, Listener listener) {
     int bytes = frame.size();
     if (listening) {
       listener.onFrame(frame, () -> taken(bytes));
@@ -93,12 +93,12 @@ abstract class BoundedStream implements RpcStream {
   }
 
   /** Whether the owner still wants callbacks. */
-  final boolean isListening() {
+  public final boolean isListening() {
     return listening;
   }
 
   /** The peer or the network ended the stream. Returns the failure to report, if any. */
-  final synchronized Optional<RpcFailure> ended(RpcFailure reason) {
+  public final synchronized Optional<RpcFailure> ended(RpcFailure reason) {
     end();
     if (!listening) {
       return Optional.empty();

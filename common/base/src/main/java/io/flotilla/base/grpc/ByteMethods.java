@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Caches gRPC method descriptors whose messages are bytes. Any thread. */
-final class ByteMethods {
+public final class ByteMethods {
   /** Our method names are constants; the bound guards against a caller that generates names. */
   private static final int CACHED_MAX = 512;
 
@@ -16,15 +16,16 @@ final class ByteMethods {
   private final Map<String, MethodDescriptor<ByteString, ByteString>> streams =
       new ConcurrentHashMap<>();
 
-  MethodDescriptor<ByteString, ByteString> unary(String method) {
+  public MethodDescriptor<ByteString, ByteString> unary(String method) {
     return cached(unary, method, MethodType.UNARY);
   }
 
-  MethodDescriptor<ByteString, ByteString> stream(String method) {
+  public MethodDescriptor<ByteString, ByteString> stream(String method) {
     return cached(streams, method, MethodType.BIDI_STREAMING);
   }
 
-  static MethodDescriptor<ByteString, ByteString> descriptor(String method, MethodType type) {
+  public static MethodDescriptor<ByteString, ByteString> descriptor(
+      String method, MethodType type) {
     return MethodDescriptor.newBuilder(ByteMarshaller.INSTANCE, ByteMarshaller.INSTANCE)
         .setType(type)
         .setFullMethodName(method)

@@ -10,7 +10,7 @@
  * ├ ConnectWait                 sends or cancels the calls that wait for a connection
  * ├ NameLookup, NameCache       resolve host names
  * ├ RelayProxy                  connects directly, or through a drill's relay
- * ├ SentMark                    whether a call may have left the process
+ * ├ SendTracer                    whether a call may have left the process
  * └ ClientStream, ClosedStream  an opened stream; one that failed to open
  * GrpcServerHost, ByteServices  a listening port and its services
  * ├ NodeGuard                   reserves methods for node certificates
@@ -18,7 +18,7 @@
  * GrpcWire, WireLink            the peer port; the queue for one peer
  * SocketPort                    a listening port for streams of bytes
  * NetworkLoop                   an event loop that also serves sockets
- * ├ LastingEpoll                keeps a half-closed socket in epoll
+ * ├ HalfCloseEpollHandler                keeps a half-closed socket in epoll
  * ├ HandoverLoop                moves a client's loop to a new thread
  * ├ BlockWatchdog               detects the blocked continuation that requires it
  * └ DeferredFuture              keeps continuations out of the loop's tasks

@@ -12,7 +12,7 @@
  * └ LoopServer, Reply           serve it on a loop
  * Rpc, RpcStream                carry bytes to another process; a stream of frames
  * ├ ForwardingRpc               changes only how streams are opened
- * ├ PatientRpc, Trickle         wait for a message that arrives slowly
+ * ├ TimeoutExtendingRpc, Trickle         wait for a message that arrives slowly
  * └ Portion                     how many bytes suit the rate of a link
  * RpcServer                     binds the names of methods to handlers of bytes
  * ├ RpcHandler, StreamHandler   serve unary calls and streams

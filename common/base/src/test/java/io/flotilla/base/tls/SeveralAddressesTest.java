@@ -3,10 +3,10 @@ package io.flotilla.base.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Discarding;
+import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.loop.NetworkLoop;
+import io.flotilla.base.rpc.DiscardingListener;
 import io.flotilla.base.rpc.Rpc;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -61,7 +61,8 @@ final class SeveralAddressesTest {
               new GrpcRpc(RpcLimits.DEFAULT, loop, Tls.forClient(Path.of(arguments[0])))) {
         Rpc rpc = grpc.withFrames(METHOD);
         loop.execute(
-            () -> rpc.open(arguments[1], METHOD, Discarding.LISTENER).send(ByteString.EMPTY));
+            () ->
+                rpc.open(arguments[1], METHOD, DiscardingListener.LISTENER).send(ByteString.EMPTY));
         System.in.readAllBytes();
       }
     }

@@ -1,6 +1,6 @@
 package io.flotilla.client.atomically;
 
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.handoff.Inbox;

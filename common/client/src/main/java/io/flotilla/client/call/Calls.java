@@ -1,6 +1,6 @@
 package io.flotilla.client.call;
 
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;

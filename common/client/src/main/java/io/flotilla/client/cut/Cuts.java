@@ -1,11 +1,11 @@
 package io.flotilla.client.cut;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Endpoints;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Retry;
-import io.flotilla.base.rpc.Retry.Next;
-import io.flotilla.base.rpc.Retry.Time;
+import io.flotilla.base.call.Endpoints;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.Retry;
+import io.flotilla.base.call.Retry.Next;
+import io.flotilla.base.call.Retry.Time;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;

@@ -1,8 +1,8 @@
 package io.flotilla.client.replica;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientSeams;

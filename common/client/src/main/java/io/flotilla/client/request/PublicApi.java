@@ -1,17 +1,17 @@
 package io.flotilla.client.request;
 
-import static io.flotilla.base.rpc.Right.ADMIN;
-import static io.flotilla.base.rpc.Right.ANY_ROLE;
-import static io.flotilla.base.rpc.Right.BACKUP;
-import static io.flotilla.base.rpc.Right.LOGIN;
-import static io.flotilla.base.rpc.Right.LOOKUP;
-import static io.flotilla.base.rpc.Right.NODE;
-import static io.flotilla.base.rpc.Right.OWN_RULE;
+import static io.flotilla.base.call.Right.ADMIN;
+import static io.flotilla.base.call.Right.ANY_ROLE;
+import static io.flotilla.base.call.Right.BACKUP;
+import static io.flotilla.base.call.Right.LOGIN;
+import static io.flotilla.base.call.Right.LOOKUP;
+import static io.flotilla.base.call.Right.NODE;
+import static io.flotilla.base.call.Right.OWN_RULE;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.Right;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.Right;
 import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.AppendResponse;

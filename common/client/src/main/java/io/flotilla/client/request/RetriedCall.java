@@ -1,6 +1,6 @@
 package io.flotilla.client.request;
 
-import io.flotilla.base.rpc.Retry;
+import io.flotilla.base.call.Retry;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;

@@ -62,18 +62,18 @@ public final class Reservations {
   }
 
   /** The reservations of all shards. That of shard 0, with the memo, is read last. */
-  public CompletableFuture<Standing> look() {
+  public CompletableFuture<ReservationSnapshot> look() {
     return first().thenCompose(first -> look(first.getShardCount()));
   }
 
-  private CompletableFuture<Standing> look(int count) {
+  private CompletableFuture<ReservationSnapshot> look(int count) {
     return Futures.all(IntStream.range(1, count).mapToObj(shard -> read(shard, count, 0)).toList())
         .thenCompose(
             others ->
                 first()
                     .thenApply(
                         first ->
-                            new Standing(
+                            new ReservationSnapshot(
                                 Stream.concat(Stream.of(first), others.stream()).toList())));
   }
 
@@ -83,22 +83,23 @@ public final class Reservations {
    *
    * @param floor all later versions are above it; see {@link VersionFloor}
    */
-  public CompletableFuture<ReservedWriter> reserve(Standing seen, Purpose purpose, long floor) {
+  public CompletableFuture<ReservedWriter> reserve(
+      ReservationSnapshot seen, Purpose purpose, long floor) {
     return next(seen)
         .thenCompose(writer -> writer.reserve(purpose, floor).thenApply(done -> writer));
   }
 
   /** A writer that is newer than all in {@code seen}, and has not reserved anything yet. */
-  public CompletableFuture<ReservedWriter> next(Standing seen) {
+  public CompletableFuture<ReservedWriter> next(ReservationSnapshot seen) {
     return draw(seen, 0);
   }
 
   /** The same for a command that ends soon, so that a mirror waits for it. */
-  public CompletableFuture<ReservedWriter> nextBrief(Standing seen) {
+  public CompletableFuture<ReservedWriter> nextBrief(ReservationSnapshot seen) {
     return draw(seen, BRIEF);
   }
 
-  private CompletableFuture<ReservedWriter> draw(Standing seen, long mark) {
+  private CompletableFuture<ReservedWriter> draw(ReservationSnapshot seen, long mark) {
     CompletableFuture<ReservedWriter> next = seams.loop().newFuture();
     seams
         .loop()

@@ -30,7 +30,7 @@ public final class ReservedWriter {
   private static final int BATCH_ROWS_MAX = 2_000;
 
   private final Reservations reservations;
-  private final Standing seen;
+  private final ReservationSnapshot seen;
   private final long id;
   private final int count;
   private final Optional<Lineage> lineage;
@@ -38,7 +38,7 @@ public final class ReservedWriter {
 
   ReservedWriter(
       Reservations reservations,
-      Standing seen,
+      ReservationSnapshot seen,
       long id,
       Optional<Lineage> lineage,
       boolean isPastQuota) {
@@ -63,7 +63,7 @@ public final class ReservedWriter {
     return new ReservedWriter(reservations, seen, id, lineage, true);
   }
 
-  /** What {@link Standing#writer} shows while this is the newest writer. */
+  /** What {@link ReservationSnapshot#writer} shows while this is the newest writer. */
   public long id() {
     return id;
   }
@@ -102,7 +102,7 @@ public final class ReservedWriter {
     return releaseAll(
         floor,
         shard ->
-            Standing.isHeld(seen.shards().get(shard))
+            ReservationSnapshot.isHeld(seen.shards().get(shard))
                 ? keeping
                     .reserve(shard, seen.shards().get(shard).getPurpose(), 0)
                     .thenCompose(done -> release(shard, floor))

@@ -1,6 +1,6 @@
 package io.flotilla.client.reserve;
 
-import io.flotilla.base.rpc.Portion;
+import io.flotilla.base.rpc.AdaptiveBatchSize;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
@@ -19,7 +19,7 @@ public final class Uplink {
 
   private final EventLoop loop;
   private final PendingWork pending;
-  private final Portion portion = Portion.growingTo(UNDER_WAY_BYTES_MAX);
+  private final AdaptiveBatchSize portion = AdaptiveBatchSize.growingTo(UNDER_WAY_BYTES_MAX);
   private final ArrayDeque<Series> waiting = new ArrayDeque<>();
   private long underWayBytes;
 

@@ -1,6 +1,6 @@
 package io.flotilla.client.routing;
 
-import io.flotilla.base.rpc.Leaders;
+import io.flotilla.base.call.LeaderCache;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -32,7 +32,7 @@ public final class ShardRouter {
   private final TreeMap<Integer, OwnerHint> owners = new TreeMap<>();
 
   /** Picks the member to try while no leader is known. */
-  private Leaders search = new Leaders();
+  private LeaderCache search = new LeaderCache();
 
   private int readers;
 
@@ -46,7 +46,7 @@ public final class ShardRouter {
     map = Optional.empty();
     owners.clear();
     leaders.clear();
-    search = new Leaders();
+    search = new LeaderCache();
   }
 
   /** Adopts a newer map and drops the hints that it supersedes. */

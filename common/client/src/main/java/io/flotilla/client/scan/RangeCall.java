@@ -1,7 +1,7 @@
 package io.flotilla.client.scan;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.call.Backoff;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;

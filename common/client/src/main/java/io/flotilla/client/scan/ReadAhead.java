@@ -1,6 +1,6 @@
 package io.flotilla.client.scan;
 
-import io.flotilla.base.rpc.Portion;
+import io.flotilla.base.rpc.AdaptiveBatchSize;
 import io.flotilla.v1.ScanRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ public final class ReadAhead {
   /** So many ranges of one view can be read side by side. */
   private static final int RANGES_MAX = 4;
 
-  final Portion portion = Portion.growingTo(ScanRows.BYTES_MAX);
+  final AdaptiveBatchSize portion = AdaptiveBatchSize.growingTo(ScanRows.BYTES_MAX);
 
   private final Map<ScanRequest, List<OwnerRows>> byNextPage = new LinkedHashMap<>();
 

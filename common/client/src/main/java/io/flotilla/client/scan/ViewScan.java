@@ -1,7 +1,7 @@
 package io.flotilla.client.scan;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.call.Caller;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.v1.ScanRequest;

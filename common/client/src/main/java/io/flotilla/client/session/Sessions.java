@@ -1,8 +1,8 @@
 package io.flotilla.client.session;
 
-import io.flotilla.base.rpc.Backoff;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.Endpoints;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.MapWatch;

@@ -1,12 +1,12 @@
 package io.flotilla.client.view;
 
-import io.flotilla.base.rpc.Endpoints;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.PatientRpc;
-import io.flotilla.base.rpc.Retry;
-import io.flotilla.base.rpc.Retry.Next;
-import io.flotilla.base.rpc.Retry.Time;
+import io.flotilla.base.call.Endpoints;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.Retry;
+import io.flotilla.base.call.Retry.Next;
+import io.flotilla.base.call.Retry.Time;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.TimeoutExtendingRpc;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException.Code;
@@ -35,7 +35,7 @@ final class PinCalls {
 
   PinCalls(ClientSeams seams) {
     this.loop = seams.loop();
-    this.retry = new Retry(loop, new PatientRpc(loop, seams.rpc()), seams.random());
+    this.retry = new Retry(loop, new TimeoutExtendingRpc(loop, seams.rpc()), seams.random());
     this.pending = new PendingWork(loop);
   }
 

@@ -2,9 +2,9 @@ package io.flotilla.client.view;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;

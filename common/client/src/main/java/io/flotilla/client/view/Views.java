@@ -2,7 +2,7 @@ package io.flotilla.client.view;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Endpoints;
+import io.flotilla.base.call.Endpoints;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ClientSeams;

@@ -1,6 +1,6 @@
 package io.flotilla.client.watch;
 
-import io.flotilla.base.rpc.Leaders;
+import io.flotilla.base.call.LeaderCache;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
@@ -29,7 +29,7 @@ final class Routes {
 
   private final EventLoop loop;
   private final MapWatch maps;
-  private final Leaders leaders = new Leaders();
+  private final LeaderCache leaders = new LeaderCache();
   private final TreeMap<Integer, Hint> hints = new TreeMap<>();
   private final TreeSet<String> present = new TreeSet<>();
   private final TreeMap<String, Long> departedAt = new TreeMap<>();

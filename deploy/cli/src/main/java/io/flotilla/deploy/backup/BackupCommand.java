@@ -1,10 +1,10 @@
 package io.flotilla.deploy.backup;
 
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.copies.BrokenCollections;
 import io.flotilla.copies.backup.BackupJob;
 import io.flotilla.copies.backup.Retention;
 import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.collections.BrokenCollections;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;

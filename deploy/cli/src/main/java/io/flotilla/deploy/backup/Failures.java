@@ -3,7 +3,7 @@ package io.flotilla.deploy.backup;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.CopyFailure;
-import io.flotilla.copies.storage.Damaged;
+import io.flotilla.copies.storage.DamagedFile;
 import io.flotilla.copies.storage.StoreFailure;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -34,7 +34,7 @@ public final class Failures {
 
   /** Ends a command that reads backups. Damage is an answer there, and no bad input. */
   static CommandFailure ofReader(IOException failure) {
-    return failure instanceof Damaged
+    return failure instanceof DamagedFile
         ? CommandFailure.of(Exit.NO, "%s", Reasons.of(failure))
         : ofWriter(failure);
   }

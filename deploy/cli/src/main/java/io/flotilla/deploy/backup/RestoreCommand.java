@@ -3,12 +3,12 @@ package io.flotilla.deploy.backup;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Replay;
+import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.copies.backup.BackupSeries;
-import io.flotilla.copies.backup.Preview;
-import io.flotilla.copies.backup.Restore;
 import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.restore.Restore;
+import io.flotilla.copies.restore.RestorePreview;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.ClientCommand;
@@ -66,7 +66,7 @@ public final class RestoreCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     Restore.Options options = selection.checked(shell());
-    Optional<Moment> moment = to.map(text -> TypedMoment.parse(text, shell()));
+    Optional<RestorePoint> moment = to.map(text -> TypedMoment.parse(text, shell()));
     Place place = key.place(source, shell());
     Restore restore = new Restore(client, new ShellSeams(shell()), options);
     if (isDryRun) {
@@ -101,7 +101,7 @@ public final class RestoreCommand extends ClientCommand {
     return "from " + place + restore.reached().map(cut -> " to " + cut.time()).orElse("");
   }
 
-  private void print(Preview.Effect effect, ByteString touched) {
+  private void print(RestorePreview.Effect effect, ByteString touched) {
     shell().out().println(Ascii.toLowerCase(effect.name()) + "\t" + ByteEscapes.escaped(touched));
   }
 

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.backup;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.copies.backup.Restore;
-import io.flotilla.copies.backup.Risk;
+import io.flotilla.copies.restore.Restore;
+import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/** The options that say what a restore writes. Each {@link Risk} has a flag of its own. */
+/** The options that say what a restore writes. Each {@link RestoreRisk} has a flag of its own. */
 final class RestoreOptions {
   @Option(
       names = "--prefix",
@@ -148,16 +148,16 @@ final class RestoreOptions {
     return ByteString.copyFrom(ByteText.bytes(text));
   }
 
-  private Set<Risk> risks() {
-    Set<Risk> risks = EnumSet.noneOf(Risk.class);
+  private Set<RestoreRisk> risks() {
+    Set<RestoreRisk> risks = EnumSet.noneOf(RestoreRisk.class);
     if (force || acceptsIncomplete) {
-      risks.add(Risk.INCOMPLETE_BACKUP);
+      risks.add(RestoreRisk.INCOMPLETE_BACKUP);
     }
     if (force || overwrites) {
-      risks.add(Risk.OVERWRITE);
+      risks.add(RestoreRisk.OVERWRITE);
     }
     if (force || acceptsEmpty) {
-      risks.add(Risk.EMPTY_BACKUP);
+      risks.add(RestoreRisk.EMPTY_BACKUP);
     }
     return risks;
   }

@@ -1,6 +1,6 @@
 package io.flotilla.deploy.backup;
 
-import io.flotilla.copies.archive.Moment;
+import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
 import java.time.DateTimeException;
@@ -25,17 +25,17 @@ final class TypedMoment {
   private TypedMoment() {}
 
   /** Reads a typed time. One without a zone is in that of the shell, and the user is told so. */
-  static Moment parse(String text, Shell shell) {
+  static RestorePoint parse(String text, Shell shell) {
     String typed = text.strip().toUpperCase(Locale.ROOT);
     if (typed.equals("LATEST")) {
-      return Moment.LATEST;
+      return RestorePoint.LATEST;
     }
     Matcher parts = FORM.matcher(typed);
     try {
       if (parts.matches()) {
         LocalDateTime time = localTime(parts);
         String zone = parts.group(7);
-        return new Moment(
+        return new RestorePoint(
             zone == null
                 ? inZone(time, localZone(shell), shell)
                 : time.atZone(ZoneId.of(zone)).toInstant());

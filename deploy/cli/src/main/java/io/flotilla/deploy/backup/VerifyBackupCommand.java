@@ -1,12 +1,12 @@
 package io.flotilla.deploy.backup;
 
 import io.flotilla.base.text.Plural;
-import io.flotilla.copies.BrokenCollections;
 import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.backup.BackupVerifier;
 import io.flotilla.copies.backup.SavedBackup;
-import io.flotilla.copies.backup.Verification;
+import io.flotilla.copies.collections.BrokenCollections;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -42,8 +42,8 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     try {
       Place place = key.place(source, shell());
       SavedBackup backup = BackupSeries.choose(place);
-      Verification verification = new Verification(new ShellSeams(shell()));
-      Verification.Contents contents = verification.read(backup);
+      BackupVerifier verification = new BackupVerifier(new ShellSeams(shell()));
+      BackupVerifier.Contents contents = verification.read(backup);
       print(backup, contents);
       BrokenCollections.name(contents.broken(), backup, shell()::warn);
       if (backup.flaw().isPresent()) {
@@ -66,7 +66,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     return Exit.DONE;
   }
 
-  private void print(SavedBackup backup, Verification.Contents contents) {
+  private void print(SavedBackup backup, BackupVerifier.Contents contents) {
     print("backup", backup);
     print("cluster", backup.cluster());
     print("moment", backup.cut().map(cut -> cut.time().toString()).orElse("one for each group"));

@@ -2,9 +2,9 @@ package io.flotilla.deploy.bootstrap;
 
 import com.google.common.hash.Hashing;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.Caller.Result;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.Caller.Result;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Printable;

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.base.text.Reasons;
-import io.flotilla.bench.drill.HistoryCheck;
-import io.flotilla.bench.drill.Judgement;
+import io.flotilla.bench.drill.history.HistoryCheck;
+import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;

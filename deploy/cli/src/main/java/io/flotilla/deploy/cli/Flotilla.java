@@ -1,8 +1,8 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.base.grpc.NameCache;
+import io.flotilla.base.grpc.client.NameCache;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.server.Logs;
+import io.flotilla.deploy.server.log.Logs;
 
 /** The main class. */
 public final class Flotilla {

@@ -2,8 +2,8 @@ package io.flotilla.deploy.cli;
 
 import io.flotilla.bench.simulation.lab.Lab;
 import io.flotilla.bench.simulation.lab.LabOptions;
+import io.flotilla.bench.simulation.lab.LabScenario;
 import io.flotilla.bench.simulation.lab.Policy;
-import io.flotilla.bench.simulation.lab.Scenario;
 import io.flotilla.bench.simulation.lab.Story;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -53,7 +53,7 @@ final class LabCommand extends FlotillaCommand {
       table.print(shell().out(), Table.Format.TABLE);
       return Exit.DONE;
     }
-    Scenario scenario =
+    LabScenario scenario =
         Lab.find(name.get())
             .orElseThrow(
                 () ->
@@ -67,6 +67,6 @@ final class LabCommand extends FlotillaCommand {
   }
 
   private static String names() {
-    return Lab.scenarios().stream().map(Scenario::name).collect(Collectors.joining(", "));
+    return Lab.scenarios().stream().map(LabScenario::name).collect(Collectors.joining(", "));
   }
 }

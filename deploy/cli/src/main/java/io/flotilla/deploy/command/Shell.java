@@ -1,7 +1,7 @@
 package io.flotilla.deploy.command;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.flotilla.deploy.server.Journal;
+import io.flotilla.deploy.server.log.SystemdJournal;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -73,15 +73,19 @@ public record Shell(
 
   /** Reports something that does not end the command. */
   public void warn(String warning) {
-    report(Journal.WARNING, "flotilla: warning: " + warning);
+    report(SystemdJournal.WARNING, "flotilla: warning: " + warning);
   }
 
   /** Reports why the command has failed. */
   public void error(String reason) {
-    report(Journal.ERROR, "flotilla: " + reason);
+    report(SystemdJournal.ERROR, "flotilla: " + reason);
   }
 
   private void report(int priority, String text) {
-    say("%s", Journal.readsStandardError(env) ? Journal.marked(priority, text).strip() : text);
+    say(
+        "%s",
+        SystemdJournal.readsStandardError(env)
+            ? SystemdJournal.marked(priority, text).strip()
+            : text);
   }
 }

@@ -12,7 +12,7 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /** Parses keys and values from the command line. */
-final class Arguments {
+public final class Arguments {
   private static final String STANDARD_INPUT = "-";
 
   private Arguments() {}
@@ -30,7 +30,7 @@ final class Arguments {
   }
 
   /** The bytes that were typed. */
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFrom(ByteText.bytes(text));
   }
 

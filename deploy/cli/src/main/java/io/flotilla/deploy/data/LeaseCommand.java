@@ -112,7 +112,7 @@ public final class LeaseCommand extends FlotillaCommand {
       Lease lease = parse(name);
       requireAlive(
           every.isPresent()
-              ? Renewals.repeat(
+              ? LeaseKeepAlive.repeat(
                   () -> client.keepAlive(lease), every.get(), KeepAlive::pause, shell())
               : await(client.keepAlive(lease)));
       return Exit.DONE;

@@ -19,14 +19,14 @@
  * ├ RecordFormat, RecordReader  the file's format and its reader
  * │ ├ JsonLinesReader           JSON lines
  * │ ├ RowReader, RowWarning     rows of TSV or CSV; suspicious ones
- * │ │ ├ FirstRow                notices a header
+ * │ │ ├ HeaderDetector                notices a header
  * │ │ └ RowLayout               their separator and quoting
  * │ └ ImportRecord              a valid record
  * ├ ExpiredRecords              leaves out what would delete a live key
  * │ └ ReplacedRecords           the earlier lines of such keys
  * ├ LaterDeadlines              the live keys that would outlast their records
  * ├ ForeignExports              recognizes the JSON of Consul and etcd
- * ├ LostFile, LostReplay        a file of lost writes; its replay
+ * ├ LostWritesInput, LostWritesReplay        a file of lost writes; its replay
  * ├ ImportStep, ImportPreview   what a change would do to its key; --dry-run
  * └ Importer                     puts many records at a time
  * ExportCommand, ChangeLine     export all records; a change of a watch or feed as JSON

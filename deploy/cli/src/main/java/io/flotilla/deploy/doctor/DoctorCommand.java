@@ -92,8 +92,8 @@ public final class DoctorCommand extends TlsCommand {
     clock();
     files();
     mappings(server);
-    Samples fsync = fsync(server);
-    Samples trip = roundTrips(fsync);
+    LatencySamples fsync = fsync(server);
+    LatencySamples trip = roundTrips(fsync);
     timeouts(server.map(ServerConfig::raft).orElse(RaftConfig.DEFAULT), fsync, trip);
     table.print(shell().out(), format);
     return isHealthy ? Exit.DONE : Exit.NO;
@@ -121,7 +121,7 @@ public final class DoctorCommand extends TlsCommand {
   }
 
   private void clock() throws InterruptedException {
-    Samples late = Measure.lateness();
+    LatencySamples late = MachineProbes.lateness();
     boolean isSane = Instant.now().isAfter(Instant.parse("2024-01-01T00:00:00Z"));
     verdict(
         isSane,
@@ -167,11 +167,11 @@ public final class DoctorCommand extends TlsCommand {
     return Files.isDirectory(place) ? place : Path.of(".");
   }
 
-  private Samples fsync(Optional<ServerConfig> server) throws IOException {
+  private LatencySamples fsync(Optional<ServerConfig> server) throws IOException {
     Path existing = dataDirectory(server);
-    Samples fsync;
+    LatencySamples fsync;
     try {
-      fsync = Measure.fsync(existing);
+      fsync = MachineProbes.fsync(existing);
     } catch (IOException unusable) {
       throw CommandFailure.usage("cannot measure fsync in %s: %s", existing, Reasons.of(unusable));
     }
@@ -183,8 +183,8 @@ public final class DoctorCommand extends TlsCommand {
     return fsync;
   }
 
-  private Samples roundTrips(Samples fsync) throws IOException {
-    Optional<Samples> loopback = Measure.loopback();
+  private LatencySamples roundTrips(LatencySamples fsync) throws IOException {
+    Optional<LatencySamples> loopback = MachineProbes.loopback();
     verdict(
         loopback.isPresent(),
         "round trip, loopback",
@@ -192,17 +192,18 @@ public final class DoctorCommand extends TlsCommand {
             .map(own -> print(own.median()) + " (median), " + print(own.p99()))
             .orElse("no answer"),
         "the machine is overloaded: expect needless elections");
-    Samples slowest = loopback.orElseGet(() -> new Samples(new long[] {Measure.ASK_NANOS}));
+    LatencySamples slowest =
+        loopback.orElseGet(() -> new LatencySamples(new long[] {MachineProbes.ASK_NANOS}));
     for (String endpoint : named()) {
       StringBuilder advice = new StringBuilder("start it, or check firewalls");
-      Optional<Samples> found =
-          Measure.roundTrip(
+      Optional<LatencySamples> found =
+          MachineProbes.roundTrip(
               endpoint, tls(), failure -> advice.append(": ").append(failure.message()));
       if (found.isEmpty()) {
         verdict(false, "round trip to " + endpoint, "no answer", advice.toString());
         continue;
       }
-      Samples trip = found.get();
+      LatencySamples trip = found.get();
       good(
           "round trip to " + endpoint,
           print(trip.median()) + " (median), " + print(trip.p99()) + " (p99)");
@@ -215,7 +216,7 @@ public final class DoctorCommand extends TlsCommand {
     return endpoints.isEmpty() ? ClientVariables.endpoints(shell().env()) : endpoints;
   }
 
-  private void timeouts(RaftConfig raft, Samples fsync, Samples trip) {
+  private void timeouts(RaftConfig raft, LatencySamples fsync, LatencySamples trip) {
     long needed = electionNanosFor(fsync, trip);
     long least = Duration.ofNanos(needed).toMillis() / 100 * 100 + 100;
     verdict(
@@ -234,7 +235,7 @@ public final class DoctorCommand extends TlsCommand {
    * A follower answers when it has the entry on disk: a broadcast is a round trip and a sync. The
    * usual round trip delays all heartbeats alike, so only the rest needs the paper's margin.
    */
-  static long electionNanosFor(Samples fsync, Samples trip) {
+  static long electionNanosFor(LatencySamples fsync, LatencySamples trip) {
     return trip.median() + ORDER_OF_MAGNITUDE * (trip.p99() - trip.median() + fsync.p99());
   }
 

@@ -29,7 +29,7 @@ final class Guard {
 
   /** The arguments are the grace and the program's process id. */
   public static void main(String[] arguments) {
-    Program.end(ProcessHandle.of(Long.parseLong(arguments[1])), Duration.parse(arguments[0]));
+    ChildProcess.end(ProcessHandle.of(Long.parseLong(arguments[1])), Duration.parse(arguments[0]));
   }
 
   void watch(Process program) {

@@ -66,7 +66,7 @@ public final class LockCommand extends DataCommand {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
       throw CommandFailure.usage("the name of a lock must be UTF-8 text");
     }
-    Program program = new Program(command, shell().env());
+    ChildProcess program = new ChildProcess(command, shell().env());
     Coordination coordination = client.coordination().withTtl(ttl);
     warnIfNested(coordination);
     CompletableFuture<Optional<HeldLock>> waiting =
@@ -93,7 +93,7 @@ public final class LockCommand extends DataCommand {
 
   /** It only warns, because the outer command may not wait for this one. */
   private void warnIfNested(Coordination coordination) {
-    String inherited = shell().env().getOrDefault(Program.TOKEN, "");
+    String inherited = shell().env().getOrDefault(ChildProcess.TOKEN, "");
     if (!inherited.isEmpty()
         && await(coordination.leader(name))
             .filter(holder -> Long.toString(holder.token()).equals(inherited))
@@ -104,7 +104,7 @@ public final class LockCommand extends DataCommand {
     }
   }
 
-  private int runUnder(HeldLock lock, Program program) {
+  private int runUnder(HeldLock lock, ChildProcess program) {
     Duration grace = ttl.dividedBy(GRACES_PER_TTL);
     CompletableFuture<Integer> exit = program.start(lock.token(), grace);
     CompletableFuture<FlotillaException> lost = lock.lost();

@@ -6,7 +6,7 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
-import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.copies.mirror.LostWriteSink;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Saves lost writes as lines of JSON. It never replaces a file, which may be their only copy. */
-final class LostWritesFile implements LostWrites, AutoCloseable {
+final class LostWritesFile implements LostWriteSink, AutoCloseable {
   private final Path file;
   private final Shell shell;
 

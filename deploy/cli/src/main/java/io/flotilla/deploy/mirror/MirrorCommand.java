@@ -2,9 +2,9 @@ package io.flotilla.deploy.mirror;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
-import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.copies.mirror.LostWriteSink;
 import io.flotilla.copies.mirror.Mirror;
-import io.flotilla.copies.mirror.MirrorSetting;
+import io.flotilla.copies.mirror.MirrorContext;
 import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
@@ -65,14 +65,14 @@ public final class MirrorCommand extends ClientCommand {
       if (!isShared()) {
         signals.armService();
       }
-      MirrorSetting setting =
-          new MirrorSetting(
+      MirrorContext setting =
+          new MirrorContext(
               primary,
               standby,
               new ShellSeams(shell()),
               interval,
               pair.withUsers(),
-              file.map(LostWrites.class::cast),
+              file.map(LostWriteSink.class::cast),
               new Lines());
       StandbyRun.ends(new Mirror(setting)::run);
     } finally {

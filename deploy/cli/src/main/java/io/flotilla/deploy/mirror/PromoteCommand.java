@@ -3,7 +3,7 @@ package io.flotilla.deploy.mirror;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.copies.mirror.OtherClusters;
+import io.flotilla.copies.mirror.PredecessorFinder;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
@@ -87,8 +87,8 @@ public final class PromoteCommand extends ClientCommand {
       throw CommandFailure.usage("--undo and --detach exclude each other");
     }
     // A mistake in the options must show before anything is promoted.
-    OtherClusters others =
-        new OtherClusters(
+    PredecessorFinder others =
+        new PredecessorFinder(
             from.map(named -> connect(named, timeout())),
             known -> connect(String.join(",", known), UNNAMED_DEADLINE));
     Promotion promotion =

@@ -2,7 +2,7 @@ package io.flotilla.deploy.mirror;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.copies.mirror.MirrorSetting;
+import io.flotilla.copies.mirror.MirrorContext;
 import io.flotilla.copies.mirror.SwitchOver;
 import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.command.ClientCommand;
@@ -34,8 +34,8 @@ public final class SwitchOverCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient standby) {
     try (FlotillaClient primary = pair.connect(shell(), timeout(), tls())) {
-      MirrorSetting setting =
-          new MirrorSetting(
+      MirrorContext setting =
+          new MirrorContext(
               primary,
               standby,
               new ShellSeams(shell()),

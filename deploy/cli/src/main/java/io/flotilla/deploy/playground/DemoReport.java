@@ -1,7 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.flotilla.bench.drill.StepCost;
+import io.flotilla.bench.drill.history.StepCost;
 import io.flotilla.deploy.command.Shell;
 
 /** Prints the demo's output, flushing each line. */

@@ -6,7 +6,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
-import io.flotilla.deploy.server.Logs;
+import io.flotilla.deploy.server.log.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -31,7 +31,7 @@ public final class Relay implements AutoCloseable {
   private final Map<Integer, ServerSocket> proxies = new TreeMap<>();
   private final Map<Socket, Boolean> open = new ConcurrentHashMap<>();
   private final AtomicInteger carried = new AtomicInteger();
-  private final Cuts cuts = new Cuts();
+  private final Partitions cuts = new Partitions();
 
   /**
    * Opens a proxy port for each node.

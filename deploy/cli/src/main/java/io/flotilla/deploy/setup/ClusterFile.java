@@ -13,7 +13,7 @@ import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.ProcessConfig;
 import io.flotilla.deploy.config.YamlDocument;
-import io.flotilla.deploy.setup.Cluster.Host;
+import io.flotilla.deploy.setup.ClusterSpec.Host;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ final class ClusterFile {
     this.document = document;
   }
 
-  static Cluster read(Path file) throws IOException {
+  static ClusterSpec read(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw CommandFailure.usage("%s: is a directory; name the file that lists the hosts", file);
     }
@@ -78,7 +78,7 @@ final class ClusterFile {
     return CommandFailure.usage("%s:%d: %s", file, bad.line(), Printable.of(bad.reason()));
   }
 
-  private Cluster cluster() throws IOException {
+  private ClusterSpec cluster() throws IOException {
     Node root = document.root(NEEDED);
     if (!(root instanceof MappingNode all)) {
       throw document.wrong(root, "the file has no keys; %s", NEEDED);
@@ -106,7 +106,7 @@ final class ClusterFile {
     if (software.filter(path -> !path.toString().matches(".*\\.(deb|tar\\.gz)")).isPresent()) {
       throw top.wrong("package", "must be Flotilla's .deb or tar.gz");
     }
-    return new Cluster(
+    return new ClusterSpec(
         name,
         hosts,
         replicas,
@@ -191,7 +191,7 @@ final class ClusterFile {
           typed);
     }
     Host host = new Host(name.get(), zone);
-    HostPort address = host.at(Cluster.CLIENT_PORT);
+    HostPort address = host.at(ClusterSpec.CLIENT_PORT);
     if (address.isLoopback() || address.isEveryAddress()) {
       throw document.wrong(
           node,

@@ -3,7 +3,7 @@ package io.flotilla.deploy.setup;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.io.Resources;
-import io.flotilla.deploy.setup.Cluster.Member;
+import io.flotilla.deploy.setup.ClusterSpec.Member;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  *
  * @param controllers the oldest members, of which the first keeps the backups
  */
-record HostFiles(Cluster cluster, List<Member> controllers, Member member) {
+record HostFiles(ClusterSpec cluster, List<Member> controllers, Member member) {
   static final String SCRIPT = "install";
 
   private static final int PEER_PORT = 7301;

@@ -13,7 +13,7 @@ import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.setup.Cluster.Member;
+import io.flotilla.deploy.setup.ClusterSpec.Member;
 import io.flotilla.v1.UserChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,7 +65,7 @@ public final class SetupCommand extends FlotillaCommand {
   @Override
   public Integer call() {
     try {
-      Cluster cluster = ClusterFile.read(file);
+      ClusterSpec cluster = ClusterFile.read(file);
       ClusterFolder folder = new ClusterFolder(dir.orElse(file.resolveSibling(cluster.name())));
       List<Member> members = folder.members(cluster.hosts());
       return isInit ? init(cluster, folder, members) : write(cluster, folder, members);
@@ -74,7 +74,7 @@ public final class SetupCommand extends FlotillaCommand {
     }
   }
 
-  private int write(Cluster cluster, ClusterFolder folder, List<Member> members)
+  private int write(ClusterSpec cluster, ClusterFolder folder, List<Member> members)
       throws IOException {
     List<Member> controllers = cluster.controllers(members);
     boolean isNew = members.stream().noneMatch(each -> Files.exists(folder.of(each.host())));
@@ -125,7 +125,7 @@ public final class SetupCommand extends FlotillaCommand {
     }
   }
 
-  private int init(Cluster cluster, ClusterFolder folder, List<Member> members) {
+  private int init(ClusterSpec cluster, ClusterFolder folder, List<Member> members) {
     List<Member> controllers = cluster.controllers(members);
     for (Member each : controllers) {
       if (!Files.exists(folder.of(each.host()))) {

@@ -1,8 +1,8 @@
 /**
  * Turns one file of hosts into a folder for each host. {@code ClusterFile} reads the file into a
- * {@code Cluster}, and {@code SecretsFile} the variables of its bucket. {@code ClusterFolder} keeps
- * the certificates and writes the folders, whose texts {@code HostFiles} makes from the files in
- * deploy/packaging. {@code SetupCommand} runs these, and creates the cluster when its hosts are
+ * {@code ClusterSpec}, and {@code SecretsFile} the variables of its bucket. {@code ClusterFolder}
+ * keeps the certificates and writes the folders, whose texts {@code HostFiles} makes from the files
+ * in deploy/packaging. {@code SetupCommand} runs these, and creates the cluster when its hosts are
  * installed.
  */
 package io.flotilla.deploy.setup;

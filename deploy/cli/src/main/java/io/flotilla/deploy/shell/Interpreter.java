@@ -71,7 +71,7 @@ final class Interpreter implements AutoCloseable {
   OptionalInt run(String line) {
     List<String> words;
     try {
-      words = Words.of(line);
+      words = LineTokenizer.of(line);
     } catch (CommandFailure malformed) {
       shell.say("flotilla: %s", Reasons.of(malformed));
       return OptionalInt.of(malformed.exit());

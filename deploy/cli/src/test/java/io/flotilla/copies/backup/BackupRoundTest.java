@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.ProgressCounter;
 import io.flotilla.copies.storage.DirectoryStorage;
 import io.flotilla.copies.storage.Encoding;
 import io.flotilla.copies.storage.Place;
@@ -38,7 +39,8 @@ final class BackupRoundTest {
       ShardMap stale = client.admin().query(-1).join();
       node.run("ctl", "move", "0", "" + (3 - stale.shard(0).owner()), "--wait").succeeded();
 
-      new Backup(client, writer, seams, new Tally(seams, "records"), Duration.ofSeconds(5))
+      new ShardCopier(
+              client, writer, seams, new ProgressCounter(seams, "records"), Duration.ofSeconds(5))
           .round(stale, new TreeSet<>(), new TreeSet<>());
 
       assertThat(IntStream.range(0, stale.shardCount()).filter(writer::has))

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.call.Caller;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;

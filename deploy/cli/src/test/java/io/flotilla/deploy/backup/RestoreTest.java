@@ -7,10 +7,10 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.coordination.HeldLock;
-import io.flotilla.copies.archive.Moment;
 import io.flotilla.copies.archive.Replay;
-import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.restore.Restore;
 import io.flotilla.copies.storage.DirectoryStorage;
 import io.flotilla.copies.storage.Encoding;
 import io.flotilla.copies.storage.Place;
@@ -113,7 +113,7 @@ final class RestoreTest {
                 throw new IllegalStateException("killed");
               }
             });
-        assertThatThrownBy(() -> restore.to(Moment.LATEST, place)).hasMessage("killed");
+        assertThatThrownBy(() -> restore.to(RestorePoint.LATEST, place)).hasMessage("killed");
         String before = old.run("export").out();
         old.run("put", name, "later").succeeded();
         archiveOnePiece(series, place);

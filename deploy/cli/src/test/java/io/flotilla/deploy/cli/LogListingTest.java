@@ -8,15 +8,15 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.wal.WalDump;
 import io.flotilla.raft.wal.WalRecord;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.state.CommandCodec;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.OpId;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.v1.UserChange;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -35,7 +35,7 @@ final class LogListingTest {
                 new KvCommand.Mutate(0, OpId.NONE, key.bytes(), put),
                 new KvCommand.Prepare(0, 1, OpId.NONE, 1, part),
                 new KvCommand.Decide(0, OpId.NONE, part, List.of(), Branch.THEN, List.of(), true)))
-        .map(command -> listing(new KvCommand.Dated(Now.UNKNOWN, command)))
+        .map(command -> listing(new KvCommand.Dated(TimeBounds.UNKNOWN, command)))
         .allSatisfy(
             text -> assertThat(text).contains("\"name\"").doesNotContain("secret", "ByteString"));
   }

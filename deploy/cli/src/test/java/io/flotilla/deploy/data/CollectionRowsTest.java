@@ -33,7 +33,7 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
-import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ScanRequest;
 import java.io.BufferedReader;
@@ -432,7 +432,7 @@ final class CollectionRowsTest {
 
   private static ByteString firstPageOf(ByteString key) {
     long id = CollectionRows.idOf(client.getVersioned(key).join().orElseThrow().storedBytes());
-    return new PageKey(key, id, LooseList.FIRST_PAGE).bytes();
+    return new PageKey(key, id, OrphanPages.FIRST_PAGE).bytes();
   }
 
   @Test

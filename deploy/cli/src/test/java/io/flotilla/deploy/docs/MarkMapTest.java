@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The rules and tests in bench/mutants/marks.md exist. */
 final class MarkMapTest {
   private static final String MARKED =
-      "(common/(base|client)|raft|shardkv(/\\w+)?|shardctrler|deploy/copies)/src/main/java/.*";
+      "(common/(base|client)|raft|shardkv(/\\w+)?|shardctrler)/src/main/java/.*";
 
   private final List<Row> rows = Page.of("bench/mutants/marks.md").rows();
 

@@ -23,7 +23,7 @@ final class DoctorCommandTest {
     assertThat(DoctorCommand.electionNanosFor(millis(50), millis(1))).isGreaterThan(DEFAULT_NANOS);
   }
 
-  private static Samples millis(long... each) {
-    return new Samples(LongStream.of(each).map(millis -> millis * 1_000_000).toArray());
+  private static LatencySamples millis(long... each) {
+    return new LatencySamples(LongStream.of(each).map(millis -> millis * 1_000_000).toArray());
   }
 }

@@ -2,11 +2,11 @@ package io.flotilla.deploy.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.Right;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.Right;
+import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.playground.RealCluster;

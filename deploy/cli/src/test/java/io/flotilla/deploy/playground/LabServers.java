@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.bench.drill.Judgement;
-import io.flotilla.bench.drill.RecordedLoad;
+import io.flotilla.bench.drill.history.Judgement;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;

@@ -13,7 +13,7 @@ import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.shardkv.redis.RedisComparisonTest.Connection;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.Kind;
-import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.redis.pages.Page;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -91,11 +91,11 @@ final class CollectionSampleTest {
         Head head = Head.decode(value);
         assertThat(head.encode()).isEqualTo(value);
         parts.add((head.hasPages() ? "paged " : "small ") + head.kind().typeName());
-      } else if (LooseList.isPage(page.get().number())) {
+      } else if (OrphanPages.isPage(page.get().number())) {
         assertThat(Page.decode(value).encode(Page.stampOf(value))).isEqualTo(value);
       } else {
-        assertThat(LooseList.decode(value).encode()).isEqualTo(value);
-        assertThat(LooseList.decode(value).pages()).anyMatch(LooseList.Loose::isTree);
+        assertThat(OrphanPages.decode(value).encode()).isEqualTo(value);
+        assertThat(OrphanPages.decode(value).pages()).anyMatch(OrphanPages.Loose::isTree);
         parts.add("note");
       }
       assertThat(page.map(PageKey::bytes).orElse(record.key())).isEqualTo(record.key());

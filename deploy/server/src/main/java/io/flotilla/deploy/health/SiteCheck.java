@@ -2,7 +2,7 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
-import io.flotilla.client.reserve.Standing;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
@@ -134,7 +134,7 @@ record SiteCheck(
     }
     String successor = Printable.of(String.join(",", lineage.getSuccessorEndpointsList()));
     ReservationResponse its = ofOthers.get(lineage.getSuccessor());
-    if (its != null && new Standing(List.of(its)).succeeds(reports.cluster(), lineage)) {
+    if (its != null && new ReservationSnapshot(List.of(its)).succeeds(reports.cluster(), lineage)) {
       return new Problem(
           Urgency.WARNING,
           role.line() + ", which takes writes already",

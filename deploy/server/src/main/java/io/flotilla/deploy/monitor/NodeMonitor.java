@@ -15,7 +15,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.node.DataNode;
-import io.flotilla.shardkv.service.WaitingRoom.Reason;
+import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.monitor;
 
 import io.flotilla.deploy.events.Event;
-import io.flotilla.shardkv.service.SlowOperation;
+import io.flotilla.shardkv.service.call.SlowOperation;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.function.Consumer;

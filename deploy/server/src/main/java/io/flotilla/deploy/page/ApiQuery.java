@@ -1,6 +1,6 @@
 package io.flotilla.deploy.page;
 
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.call.Caller;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.health.MonitorClient;

@@ -1,9 +1,9 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.port.PortBudget;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.audit.AuditLog;
 import io.flotilla.deploy.audit.JournalLines;
@@ -17,6 +17,11 @@ import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.deploy.monitor.NodeMonitor;
 import io.flotilla.deploy.monitor.ProcessFacts;
 import io.flotilla.deploy.monitor.SlowLog;
+import io.flotilla.deploy.server.log.EventLogForwarder;
+import io.flotilla.deploy.server.log.LineLog;
+import io.flotilla.deploy.server.metrics.PrometheusMeter;
+import io.flotilla.deploy.server.metrics.SystemMetrics;
+import io.flotilla.deploy.server.os.CrashMarker;
 import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.host.NodeAccess;
@@ -52,8 +57,8 @@ final class Monitoring implements AutoCloseable {
   private final Path logs;
   private final LineLog eventFile;
   private final LineLog slowFile;
-  private final EventCopies copies;
-  private final RunMark mark;
+  private final EventLogForwarder copies;
+  private final CrashMarker mark;
   private final ProcessFacts process;
   private final EventLog events;
   private final BackupCertificates backupCertificates =
@@ -71,11 +76,11 @@ final class Monitoring implements AutoCloseable {
     this.config = config;
     this.meter = meter;
     this.logs = config.dir().resolve("logs");
-    this.copies = new EventCopies(config.node());
+    this.copies = new EventLogForwarder(config.node());
     this.eventFile = new LineLog(logs, "events");
     this.slowFile = new LineLog(logs, "slow");
     this.events = new EventLog(InstantSource.system(), history(logs), copies.andThen(eventFile));
-    this.mark = new RunMark(logs);
+    this.mark = new CrashMarker(logs);
     this.process = new ProcessFacts(config.controllers(), meter::total, tls::expiry);
   }
 

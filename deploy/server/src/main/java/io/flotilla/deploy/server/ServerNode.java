@@ -1,9 +1,9 @@
 package io.flotilla.deploy.server;
 
-import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.call.InternalApi.RedisCommits;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.InternalApi.RedisCommits;
+import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.loop.NetworkLoop;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.LoopPool;
@@ -16,6 +16,13 @@ import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.server.metrics.PrometheusMeter;
+import io.flotilla.deploy.server.metrics.SystemMetrics;
+import io.flotilla.deploy.server.os.SharedDisks;
+import io.flotilla.deploy.server.port.AdminLogin;
+import io.flotilla.deploy.server.port.AdminPort;
+import io.flotilla.deploy.server.port.ClientPorts;
+import io.flotilla.deploy.server.port.SecurityWatch;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
@@ -67,7 +74,7 @@ public final class ServerNode implements AutoCloseable {
   private final SecurityWatch security;
   private final NetworkLoop loop;
   private final ClientPorts clients;
-  private final LateWire wire;
+  private final DeferredWire wire;
   private Optional<Node> running = Optional.empty();
   private boolean isClosed;
   private volatile boolean isServing;
@@ -103,7 +110,7 @@ public final class ServerNode implements AutoCloseable {
     this.clients = new ClientPorts(config, loop, this::loop, meter, security);
     // Load balancers and gRPC clients use the health service as others use /readyz.
     monitoring.onReadiness(clients.grpc::serving);
-    this.wire = new LateWire(config.listen().peer(), loop, this::fatal);
+    this.wire = new DeferredWire(config.listen().peer(), loop, this::fatal);
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.server;
 
-import io.flotilla.base.rpc.InternalApi.Stops;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.InternalApi.Stops;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.EventLoop;

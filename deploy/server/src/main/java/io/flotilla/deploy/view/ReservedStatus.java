@@ -6,7 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.reserve.Standing;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
@@ -80,7 +80,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
 
   /** Whether a command has taken this standby from its mirror, and has not given it back. */
   public boolean isHeldByCommand() {
-    return new Standing(List.of(first)).hasBriefWriter()
+    return new ReservationSnapshot(List.of(first)).hasBriefWriter()
         && standby().filter(state -> state.getFinishedWriter() != first.getWriter()).isPresent();
   }
 

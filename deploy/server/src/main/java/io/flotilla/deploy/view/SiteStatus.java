@@ -1,7 +1,7 @@
 package io.flotilla.deploy.view;
 
 import io.flotilla.base.text.Printable;
-import io.flotilla.client.reserve.Standing;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteRecord;
@@ -38,7 +38,7 @@ public record SiteStatus(SiteRecord note, Instant now) {
     if (its.getPurpose() == Purpose.DEMOTED && its.getLineage().getSuccessor().equals(cluster)) {
       lapse = Lapse.DEMOTED;
     } else if (own.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
-        && new Standing(List.of(its)).succeeds(cluster, own.getLineage())) {
+        && new ReservationSnapshot(List.of(its)).succeeds(cluster, own.getLineage())) {
       lapse = Lapse.PROMOTED;
     }
     return note.toBuilder().setLapse(lapse).build();

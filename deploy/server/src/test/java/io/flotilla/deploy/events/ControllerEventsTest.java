@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardctrler.state.ControllerMachine;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,11 +101,11 @@ final class ControllerEventsTest {
     Move move = machine.state().moveOf(0).orElseThrow();
     apply(
         new CtrlCommand.CommitMoves(
-            List.of(new CtrlCommand.Ready(move.id(), move.toIncarnation(), MoveTally.NONE))),
+            List.of(new CtrlCommand.Ready(move.id(), move.toIncarnation(), MoveStats.NONE))),
         new CtrlCommand.Acknowledge(
             List.of(
-                new CtrlCommand.Ack(move.id(), false, move.fromIncarnation(), MoveTally.NONE),
-                new CtrlCommand.Ack(move.id(), true, move.toIncarnation(), MoveTally.NONE))));
+                new CtrlCommand.Ack(move.id(), false, move.fromIncarnation(), MoveStats.NONE),
+                new CtrlCommand.Ack(move.id(), true, move.toIncarnation(), MoveStats.NONE))));
   }
 
   private static CtrlCommand register(int node) {

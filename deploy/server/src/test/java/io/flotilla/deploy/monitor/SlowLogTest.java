@@ -2,7 +2,7 @@ package io.flotilla.deploy.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.shardkv.service.SlowOperation;
+import io.flotilla.shardkv.service.call.SlowOperation;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

@@ -2,11 +2,11 @@ package io.flotilla.shardkv.service.endpoint;
 
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.service.PendingOperation;
-import io.flotilla.shardkv.service.Sender;
-import io.flotilla.shardkv.service.TaskLimiter;
-import io.flotilla.shardkv.service.WaitingCall;
-import io.flotilla.shardkv.service.WaitingRoom;
+import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.call.Sender;
+import io.flotilla.shardkv.service.queue.TaskLimiter;
+import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.queue.WaitingRoom;
 import java.util.ArrayDeque;
 
 /**

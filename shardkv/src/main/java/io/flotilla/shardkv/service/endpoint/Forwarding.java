@@ -1,17 +1,17 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.call.Caller;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.PendingOperation;
-import io.flotilla.shardkv.service.TaskLimiter;
-import io.flotilla.shardkv.service.WaitingCall;
+import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.queue.TaskLimiter;
+import io.flotilla.shardkv.service.queue.WaitingCall;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import io.flotilla.base.rpc.Leaders;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.LeaderCache;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -14,13 +14,13 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.request.PublicApi.Kv;
-import io.flotilla.shardkv.service.Caller;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.PendingOperation;
-import io.flotilla.shardkv.service.Sender;
+import io.flotilla.shardkv.service.call.Caller;
+import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.call.Sender;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
@@ -55,7 +55,7 @@ public final class KvService {
   private final Forwarding forwarding;
   private final Backlogs backlogs;
   private final StepObserver observer;
-  private final Leaders leaders = new Leaders();
+  private final LeaderCache leaders = new LeaderCache();
   private long forwardedBytes;
 
   /**

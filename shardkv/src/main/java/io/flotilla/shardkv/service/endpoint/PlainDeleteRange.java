@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.service.endpoint;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;

@@ -1,19 +1,19 @@
 package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.MessageLite;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.request.PublicApi.Kv;
-import io.flotilla.shardkv.service.TaskLimiter;
-import io.flotilla.shardkv.service.WaitingCall;
-import io.flotilla.shardkv.service.WaitingRoom;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.queue.TaskLimiter;
+import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.queue.WaitingRoom;
 import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;

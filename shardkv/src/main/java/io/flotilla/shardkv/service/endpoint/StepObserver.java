@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.service.endpoint;
 
 import io.flotilla.base.rpc.Access;
-import io.flotilla.shardkv.service.Caller;
+import io.flotilla.shardkv.service.call.Caller;
 import io.flotilla.v1.Operation;
 
 /** Sees the steps of range deletes and of reserved writers, with their callers. On the loop. */

@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.service.endpoint;
 
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.CallerMemory;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.request.PublicApi.Kv;
-import io.flotilla.shardkv.service.Caller;
-import io.flotilla.shardkv.service.Sender;
+import io.flotilla.shardkv.service.call.Caller;
+import io.flotilla.shardkv.service.call.Sender;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.shardkv.service.message.Refusals;

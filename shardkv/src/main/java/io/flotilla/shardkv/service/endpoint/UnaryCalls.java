@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.GetRequest;

@@ -8,11 +8,11 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.TransactionLimits;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Limits;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PriorityKey;
@@ -84,7 +84,7 @@ public final class Intake {
   }
 
   /** The command for a valid write to one key. */
-  public static KvCommand.Mutate command(Operation operation, Now now) {
+  public static KvCommand.Mutate command(Operation operation, TimeBounds now) {
     OpId id = operation.hasOp() ? TransactionIntake.id(operation.getOp()) : OpId.NONE;
     Change change = OperationTable.writeOf(operation).change().apply(operation, now);
     return new KvCommand.Mutate(operation.getShard(), id, keyOf(operation), change);
@@ -93,7 +93,7 @@ public final class Intake {
   /** Whether a valid call is a write to one key whose change carries the time. */
   public static boolean isTimed(Operation operation) {
     return OperationTable.isWrite(operation)
-        && OperationTable.writeOf(operation).change().apply(operation, Now.UNKNOWN)
+        && OperationTable.writeOf(operation).change().apply(operation, TimeBounds.UNKNOWN)
             instanceof Change.Timed;
   }
 

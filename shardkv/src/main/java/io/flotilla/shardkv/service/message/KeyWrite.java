@@ -2,9 +2,9 @@ package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.shardkv.rules.Answer;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -33,7 +33,7 @@ public record KeyWrite(
     Function<Operation, Expiry> expiry,
     Predicate<Operation> addsData,
     Function<Operation, Optional<String>> problem,
-    BiFunction<Operation, Now, Change> change,
+    BiFunction<Operation, TimeBounds, Change> change,
     Answer.Kind done,
     Answer.Kind notDone,
     Response response) {

@@ -9,7 +9,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.request.RangeRequests;
-import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;

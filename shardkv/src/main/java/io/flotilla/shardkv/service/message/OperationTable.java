@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.ExpiryRequests;
-import io.flotilla.shardkv.rules.Answer;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.Term;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.v1.AppendResponse;
 import io.flotilla.v1.CompareAndSetRequest;
 import io.flotilla.v1.CompareAndSetResponse;
@@ -276,13 +276,14 @@ public final class OperationTable {
         swap.hasPresent() ? Optional.of(swap.getPresent()) : Optional.empty(), swap.getValue());
   }
 
-  private static Change increment(IncrementRequest increment, Now now) {
+  private static Change increment(IncrementRequest increment, TimeBounds now) {
     return increment.hasTtlMs()
-        ? new Change.IncrementWith(now, Term.ofTtl(increment.getTtlMs()), increment.getDelta())
+        ? new Change.IncrementWith(
+            now, RequestedLifetime.ofTtl(increment.getTtlMs()), increment.getDelta())
         : new Change.Increment(increment.getDelta());
   }
 
-  private static Change putWith(PutWithRequest put, Now now) {
+  private static Change putWith(PutWithRequest put, TimeBounds now) {
     return new Change.PutWith(now, term(put.getExpiry()), condition(put), put.getValue());
   }
 
@@ -290,24 +291,26 @@ public final class OperationTable {
     return put.hasIfVersion() ? OptionalLong.of(put.getIfVersion()) : OptionalLong.empty();
   }
 
-  private static Change touch(TouchRequest touch, Now now) {
+  private static Change touch(TouchRequest touch, TimeBounds now) {
     OptionalLong version =
         touch.hasIfVersion() ? OptionalLong.of(touch.getIfVersion()) : OptionalLong.empty();
     return new Change.Touch(now, term(touch.getExpiry()), version);
   }
 
-  private static Change lease(LeaseRequest lease, Now now) {
+  private static Change lease(LeaseRequest lease, TimeBounds now) {
     return switch (lease.getActionCase()) {
-      case GRANT_TTL_MS -> new Change.Grant(now, Term.ofTtl(lease.getGrantTtlMs()));
+      case GRANT_TTL_MS -> new Change.Grant(now, RequestedLifetime.ofTtl(lease.getGrantTtlMs()));
       case KEEP_ALIVE ->
-          new Change.KeepAlive(now, Term.ofLease(lease.getKeepAlive(), lease.getKey()));
-      case REVOKE -> new Change.Revoke(now, Term.ofLease(lease.getRevoke(), lease.getKey()));
+          new Change.KeepAlive(
+              now, RequestedLifetime.ofLease(lease.getKeepAlive(), lease.getKey()));
+      case REVOKE ->
+          new Change.Revoke(now, RequestedLifetime.ofLease(lease.getRevoke(), lease.getKey()));
       case ACTION_NOT_SET -> throw new AssertionError("an unknown action was admitted");
     };
   }
 
-  static Term term(Expiry expiry) {
-    return new Term(
+  static RequestedLifetime term(Expiry expiry) {
+    return new RequestedLifetime(
         expiry.getTtlMs(), expiry.getAtMs(), expiry.getLease().getId(), expiry.getLease().getKey());
   }
 

@@ -2,9 +2,9 @@ package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.request.RangeRequests;
-import io.flotilla.shardkv.rules.Answer;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;

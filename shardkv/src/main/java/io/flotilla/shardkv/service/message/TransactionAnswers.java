@@ -1,10 +1,10 @@
 package io.flotilla.shardkv.service.message;
 
-import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.PartRules;
-import io.flotilla.shardkv.rules.txn.Report;
-import io.flotilla.shardkv.rules.txn.Unmet;
-import io.flotilla.shardkv.rules.txn.Vote;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Report;
+import io.flotilla.shardkv.rules.command.Unmet;
+import io.flotilla.shardkv.rules.command.Vote;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.DecideResponse;
 import io.flotilla.v1.FailedCondition;

@@ -8,15 +8,15 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.request.WriteOptions;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Limits;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.OpId;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Decision;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.RequestId;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Decision;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestId;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.DecideRequest;
@@ -158,7 +158,7 @@ public final class TransactionIntake {
         : Optional.of("the participants are out of range");
   }
 
-  public static KvCommand.Prepare prepare(Operation operation, Now now, int level) {
+  public static KvCommand.Prepare prepare(Operation operation, TimeBounds now, int level) {
     PrepareRequest prepare = operation.getPrepare();
     return new KvCommand.Prepare(
         operation.getShard(),
@@ -168,7 +168,8 @@ public final class TransactionIntake {
         part(operation, now, level));
   }
 
-  public static KvCommand.Decide decide(Operation operation, boolean mayWait, Now now, int level) {
+  public static KvCommand.Decide decide(
+      Operation operation, boolean mayWait, TimeBounds now, int level) {
     DecideRequest decide = operation.getDecide();
     OpId id = id(operation.getOp());
     boolean isPreparedId =
@@ -197,7 +198,7 @@ public final class TransactionIntake {
   }
 
   /** {@code level} is the feature level that proposals may use. */
-  public static Part part(Operation operation, Now now, int level) {
+  public static Part part(Operation operation, TimeBounds now, int level) {
     TransactRequest part = request(operation);
     int shards = operation.getShardCount();
     List<Part.Compare> compares = new ArrayList<>();
@@ -256,7 +257,7 @@ public final class TransactionIntake {
     };
   }
 
-  private static Part.Write write(Write write, int shards, Now now) {
+  private static Part.Write write(Write write, int shards, TimeBounds now) {
     Change change =
         switch (write.getChangeCase()) {
           case PUT -> put(write, now);
@@ -269,7 +270,7 @@ public final class TransactionIntake {
         key(write.getKey(), shards), change, write.hasPut() && write.getCollection());
   }
 
-  private static Change put(Write write, Now now) {
+  private static Change put(Write write, TimeBounds now) {
     if (keepsLifetime(write)) {
       return new Change.Replace(OptionalLong.empty(), write.getPut());
     }

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
-import static io.flotilla.shardkv.rules.OpId.USER_SHIFT;
+import static io.flotilla.shardkv.rules.command.OpId.USER_SHIFT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.Transaction;
-import io.flotilla.shardkv.rules.Now;
-import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Write;
@@ -32,6 +32,6 @@ final class TransactionIntakeTest {
     DecideRequest.Builder decide =
         DecideRequest.newBuilder().setPart(Transaction.always().then(write).request());
     Operation operation = Operation.newBuilder().setShardCount(1).setDecide(decide).build();
-    return TransactionIntake.part(operation, Now.UNKNOWN, level);
+    return TransactionIntake.part(operation, TimeBounds.UNKNOWN, level);
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.function.Consumer;
 

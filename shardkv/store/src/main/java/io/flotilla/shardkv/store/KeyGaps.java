@@ -8,7 +8,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.shardkv.store.FiledPage.FiledRow;
+import io.flotilla.shardkv.store.OnDiskPage.FiledRow;
+import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -39,16 +40,16 @@ final class KeyGaps {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private final RecentRows recent;
-  private final FiledRows files;
+  private final OnDiskRows files;
   private final Meter meter;
-  private final Upkeep upkeep;
+  private final StoreMaintenance upkeep;
   private final RangeSet<RowKey> ranges = TreeRangeSet.create();
   private Optional<RangeSet<RowKey>> copy = Optional.empty();
 
   /** Neighbouring entries of removed keys. */
   private record Run(ByteString first, ByteString last, int entries) {}
 
-  KeyGaps(RecentRows recent, FiledRows files, Meter meter, Upkeep upkeep) {
+  KeyGaps(RecentRows recent, OnDiskRows files, Meter meter, StoreMaintenance upkeep) {
     this.recent = recent;
     this.files = files;
     this.meter = meter;
@@ -94,9 +95,9 @@ final class KeyGaps {
     /**
      * Takes the next entries of a walk, and returns the rows that are neither hidden nor omitted.
      */
-    List<FiledRow> shown(FiledPage page, KeyRange range) {
+    List<FiledRow> shown(OnDiskPage page, KeyRange range) {
       List<FiledRow> rows = new ArrayList<>(page.entries().size());
-      for (FiledPage.Entry entry : page.entries()) {
+      for (OnDiskPage.Entry entry : page.entries()) {
         if (range.omitsPages() && PageKey.is(entry.key())) {
           // The walk has jumped over the pages, which other walks must still find.
           endRun(entry.namespace());

@@ -279,7 +279,7 @@ public interface KvStore {
   PinnedRows pin();
 
   /** Opens what is left of a damaged checkpoint that is not replaced yet. On the file loop. */
-  default Optional<ReadableRemains> salvage() throws DiskException, StoreDamage {
+  default Optional<SalvagedCheckpoint> salvage() throws DiskException, StoreDamage {
     return Optional.empty();
   }
 

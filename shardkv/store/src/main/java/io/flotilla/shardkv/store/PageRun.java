@@ -3,7 +3,8 @@ package io.flotilla.shardkv.store;
 import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.store.FiledPage.FiledRow;
+import io.flotilla.shardkv.store.OnDiskPage.FiledRow;
+import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyPrefixes;
@@ -37,7 +38,7 @@ final class PageRun {
 
   private final EventLoop loop;
   private final RecentRows recent;
-  private final FiledRows files;
+  private final OnDiskRows files;
   private final KeyGaps gaps;
   private final List<Namespace> namespaces;
   private final PageQuery query;
@@ -56,7 +57,7 @@ final class PageRun {
   PageRun(
       EventLoop loop,
       RecentRows recent,
-      FiledRows files,
+      OnDiskRows files,
       KeyGaps gaps,
       List<Namespace> namespaces,
       PageQuery query,
@@ -84,13 +85,14 @@ final class PageRun {
   }
 
   /** A few rows of a few shards cost less than the way to the read loop and back. */
-  private Optional<FiledPage> glance() {
+  private Optional<OnDiskPage> glance() {
     if (inFiles.isEmpty() || inFiles.size() > GLANCED_SHARDS_MAX) {
       return Optional.empty();
     }
     return files.glance(
         () ->
-            FiledPage.read(view, gaps.known(), inFiles, query, query.range(), 1, GLANCED_KEYS_MAX));
+            OnDiskPage.read(
+                view, gaps.known(), inFiles, query, query.range(), 1, GLANCED_KEYS_MAX));
   }
 
   private void readOn() {
@@ -103,18 +105,18 @@ final class PageRun {
     RangeSet<RowKey> known = gaps.known();
     KeyRange range = unread.get();
     int pages = pagesToRead;
-    pagesToRead = Math.min(FiledPage.KEYS_MAX, GROWTH * pages);
+    pagesToRead = Math.min(OnDiskPage.KEYS_MAX, GROWTH * pages);
     files.look(
-        () -> FiledPage.read(from, known, wanted, query, range, pages, FiledPage.KEYS_MAX),
-        new Heard<FiledPage>() {
+        () -> OnDiskPage.read(from, known, wanted, query, range, pages, OnDiskPage.KEYS_MAX),
+        new Heard<OnDiskPage>() {
           @Override
-          public void found(FiledPage page) {
+          public void found(OnDiskPage page) {
             take(page);
           }
         });
   }
 
-  private void take(FiledPage page) {
+  private void take(OnDiskPage page) {
     filed.addAll(finder.shown(page, query.range()));
     unread = page.unread();
     decide();
@@ -150,7 +152,7 @@ final class PageRun {
   }
 
   private void cut() throws StoreDamage {
-    PageCut page = new PageCut(query);
+    PageBuilder page = new PageBuilder(query);
     boolean hasMore = !merge(page);
     if (!hasMore && unread.isPresent()) {
       readOn();
@@ -172,7 +174,7 @@ final class PageRun {
   }
 
   /** Fills a page from memory and the file rows read so far; false if not all rows fit. */
-  private boolean merge(PageCut page) throws StoreDamage {
+  private boolean merge(PageBuilder page) throws StoreDamage {
     Direction direction = query.direction();
     KeyRange known = query.range();
     if (unread.isPresent()) {
@@ -191,7 +193,7 @@ final class PageRun {
     return takeAll(changed, page);
   }
 
-  private boolean takeBefore(FiledRow row, NamespacesWalk changed, PageCut page)
+  private boolean takeBefore(FiledRow row, NamespacesWalk changed, PageBuilder page)
       throws StoreDamage {
     while (!changed.atEnd() && query.direction().compare(changed.key(), row.key()) < 0) {
       if (!page.take(changed.key(), changed.row().orElseThrow())) {
@@ -202,7 +204,7 @@ final class PageRun {
     return true;
   }
 
-  private static boolean takeAll(NamespacesWalk changed, PageCut page) throws StoreDamage {
+  private static boolean takeAll(NamespacesWalk changed, PageBuilder page) throws StoreDamage {
     while (!changed.atEnd()) {
       if (!page.take(changed.key(), changed.row().orElseThrow())) {
         return false;

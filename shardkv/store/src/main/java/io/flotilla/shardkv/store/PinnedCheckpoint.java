@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import com.google.common.collect.ImmutableRangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -98,7 +99,7 @@ final class PinnedCheckpoint implements PinnedRows {
       walk.add(
           namespace, checkpoint.walk(ImmutableRangeSet.of(), namespace, query.range(), direction));
     }
-    PageCut page = new PageCut(query);
+    PageBuilder page = new PageBuilder(query);
     long markers = 0;
     while (!walk.atEnd() && (walk.row().isEmpty() || page.take(walk.key(), walk.row().get()))) {
       markers += walk.row().isEmpty() ? 1 + walk.shadowed() : 0;

@@ -5,7 +5,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.store.FiledPage.FiledRow;
+import io.flotilla.shardkv.store.OnDiskPage.FiledRow;
+import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -45,12 +46,12 @@ final class RangeHeads {
 
   private final EventLoop loop;
   private final RecentRows recent;
-  private final FiledRows files;
+  private final OnDiskRows files;
   private final KeyGaps gaps;
   private final Map<Start, Kept> kept = new LinkedHashMap<>();
   private long keptBytes;
 
-  RangeHeads(EventLoop loop, RecentRows recent, FiledRows files, KeyGaps gaps) {
+  RangeHeads(EventLoop loop, RecentRows recent, OnDiskRows files, KeyGaps gaps) {
     this.loop = loop;
     this.recent = recent;
     this.files = files;
@@ -140,16 +141,16 @@ final class RangeHeads {
       return unread.isEmpty() || found.size() >= max;
     }
 
-    /** Slices grow while memory overrides their keys, up to the limits of a {@link FiledPage}. */
-    FileReads.Look<FiledPage> nextSlice() {
+    /** Slices grow while memory overrides their keys, up to the limits of a {@link OnDiskPage}. */
+    FileReads.Look<OnDiskPage> nextSlice() {
       KeyRange rest = unread.orElseThrow();
       PageQuery query = new PageQuery(rest, max - found.size() + hidden, Integer.MAX_VALUE, 0);
       RangeSet<RowKey> known = gaps.known();
       return () ->
-          FiledPage.read(view, known, List.of(namespace), query, rest, 1, FiledPage.KEYS_MAX);
+          OnDiskPage.read(view, known, List.of(namespace), query, rest, 1, OnDiskPage.KEYS_MAX);
     }
 
-    void take(FiledPage slice) {
+    void take(OnDiskPage slice) {
       List<FiledRow> rows = finder.shown(slice, range);
       hidden += slice.entries().size() - rows.size();
       for (FiledRow each : rows) {
@@ -189,7 +190,7 @@ final class RangeHeads {
           nextSlice(),
           new FileReads.Heard<>() {
             @Override
-            public void found(FiledPage slice) {
+            public void found(OnDiskPage slice) {
               take(slice);
               goOn(then);
             }

@@ -1,12 +1,14 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.checkpoint.Checkpoint;
+import io.flotilla.shardkv.store.checkpoint.Layer;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.BlockRange;
 import io.flotilla.shardkv.store.table.KeyFilter;
-import io.flotilla.shardkv.store.table.Stretch;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.walk.StoredRow;
@@ -40,10 +42,10 @@ final class SamplePlan {
   /** The live rows of a block, each of which stands for {@code weight} rows. */
   record Draw(List<KeyHead> rows, double weight) {}
 
-  private record Cell(Stretch stretch, List<Layer> newer) {}
+  private record Cell(BlockRange stretch, List<Layer> newer) {}
 
   private interface Cut {
-    List<Stretch> of(Stretch whole) throws StoreDamage;
+    List<BlockRange> of(BlockRange whole) throws StoreDamage;
   }
 
   /** See {@link KvStore#sample}. */
@@ -52,15 +54,15 @@ final class SamplePlan {
     this.chance = chance;
     List<Layer> layers = files.layers();
     for (int i = 0; i < layers.size(); i++) {
-      for (Stretch stretch : layers.get(i).stretches(namespace, range)) {
+      for (BlockRange stretch : layers.get(i).stretches(namespace, range)) {
         cells.add(new Cell(stretch, layers.subList(0, i)));
       }
       if (layers.get(i).hidesBelow(namespace)) {
         break;
       }
     }
-    divide(blocks / 2, MOST_VARIED, Stretch::aroundEdge);
-    divide(blocks, LONGEST, Stretch::halves);
+    divide(blocks / 2, MOST_VARIED, BlockRange::aroundEdge);
+    divide(blocks, LONGEST, BlockRange::halves);
   }
 
   boolean isDone() {
@@ -73,7 +75,7 @@ final class SamplePlan {
     for (int entries = 0; entries < entriesMax && !isDone(); ) {
       Cell cell = cells.remove();
       chance = (chance + GOLDEN_SHARE) % 1;
-      Stretch block = cell.stretch.blockAt(chance);
+      BlockRange block = cell.stretch.blockAt(chance);
       List<KeyHead> rows = new ArrayList<>();
       TableFile.Cursor cursor = block.walk();
       for (var entry = cursor.next(); entry.isPresent(); entry = cursor.next(), entries++) {

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.memory.UnwrittenRows;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -17,7 +18,7 @@ final class SampleRun {
 
   private final EventLoop loop;
   private final RecentRows recent;
-  private final FiledRows files;
+  private final OnDiskRows files;
   private final Checkpoint view;
   private final KvStore.SampleQuery query;
   private final KvStore.SampleReader reader;
@@ -26,7 +27,7 @@ final class SampleRun {
   SampleRun(
       EventLoop loop,
       RecentRows recent,
-      FiledRows files,
+      OnDiskRows files,
       KvStore.SampleQuery query,
       KvStore.SampleReader reader) {
     this.loop = loop;

@@ -10,10 +10,11 @@ import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.snapshot.LostMark;
-import io.flotilla.shardkv.store.CheckpointWriter.Heading;
-import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
-import io.flotilla.shardkv.store.memory.BriefRows;
+import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.compaction.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.memory.RecentRows;
+import io.flotilla.shardkv.store.memory.ShortLivedRows;
+import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -24,6 +25,7 @@ import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.snapshot.ReceivedFiles;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
@@ -40,17 +42,17 @@ import java.util.function.Consumer;
  *
  * <p>A checkpoint freezes the changes, merges them with the smallest layers into a new layer on the
  * file loop, and commits it by renaming a manifest. A failure loses nothing. When much of the
- * oldest layer is stale, all layers are merged in the background; see {@link MergeRules}. A {@link
+ * oldest layer is stale, all layers are merged in the background; see {@code MergeRules}. A {@code
  * Sweeper} frees the space that this leaves. On the group's loop.
  */
 public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
   private final String path;
   private final RecentRows recent;
-  private final BriefRows brief;
-  private final FiledRows files;
+  private final ShortLivedRows brief;
+  private final OnDiskRows files;
   private final RecentRows.FiledHeads filedHeads;
-  private final Upkeep upkeep;
+  private final StoreMaintenance upkeep;
   private final KeyGaps gaps;
   private final RangeHeads ranges;
   private final LostMark mark;
@@ -65,10 +67,10 @@ public final class SortedFileStore implements KvStore {
     this.mark = new LostMark(seams.disk(), path);
     this.lost = mark.read();
     this.recent = new RecentRows(seams.memory());
-    this.brief = new BriefRows(recent);
-    this.files = new FiledRows(seams, path, lost.isPresent(), compacted);
+    this.brief = new ShortLivedRows(recent);
+    this.files = new OnDiskRows(seams, path, lost.isPresent(), compacted);
     this.filedHeads = files::head;
-    this.upkeep = new Upkeep(seams, recent, files);
+    this.upkeep = new StoreMaintenance(seams, recent, files);
     this.gaps = upkeep.gaps();
     this.ranges = new RangeHeads(seams.loop(), recent, files, gaps);
     this.recovered = files.header();
@@ -169,7 +171,7 @@ public final class SortedFileStore implements KvStore {
     return files.read(
         List.of(row),
         List.of(),
-        new FiledRows.Found() {
+        new OnDiskRows.Found() {
           @Override
           public void rows(List<Optional<Row>> found, boolean areNewest) {
             if (found.isEmpty()) {
@@ -252,7 +254,7 @@ public final class SortedFileStore implements KvStore {
     return files.read(
         rows,
         heads,
-        new FiledRows.Found() {
+        new OnDiskRows.Found() {
           @Override
           public void rows(List<Optional<Row>> found, boolean areNewest) {
             for (int i = 0; i < rows.size() && areNewest; i++) {
@@ -398,13 +400,13 @@ public final class SortedFileStore implements KvStore {
   }
 
   @Override
-  public Optional<ReadableRemains> salvage() throws DiskException, StoreDamage {
-    return ReadableRemains.open(seams, path, lost.orElse(LogPosition.ZERO));
+  public Optional<SalvagedCheckpoint> salvage() throws DiskException, StoreDamage {
+    return SalvagedCheckpoint.open(seams, path, lost.orElse(LogPosition.ZERO));
   }
 
   @Override
   public SnapshotSink beginRestore(SnapshotHeader header, long length) {
-    return files.arrived().resume(ArrivedFiles.UNKNOWN_SENDER, header, length);
+    return files.arrived().resume(ReceivedFiles.UNKNOWN_SENDER, header, length);
   }
 
   @Override

@@ -11,7 +11,7 @@
  * └ PinnedRows, StoreStats                 a checkpoint kept for reading; sizes
  * SortedFileStore                          the durable store
  * ├ StoreSeams, StoreSizes                 disk and loops; memory and file sizes
- * ├ FiledRows, FileReads                   the rows in files; reads on the read loop
+ * ├ OnDiskRows, FileReads                   the rows in files; reads on the read loop
  * ├ ReadBacklog                            bounds the rows that were read and not yet taken
  * │ ├ Checkpoint, PinnedCheckpoint, Layer  immutable layers of sorted tables
  * │ ├ Upkeep, Rewrites                     order checkpoints, merges and sweeps; start them
@@ -27,16 +27,16 @@
  * │ │ ├ Manifest, LayerEntry               list the files of a checkpoint
  * │ │ └ ManifestCodec, HeaderCodec         that list as bytes
  * │ ├ CheckpointSource, CheckpointSink     send and receive a snapshot
- * │ ├ ArrivedFiles, SnapshotOrigin         keep its files for the next one
+ * │ ├ ReceivedFiles, SnapshotOrigin         keep its files for the next one
  * │ ├ Parities                             side files that mend a damaged page
  * │ └ Scrubber                             rereads files to find damage
  * ├ KeyGaps                                runs of removed keys, which walks jump over
  * ├ RangeHeads                             finds the first keys of a range for a rule
  * ├ SampleRun, SamplePlan                  read a sample of a range
- * └ PageRun, PageCut, FiledPage            read one page of a scan
+ * └ PageRun, PageBuilder, OnDiskPage            read one page of a scan
  * Examination                              what is proved about a file after a failed read
  * CondemnedCheckpoint                      sets a checkpoint aside, and takes it back
- * ReadableRemains                          what can still be read of it
+ * SalvagedCheckpoint                          what can still be read of it
  * </pre>
  */
 package io.flotilla.shardkv.store;

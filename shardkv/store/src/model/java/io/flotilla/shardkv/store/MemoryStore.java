@@ -130,7 +130,7 @@ public final class MemoryStore implements KvStore {
             merged.put(key.key(), row);
           }
         });
-    PageCut page = new PageCut(query);
+    PageBuilder page = new PageBuilder(query);
     boolean isFull = false;
     for (Map.Entry<ByteString, Row> entry : merged.entrySet()) {
       isFull = isFull || !page.take(entry.getKey(), StoredRow.inMemory(entry.getValue()));

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The live data of a store, according to a map of its rows. */
-record ModelRows(Map<RowKey, Row> model) implements KvStore.LiveRows {
+public record ModelRows(Map<RowKey, Row> model) implements KvStore.LiveRows {
   @Override
   public long rows(Namespace namespace) {
     return data(namespace).count();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -35,7 +36,7 @@ final class RangeHeadsTest {
 
   @Test
   void removedKeysArePassedInSlicesAndOnlyOnce() throws Exception {
-    int removed = 3 * FiledPage.KEYS_MAX;
+    int removed = 3 * OnDiskPage.KEYS_MAX;
     for (int number = 0; number < removed + 2; number++) {
       put(number);
     }

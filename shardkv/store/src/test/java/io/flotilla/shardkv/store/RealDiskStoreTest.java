@@ -9,6 +9,8 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.raft.SnapshotSource;
+import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

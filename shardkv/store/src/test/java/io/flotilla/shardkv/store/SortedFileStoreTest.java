@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import org.junit.jupiter.api.Test;
 
 /** The file store on a fault-free disk. */

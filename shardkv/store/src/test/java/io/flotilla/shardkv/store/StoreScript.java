@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKey;
@@ -25,9 +26,9 @@ import java.util.TreeMap;
  * interruption the store must hold one complete state of the script, no older than the last durable
  * one.
  */
-final class StoreScript {
+public final class StoreScript {
   static final StoreSizes SIZES = new StoreSizes(1 << 30, 48 << 10, 32 << 10);
-  static final String PATH = "groups/7.1";
+  public static final String PATH = "groups/7.1";
 
   private static final Namespace ONE = new Namespace(1, 1);
   private static final Namespace TWO = new Namespace(2, 1);
@@ -38,17 +39,17 @@ final class StoreScript {
   private long durable;
   private long begun;
 
-  StoreScript(StoreWorld world) {
+  public StoreScript(StoreWorld world) {
     this.world = world;
     states.put(0L, new TreeMap<>());
   }
 
-  static SortedFileStore open(StoreWorld world, String path) throws Exception {
+  public static SortedFileStore open(StoreWorld world, String path) throws Exception {
     return SortedFileStore.open(world.seams(SIZES), path);
   }
 
   /** Runs the script; returns early if the node dies. */
-  void run() throws Exception {
+  public void run() throws Exception {
     try {
       SortedFileStore store = open(world, PATH);
       fill(store, ONE, 80);
@@ -78,7 +79,7 @@ final class StoreScript {
   }
 
   /** Checks that {@code store} holds one of the allowed states. */
-  void verify(KvStore store) throws StoreDamage {
+  public void verify(KvStore store) throws StoreDamage {
     long index = store.recovered().position().index();
     assertThat(index).isBetween(durable, begun);
     assertThat(store.recoveredMeta()).isEqualTo(meta(index));
@@ -86,7 +87,7 @@ final class StoreScript {
   }
 
   /** The files of the store. */
-  List<String> files() {
+  public List<String> files() {
     List<String> files = new ArrayList<>();
     for (String path : world.disk().files()) {
       if (path.startsWith(PATH + "/")) {
@@ -145,7 +146,7 @@ final class StoreScript {
   }
 
   /** Checks that an interrupted store opens, is cleaned up and takes a checkpoint. */
-  void goOn() throws Exception {
+  public void goOn() throws Exception {
     SortedFileStore store = open(world, PATH);
     verify(store);
     store.put(ONE, DATA, bytes("after"), Row.of(bytes("after"), 1));

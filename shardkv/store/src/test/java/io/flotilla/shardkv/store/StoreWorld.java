@@ -10,6 +10,8 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -27,19 +29,19 @@ import java.util.TreeMap;
 /** One simulated node with the two loops of a store, and what tests do with stores. */
 public final class StoreWorld {
   /** The feature level of the cluster. */
-  int level = FeatureLevel.LATEST;
+  public int level = FeatureLevel.LATEST;
 
   private final SplittableRandom random = new SplittableRandom(1);
 
   private static final long LONG_NANOS = 3_600_000_000_000L;
 
-  final Simulation simulation;
-  final SimNode node;
-  EventLoop loop;
+  public final Simulation simulation;
+  public final SimNode node;
+  public EventLoop loop;
   EventLoop fileLoop;
-  EventLoop readLoop;
+  public EventLoop readLoop;
 
-  StoreWorld(long seed) {
+  public StoreWorld(long seed) {
     this.simulation = new Simulation(seed);
     this.node = simulation.node("n1");
     this.loop = node.loop("group");
@@ -47,22 +49,22 @@ public final class StoreWorld {
     this.readLoop = node.loop("reads");
   }
 
-  SimDisk disk() {
+  public SimDisk disk() {
     return node.disk();
   }
 
   /** The seams for a store on this node. */
-  StoreSeams seams(StoreSizes sizes) {
+  public StoreSeams seams(StoreSizes sizes) {
     return new StoreSeams(disk(), loop, fileLoop, readLoop, sizes, () -> level, simulation.meter());
   }
 
   /** Runs all pending work. */
-  void settle() {
+  public void settle() {
     simulation.runFor(LONG_NANOS);
   }
 
   /** A new process on a dead node. */
-  void restart() {
+  public void restart() {
     node.restart(
         () -> {
           loop = node.loop("group");
@@ -72,7 +74,7 @@ public final class StoreWorld {
   }
 
   /** Bytes that do not compress. */
-  ByteString noise(int length) {
+  public ByteString noise(int length) {
     byte[] bytes = new byte[length];
     random.nextBytes(bytes);
     return ByteString.copyFrom(bytes);
@@ -82,13 +84,13 @@ public final class StoreWorld {
     return ByteString.copyFromUtf8(text);
   }
 
-  static SnapshotHeader header(long index) {
+  public static SnapshotHeader header(long index) {
     return new SnapshotHeader(
         new LogPosition(3, index), new Membership(List.of(1, 2, 3), List.of(), List.of(7)));
   }
 
   /** Begins a checkpoint; what it answers shows after {@link #settle}. */
-  static Answer begin(KvStore store, long index, String meta) {
+  public static Answer begin(KvStore store, long index, String meta) {
     return begin(store, index, meta, () -> {});
   }
 
@@ -101,7 +103,7 @@ public final class StoreWorld {
   }
 
   /** Writes a checkpoint, which must succeed. */
-  void checkpoint(KvStore store, long index, String meta) {
+  public void checkpoint(KvStore store, long index, String meta) {
     Answer answer = begin(store, index, meta);
     settle();
     if (!answer.isDurable) {
@@ -110,7 +112,7 @@ public final class StoreWorld {
   }
 
   /** All rows of a store. */
-  static TreeMap<RowKey, Row> rows(KvStore store) throws StoreDamage {
+  public static TreeMap<RowKey, Row> rows(KvStore store) throws StoreDamage {
     TreeMap<RowKey, Row> rows = new TreeMap<>();
     for (Namespace namespace : store.namespaces()) {
       for (RowKind kind : RowKind.values()) {
@@ -124,7 +126,7 @@ public final class StoreWorld {
   }
 
   /** Sends the newest checkpoint of one store to another, in pieces; answers what commit did. */
-  static boolean send(KvStore from, KvStore to, int pieceBytes) throws DiskException {
+  public static boolean send(KvStore from, KvStore to, int pieceBytes) throws DiskException {
     try (SnapshotSource source = from.openSnapshot()) {
       SnapshotSink sink = to.beginRestore(source.header(), source.length());
       long offset = 0;
@@ -139,10 +141,10 @@ public final class StoreWorld {
   }
 
   /** What a checkpoint answered. */
-  static final class Answer implements StateMachine.CheckpointDone {
+  public static final class Answer implements StateMachine.CheckpointDone {
     private Runnable onDurable = () -> {};
-    boolean isDurable;
-    Optional<DiskException> failure = Optional.empty();
+    public boolean isDurable;
+    public Optional<DiskException> failure = Optional.empty();
 
     @Override
     public void durable() {

@@ -1,6 +1,6 @@
 package io.flotilla.bench.drill.report;
 
-import io.flotilla.bench.drill.Judgement;
+import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.v1.MoveMessage;
 import java.util.List;
 import java.util.SortedMap;

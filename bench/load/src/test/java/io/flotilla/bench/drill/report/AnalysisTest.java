@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flotilla.bench.drill.Judgement;
+import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.sim.history.FaultLine;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.Operation;

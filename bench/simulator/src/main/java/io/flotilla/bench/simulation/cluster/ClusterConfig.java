@@ -5,7 +5,7 @@ import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.shardctrler.rebalance.MoveLimits;
 import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import java.util.random.RandomGenerator;
 
 /**

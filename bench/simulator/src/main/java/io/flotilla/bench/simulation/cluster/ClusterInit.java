@@ -2,10 +2,10 @@ package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.Method;
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.rpc.InternalApi;
-import io.flotilla.base.rpc.Method;
-import io.flotilla.base.rpc.NodeMessages;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.Wire;

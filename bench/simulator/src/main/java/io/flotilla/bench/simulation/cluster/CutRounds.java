@@ -1,18 +1,18 @@
 package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.internal.v1.CutRoundRequest;
 import io.flotilla.internal.v1.CutRoundRequest.Round;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.PausableGroup.Pause;
+import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -58,7 +58,7 @@ public final class FramedBatches {
   }
 
   /** What a call of a new client may spend on fallbacks, if it is led from node to node. */
-  Duration fallbackTime() {
+  public Duration fallbackTime() {
     return SILENT_FALLBACK.multipliedBy(Collections.frequency(portOfNode.values(), Port.SILENT));
   }
 

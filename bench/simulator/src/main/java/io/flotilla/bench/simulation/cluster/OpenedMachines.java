@@ -1,8 +1,8 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

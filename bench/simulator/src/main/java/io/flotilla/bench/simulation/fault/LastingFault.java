@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Breaks one link or stops one node for good. Every group keeps a majority, so the cluster must
- * meet all {@link Demands} without a repair.
+ * meet all {@link RequiredProgress} without a repair.
  */
 public final class LastingFault {
   /** The demands begin before, while or after the nodes notice the fault. */
@@ -48,7 +48,7 @@ public final class LastingFault {
     List<ClusterNode> nodes = new ArrayList<>(cluster.nodes());
     SimNode one = nodes.remove(random.nextInt(nodes.size())).process();
     SimNode other = nodes.get(random.nextInt(nodes.size())).process();
-    Demands demands = new Demands(cluster, truth, kind.label(), areClocksRight);
+    RequiredProgress demands = new RequiredProgress(cluster, truth, kind.label(), areClocksRight);
     SimNetwork network = cluster.simulation().network();
     switch (kind) {
       case DEAD_LINK -> network.partition(List.of(one), List.of(other));

@@ -2,11 +2,11 @@ package io.flotilla.bench.simulation.fault;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.state.CommandCodec;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.Stamp;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.state.Stamp;
 
 /**
  * The steps of a move, in the order in which they come: each is an entry of one log. A destination

@@ -55,7 +55,7 @@ public final class SlowNode {
     List<ClusterNode> leaders = cluster.nodes().stream().filter(each -> leads(each) > 0).toList();
     this.node = leaders.get(random.nextInt(leaders.size()));
     this.client = cluster.client("beside a slow node", Duration.ofSeconds(10));
-    this.keys = Demands.keyOfEachGroup(cluster.knownMap().orElseThrow(), "~slow/");
+    this.keys = RequiredProgress.keyOfEachGroup(cluster.knownMap().orElseThrow(), "~slow/");
   }
 
   /** The situation under which reports count it. */

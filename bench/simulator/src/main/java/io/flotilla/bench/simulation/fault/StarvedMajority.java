@@ -155,7 +155,7 @@ public final class StarvedMajority {
             + (SYNCS + roundsBehind) * commitNanos(syncNanos, stallNanos);
     FlotillaClient client = cluster.client("late client", Duration.ofNanos(boundNanos));
     TreeMap<Integer, CompletableFuture<Boolean>> calls = new TreeMap<>();
-    for (ByteString key : Demands.keyOfEachGroup(map, "starved-")) {
+    for (ByteString key : RequiredProgress.keyOfEachGroup(map, "starved-")) {
       calls.put(
           map.shard(map.shardOf(key)).owner(),
           put(client, key)

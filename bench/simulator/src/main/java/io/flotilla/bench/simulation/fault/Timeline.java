@@ -9,7 +9,7 @@ import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;

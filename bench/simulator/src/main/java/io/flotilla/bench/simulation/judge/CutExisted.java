@@ -2,12 +2,12 @@ package io.flotilla.bench.simulation.judge;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.client.cut.Cut;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.TransactionRows;
-import io.flotilla.shardkv.rules.txn.Branch;
-import io.flotilla.shardkv.rules.txn.Decision;
-import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Decision;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -2,9 +2,9 @@ package io.flotilla.bench.simulation.judge;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.rules.PieceCursor;
-import io.flotilla.shardkv.rules.PieceCursor.Stage;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.command.PieceCursor.Stage;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.Collections;
 import java.util.Comparator;

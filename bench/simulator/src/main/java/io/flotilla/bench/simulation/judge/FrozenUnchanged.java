@@ -1,8 +1,8 @@
 package io.flotilla.bench.simulation.judge;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.List;
 
 /** I7: after FREEZE nothing in the source's log has an effect on the shard. */

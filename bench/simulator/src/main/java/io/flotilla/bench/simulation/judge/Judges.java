@@ -49,15 +49,15 @@ public final class Judges {
     return List.of(
         new OneOwner(truth),
         new DecidedOwner(truth),
-        new Fences(),
+        new FencesGrow(),
         new FrozenUnchanged(),
         new ReadyMatchesSource(truth, id -> truth.controller().flatMap(state -> state.move(id))),
         new CompleteCopy(),
         new OneEnd(),
         new MoveCanFinish(truth),
         new NothingLeft(),
-        new Undisturbed(truth),
-        new Watermarks(),
-        new Counters());
+        new OtherShardsServe(truth),
+        new SessionsStayExpired(),
+        new CountersGrow());
   }
 }

@@ -4,8 +4,8 @@ import io.flotilla.base.check.Check;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.flotilla.bench.simulation.judge;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

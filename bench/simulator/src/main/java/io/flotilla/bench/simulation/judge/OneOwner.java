@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.judge;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.List;
 
 /** I1: at most one group serves a shard. */

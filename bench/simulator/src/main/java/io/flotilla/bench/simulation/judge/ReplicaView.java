@@ -5,7 +5,7 @@ import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.group.OperationListener;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.List;

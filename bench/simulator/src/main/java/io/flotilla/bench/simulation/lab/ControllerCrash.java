@@ -1,12 +1,12 @@
 package io.flotilla.bench.simulation.lab;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.state.Phase;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A move survives the crash of the controller that drives it, and waits while there is none. */
-final class ControllerCrash implements Scenario {
+final class ControllerCrash implements LabScenario {
   private static final long OUTAGE_MILLIS = 5_000;
 
   /**

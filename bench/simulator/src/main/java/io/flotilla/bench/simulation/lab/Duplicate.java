@@ -5,14 +5,14 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
 /** A retry can be in the log twice; sessions make it count once. */
-final class Duplicate implements Scenario {
+final class Duplicate implements LabScenario {
   /**
    * The result.
    *

@@ -6,7 +6,7 @@ import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.sim.Simulation;
 
 /** An election in which nothing goes wrong, message by message (5.2). */
-final class Election implements Scenario {
+final class Election implements LabScenario {
   /**
    * The result.
    *

@@ -9,7 +9,7 @@ import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.sim.Simulation;
 
 /** Why an entry of an old term is not committed by counting its copies (5.4.2, figure 8). */
-final class Figure8 implements Scenario {
+final class Figure8 implements LabScenario {
   private static final LogPosition OF_TERM_2 = new LogPosition(2, 2);
 
   /**
@@ -61,7 +61,7 @@ final class Figure8 implements Scenario {
     story.part("(d) S1 crashes before its own entry is replicated");
     group.restart(5);
     group.elect(5, () -> group.crash(1));
-    group.loses(Loss.NONE);
+    group.loses(MessageLoss.NONE);
     group.restart(1);
     group.until(10_000, group::isSettled);
     group.runMillis(150);
@@ -94,7 +94,7 @@ final class Figure8 implements Scenario {
     story.because(
         "Only S4 would vote for S5. S2 and S3 have an entry of term 4, and S5 has none: no server"
             + " without entry 3 can get a majority any more.");
-    other.loses(Loss.NONE);
+    other.loses(MessageLoss.NONE);
     other.restart(1);
     other.until(10_000, other::isSettled);
     other.runMillis(150);

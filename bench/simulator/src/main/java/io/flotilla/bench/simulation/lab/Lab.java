@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** All lab scenarios, in teaching order. */
 public final class Lab {
-  private static final List<Scenario> SCENARIOS =
+  private static final List<LabScenario> SCENARIOS =
       List.of(
           new Election(),
           new OnePut(),
@@ -27,12 +27,12 @@ public final class Lab {
   private Lab() {}
 
   /** Every scenario. */
-  public static List<Scenario> scenarios() {
+  public static List<LabScenario> scenarios() {
     return SCENARIOS;
   }
 
   /** The scenario of this name, if there is one. */
-  public static Optional<Scenario> find(String name) {
+  public static Optional<LabScenario> find(String name) {
     return SCENARIOS.stream().filter(scenario -> scenario.name().equals(name)).findFirst();
   }
 }

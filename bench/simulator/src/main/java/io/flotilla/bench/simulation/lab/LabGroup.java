@@ -6,10 +6,10 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.raft.core.HardState;
-import io.flotilla.raft.core.Outbound;
 import io.flotilla.raft.core.ProposeOutcome;
-import io.flotilla.raft.core.Ready;
+import io.flotilla.raft.core.log.HardState;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.core.ready.Ready;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ final class LabGroup {
   private final List<LabReplica> replicas = new ArrayList<>();
   private final TreeMap<Long, Entry> firstApplied = new TreeMap<>();
   private final TreeMap<Long, Integer> leaderOfTerm = new TreeMap<>();
-  private Loss loss = Loss.NONE;
+  private MessageLoss loss = MessageLoss.NONE;
   private long delayMin = MILLI;
   private long delayMax = MILLI;
   private Optional<Transcript> transcript = Optional.empty();
@@ -91,7 +91,7 @@ final class LabGroup {
   }
 
   /** Which messages are lost from now on. */
-  void loses(Loss rule) {
+  void loses(MessageLoss rule) {
     loss = rule;
   }
 

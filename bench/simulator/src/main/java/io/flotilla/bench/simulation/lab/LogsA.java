@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.lab;
 import java.util.List;
 
 /** S1: 3; S2: 3 3; S3: 3 3. A lost packet is enough. */
-final class LogsA implements Scenario {
+final class LogsA implements LabScenario {
   /**
    * The result.
    *
@@ -50,7 +50,7 @@ final class LogsA implements Scenario {
         "POSSIBLE. And entry 11 is committed already: S2 and S3 have it on disk, which is a"
             + " majority. S1 is merely late.");
     group.runMillis(300);
-    group.loses(Loss.NONE);
+    group.loses(MessageLoss.NONE);
     group.until(5_000, () -> group.replica(1).status().last().index() == 11);
     group.runMillis(150);
     story.step(

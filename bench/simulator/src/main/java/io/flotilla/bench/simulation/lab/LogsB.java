@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.lab;
 import java.util.List;
 
 /** S1: 3; S2: 3 3 4; S3: 3 3 5. Two leaders crash before they replicate anything. */
-final class LogsB implements Scenario {
+final class LogsB implements LabScenario {
   /**
    * The result when a given server campaigns first.
    *
@@ -98,7 +98,7 @@ final class LogsB implements Scenario {
   private static Ending endsWith(Story story, long seed, int next) {
     LabGroup group = build(Story.silent(), seed);
     story.part("All servers restart, and S%d is the first to ask for votes", next);
-    group.loses(Loss.NONE);
+    group.loses(MessageLoss.NONE);
     group.favour(next);
     if (next == 1) {
       // Long enough for S1 to time out, too short for the others.

@@ -7,7 +7,7 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 
 /** A leader in a minority partition commits nothing, and steps down when the partition heals. */
-final class MinorityLeader implements Scenario {
+final class MinorityLeader implements LabScenario {
   private static final List<Integer> MINORITY = List.of(1, 2);
   private static final List<Integer> MAJORITY = List.of(3, 4, 5);
 
@@ -52,7 +52,7 @@ final class MinorityLeader implements Scenario {
     story.step(group, "S1 leads term 1; entry %d is everywhere and committed.", before.index());
     group.favour(3);
     group.runMillis(205);
-    group.loses(Loss.partition(MINORITY, MAJORITY));
+    group.loses(MessageLoss.partition(MINORITY, MAJORITY));
     LogPosition lost = group.propose(1, "lost");
     group.runMillis(50);
     story.step(
@@ -79,7 +79,7 @@ final class MinorityLeader implements Scenario {
         "%d servers act as leader, in different terms, and only one of them can commit: any two"
             + " majorities share a server, and each server votes once per term.",
         leaders);
-    group.loses(Loss.NONE);
+    group.loses(MessageLoss.NONE);
     group.until(2_000, () -> !group.replica(1).leads());
     boolean deposed = !group.replica(1).leads() && group.replica(1).status().term() == 2;
     story.step(
@@ -102,7 +102,7 @@ final class MinorityLeader implements Scenario {
   private static boolean staysCutOff(Story story, long seed) {
     LabGroup group = begin(seed);
     story.part("And if the network never heals");
-    group.loses(Loss.partition(MINORITY, MAJORITY));
+    group.loses(MessageLoss.partition(MINORITY, MAJORITY));
     long cut = group.nowNanos();
     group.until(5_000, () -> !group.replica(1).leads());
     boolean stepped = !group.replica(1).leads();

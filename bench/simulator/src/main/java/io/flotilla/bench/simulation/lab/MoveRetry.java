@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Sessions move with their shard, so the next owner recognises a retry. */
-final class MoveRetry implements Scenario {
+final class MoveRetry implements LabScenario {
   /**
    * The result.
    *

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 
 /** A write in which nothing goes wrong, message by message (5.3). */
-final class OnePut implements Scenario {
+final class OnePut implements LabScenario {
   /**
    * The result.
    *

@@ -1,10 +1,10 @@
 package io.flotilla.bench.simulation.lab;
 
-import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.state.Phase;
 import java.util.concurrent.CompletableFuture;
 
 /** A shard moves from one group to another while a client writes to it. */
-final class ShardMove implements Scenario {
+final class ShardMove implements LabScenario {
   /**
    * The result.
    *

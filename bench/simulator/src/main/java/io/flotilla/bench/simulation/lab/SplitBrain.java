@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Two servers copied naively both say yes; a Raft group says yes once. */
-final class SplitBrain implements Scenario {
+final class SplitBrain implements LabScenario {
   private static final String LOCK = "lock";
   private static final double UP = 0.99;
 
@@ -133,7 +133,7 @@ final class SplitBrain implements Scenario {
     group.favour(2);
     group.runMillis(205);
     story.step(group, "S1 leads.");
-    group.loses(Loss.partition(List.of(1), List.of(2, 3)));
+    group.loses(MessageLoss.partition(List.of(1), List.of(2, 3)));
     Seen seen = new Seen();
     long firstCall = group.nowNanos();
     LabClient.Reply first = new LabClient(group, List.of(1)).call("C1", 300);
@@ -146,7 +146,7 @@ final class SplitBrain implements Scenario {
     story.step(group, "S2 and S3 are a majority and elect S2. C2 asks: test-and-set -> %s", second);
     story.because(
         "S1 has not heard of the new term. It still acts as leader, but commits nothing.");
-    group.loses(Loss.NONE);
+    group.loses(MessageLoss.NONE);
     group.until(5_000, group::isSettled);
     long thirdCall = group.nowNanos();
     // A new name after an unknown outcome: the first call might still take effect.

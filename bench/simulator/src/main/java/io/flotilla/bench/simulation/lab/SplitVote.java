@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Equal timeouts split the vote for ever; random ones do not (5.2). */
-final class SplitVote implements Scenario {
+final class SplitVote implements LabScenario {
   private static final int ROUNDS = 4;
   private static final int GROUPS = 200;
   private static final long TIMEOUT_MILLIS = 30_000;

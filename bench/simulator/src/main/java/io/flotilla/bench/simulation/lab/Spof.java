@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** One server that decides is a single point of failure; three are not. */
-final class Spof implements Scenario {
+final class Spof implements LabScenario {
   private static final long DEADLINE_MILLIS = 5_000;
 
   /**

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /** An outdated map costs a client a retry, but never gives it an old value. */
-final class StaleMap implements Scenario {
+final class StaleMap implements LabScenario {
   /** A client follows the map for some seconds after its start, and then rests. */
   private static final long IDLE_MILLIS = 12_000;
 

@@ -12,7 +12,7 @@ final class TermThree {
   static final long COMMON = 9;
 
   /** No entry arrives anywhere. */
-  static final Loss APPENDS_LOST = (from, to, message) -> carriesEntries(message);
+  static final MessageLoss APPENDS_LOST = (from, to, message) -> carriesEntries(message);
 
   private TermThree() {}
 
@@ -32,7 +32,7 @@ final class TermThree {
   }
 
   /** No entry arrives at {@code lost}. */
-  static Loss appendsLostTo(int lost) {
+  static MessageLoss appendsLostTo(int lost) {
     return (from, to, message) -> to == lost && carriesEntries(message);
   }
 

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** broadcast time << election timeout << mean time between failures (5.6), measured. */
-final class Timeouts implements Scenario {
+final class Timeouts implements LabScenario {
   /** With this many, a count is also a percentage. */
   private static final int TRIALS = 100;
 
@@ -126,7 +126,7 @@ final class Timeouts implements Scenario {
       long term = group.replica(leader).status().term();
       group.loses((from, to, message) -> from == leader);
       group.runMillis(STALL_MILLIS_MAX * trial / TRIALS);
-      group.loses(Loss.NONE);
+      group.loses(MessageLoss.NONE);
       deposed += group.replica(calm(group, trial)).status().term() > term ? 1 : 0;
     }
     return deposed;

@@ -2,10 +2,10 @@ package io.flotilla.bench.simulation.lab;
 
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.HardState;
-import io.flotilla.raft.core.Outbound;
-import io.flotilla.raft.core.Ready;
+import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.core.ready.Ready;
 import io.flotilla.sim.Simulation;
 
 /** Prints what the servers of a group send, store and apply, in the words of the paper. */

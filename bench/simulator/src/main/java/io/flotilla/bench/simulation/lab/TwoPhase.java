@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A transaction over two groups ends in the same way in both, whenever its client dies. */
-final class TwoPhase implements Scenario {
+final class TwoPhase implements LabScenario {
   private static final ByteString K = TwoGroups.KEY;
   private static final ByteString A = TwoGroups.KEY_THAT_STAYS;
 

@@ -1,5 +1,5 @@
 /**
- * The labs of {@code flotilla lab}. Each is a {@link io.flotilla.bench.simulation.lab.Scenario}
+ * The labs of {@code flotilla lab}. Each is a {@link io.flotilla.bench.simulation.lab.LabScenario}
  * that runs production code in the simulator, and tells what it observes to a {@code Story}.
  *
  * <p>The labs on Raft script a {@code LabGroup} of bare cores, whose messages a {@code Transcript}

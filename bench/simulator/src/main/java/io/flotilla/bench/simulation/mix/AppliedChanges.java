@@ -6,7 +6,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Allowances;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.command.Lock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -67,13 +67,13 @@ public final class AppliedChanges {
   }
 
   /** From now on, the nodes keep their changes on disk for {@code age}. */
-  void keepOnDisk(Duration age) {
+  public void keepOnDisk(Duration age) {
     stored = Optional.of(new StoredChanges(cluster, age));
     onOpened(stored.get()::opened);
   }
 
   /** The running nodes that must have a change in memory or on disk. */
-  List<Integer> holders(int shard, long version) {
+  public List<Integer> holders(int shard, long version) {
     return Stream.concat(
             inMemory(shard, version).stream(),
             stored.stream().flatMap(onDisk -> onDisk.holders(shard, version).stream()))

@@ -24,8 +24,8 @@ import java.util.TreeMap;
  *
  * @param readMillis the true time just after they were read
  */
-record CopiedRows(List<KeyValue> rows, long readMillis) {
-  static CopiedRows read(Run run, SimCluster copy) {
+public record CopiedRows(List<KeyValue> rows, long readMillis) {
+  public static CopiedRows read(Run run, SimCluster copy) {
     ScanRequest.Builder all =
         ScanRequest.newBuilder()
             .setLimit(KeyLimits.SCAN_ROWS_MAX)
@@ -42,7 +42,7 @@ record CopiedRows(List<KeyValue> rows, long readMillis) {
   }
 
   /** The rows of the first cluster when its shards were at these positions. */
-  static SortedMap<ByteString, Row> originals(Run run, long[] positions) {
+  public static SortedMap<ByteString, Row> originals(Run run, long[] positions) {
     SortedMap<ByteString, Row> rows = new TreeMap<>(KeyOrder.UNSIGNED);
     for (int shard = 0; shard < positions.length; shard++) {
       rows.putAll(run.applied.ledger().rows(shard, positions[shard]));
@@ -51,7 +51,7 @@ record CopiedRows(List<KeyValue> rows, long readMillis) {
   }
 
   /** Only keys that may have expired may be missing. */
-  void requireEqual(String rule, SortedMap<ByteString, Row> originals) {
+  public void requireEqual(String rule, SortedMap<ByteString, Row> originals) {
     SortedMap<ByteString, Row> missing = withoutIds(originals);
     for (Map.Entry<ByteString, Row> row : withoutIds(byKey()).entrySet()) {
       Row original = missing.remove(row.getKey());
@@ -107,12 +107,12 @@ record CopiedRows(List<KeyValue> rows, long readMillis) {
     return plain;
   }
 
-  static ByteString withoutId(ByteString value, boolean isHead) {
+  public static ByteString withoutId(ByteString value, boolean isHead) {
     return isHead ? CollectionRows.rest(value) : value;
   }
 
   /** No version may be one that the first cluster has issued. */
-  void requireNewVersions(String rule, Run run) {
+  public void requireNewVersions(String rule, Run run) {
     for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
       long issued = run.applied.ledger().of(shard).size();
       for (KeyValue row : rows) {

@@ -9,7 +9,7 @@ import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.bench.simulation.model.Allowances;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
-import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.command.TransactionId;
 import io.flotilla.sim.SimNode;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;

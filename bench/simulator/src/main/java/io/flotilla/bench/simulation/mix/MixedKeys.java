@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** The few keys that all features share, their values, and the lifetimes that writes may give. */
-final class MixedKeys {
+public final class MixedKeys {
   private static final int TAGS = 4;
   private static final int KEYS_EACH = 3;
 
@@ -50,11 +50,11 @@ final class MixedKeys {
   }
 
   /** Each {@code {tag}} has a shard of its own. They are in the order of those shards. */
-  List<String> tags() {
+  public List<String> tags() {
     return tags;
   }
 
-  String anyTag() {
+  public String anyTag() {
     return tags.get(random.nextInt(TAGS));
   }
 
@@ -63,21 +63,21 @@ final class MixedKeys {
     return draw(random.nextInt(4) < hotQuarters ? hotTag : anyTag());
   }
 
-  static ByteString prefix(String tag) {
+  public static ByteString prefix(String tag) {
     return ByteString.copyFromUtf8(Receipts.KEYS + tag);
   }
 
-  static String tagOf(ByteString key) {
+  public static String tagOf(ByteString key) {
     String text = key.toStringUtf8();
     return text.substring(text.indexOf('{'), text.indexOf('}') + 1);
   }
 
-  ByteString draw(String tag) {
+  public ByteString draw(String tag) {
     return ByteString.copyFromUtf8(Receipts.KEYS + tag + (char) ('a' + random.nextInt(KEYS_EACH)));
   }
 
   /** Most values are numbers, so that increments work on them. */
-  ByteString value() {
+  public ByteString value() {
     int padding = random.nextInt(LARGE_OF) == 0 ? paddingMin + random.nextInt(LARGE_BYTES_MAX) : 0;
     if (paddingMin == 0) {
       return ByteString.copyFromUtf8(++values + ".".repeat(padding));
@@ -89,24 +89,24 @@ final class MixedKeys {
   }
 
   /** Makes the large values at least so long. */
-  void padFrom(int bytes) {
+  public void padFrom(int bytes) {
     paddingMin = bytes;
   }
 
   /** Adds a kind of lifetime, which is drawn for a tag. */
-  void offer(Function<String, Optional<Expiry>> lifetime) {
+  public void offer(Function<String, Optional<Expiry>> lifetime) {
     lifetimes.add(lifetime);
   }
 
   /** A lifetime for a key; empty if no feature has one now. */
-  Optional<Expiry> lifetime(ByteString key) {
+  public Optional<Expiry> lifetime(ByteString key) {
     return lifetimes.isEmpty()
         ? Optional.empty()
         : lifetimes.get(random.nextInt(lifetimes.size())).apply(tagOf(key));
   }
 
   /** The rows that a tag's shard has now, which compares of ranges expect. */
-  SortedMap<ByteString, Row> rows(String tag) {
+  public SortedMap<ByteString, Row> rows(String tag) {
     int shard = KeySlot.shard(prefix(tag), shards);
     SortedMap<ByteString, Row> rows = ledger.rows(shard, ledger.of(shard).size());
     rows.keySet().removeIf(Ledger::isHidden);
@@ -114,7 +114,7 @@ final class MixedKeys {
   }
 
   /** The last row that the key had, which conditions expect; version 0 if it had none. */
-  Row guess(ByteString key) {
+  public Row guess(ByteString key) {
     List<Change> changes = ledger.of(KeySlot.shard(key, shards));
     for (int at = changes.size() - 1; at >= 0; at--) {
       if (changes.get(at).key().equals(key) && changes.get(at).row().isPresent()) {

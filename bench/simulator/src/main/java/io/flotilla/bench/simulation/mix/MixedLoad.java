@@ -51,12 +51,12 @@ public final class MixedLoad {
   private static final long PAUSE_NANOS_MAX = 2_500 * MILLI;
 
   /** Makes the requests of one kind. */
-  interface Requests {
+  public interface Requests {
     /** A request that uses {@code key}, for the call with this number. */
     Message on(ByteString key, long number);
   }
 
-  final MixedKeys keys;
+  public final MixedKeys keys;
 
   private final SimCluster cluster;
   private final Simulation simulation;
@@ -85,18 +85,18 @@ public final class MixedLoad {
   }
 
   /** Adds a kind of calls. The plain calls together have the weight 6. */
-  void offer(int weight, Requests requests) {
+  public void offer(int weight, Requests requests) {
     offered.addAll(Collections.nCopies(weight, requests));
   }
 
   /** Adds a client whose network has a wrapper. */
-  void addClient(String name, UnaryOperator<Rpc> wrapper) {
+  public void addClient(String name, UnaryOperator<Rpc> wrapper) {
     Duration deadline = Duration.ofMillis(random.nextInt(500, 4_000));
     clients.add(new MixedClient(cluster, ledger, name, deadline, wrapper, this::send));
   }
 
   /** Tells {@code listener} of each call that ends. */
-  void listen(Consumer<Exchange> listener) {
+  public void listen(Consumer<Exchange> listener) {
     listeners.add(listener);
   }
 
@@ -124,7 +124,7 @@ public final class MixedLoad {
   }
 
   /** Whether the rules of the latest feature level hold for a call that begins now. */
-  boolean isAtLatestLevel() {
+  public boolean isAtLatestLevel() {
     return cluster.hasReachedLatestLevel();
   }
 

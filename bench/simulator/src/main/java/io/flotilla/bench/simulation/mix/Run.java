@@ -7,6 +7,8 @@ import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.bench.simulation.mix.features.Placement;
+import io.flotilla.bench.simulation.mix.features.Ttls;
 import io.flotilla.bench.simulation.model.ClockDoubts;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger.Change;
@@ -31,19 +33,19 @@ public final class Run {
    * docs/use/clients.md: "A call is retried until its deadline". This only ends a run that hangs,
    * so it is longer than every deadline of the features.
    */
-  static final long WAIT_NANOS_MAX = 60_000_000_000L;
+  public static final long WAIT_NANOS_MAX = 60_000_000_000L;
 
   private static final long LOOK_NANOS = 200_000_000L;
   private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(10);
 
-  final Simulation simulation;
-  final SimCluster cluster;
-  final Truth truth;
+  public final Simulation simulation;
+  public final SimCluster cluster;
+  public final Truth truth;
   public final Liveness liveness;
-  final Recorder recorder;
+  public final Recorder recorder;
   public final AppliedChanges applied;
   public final MixedLoad load;
-  final Exclusions exclusions;
+  public final Exclusions exclusions;
 
   private final Set<Feature> features;
   private final Map<String, Long> reached = new TreeMap<>();
@@ -66,12 +68,12 @@ public final class Run {
     this.exclusions = exclusions;
   }
 
-  boolean has(Feature feature) {
+  public boolean has(Feature feature) {
     return features.contains(feature);
   }
 
   /** All changes that the replicas have applied to {@code key}. */
-  List<Change> changesOf(ByteString key) {
+  public List<Change> changesOf(ByteString key) {
     return applied.ledger().of(KeySlot.shard(key, cluster.config().shards())).stream()
         .filter(change -> change.key().equals(key))
         .toList();
@@ -98,7 +100,7 @@ public final class Run {
   }
 
   /** The same for a condition that is too costly to ask after every event. */
-  void awaitSlowly(String what, BooleanSupplier condition) {
+  public void awaitSlowly(String what, BooleanSupplier condition) {
     long end = simulation.now() + WAIT_NANOS_MAX;
     while (!condition.getAsBoolean()) {
       Check.that(simulation.now() < end, "liveness: timed out until %s", what);
@@ -117,7 +119,7 @@ public final class Run {
    * The same client with the default deadline, for a call that must succeed. A short deadline suits
    * the faults, but each port that is silent to frames delays the first call to its node by 2 s.
    */
-  static FlotillaClient patient(FlotillaClient client) {
+  public static FlotillaClient patient(FlotillaClient client) {
     return client.withDeadline(DEFAULT_DEADLINE);
   }
 
@@ -160,7 +162,7 @@ public final class Run {
   }
 
   /** Continues in an event of its own, because a future would swallow a failed check. */
-  <T> void then(CompletableFuture<T> call, Consumer<Optional<T>> next) {
+  public <T> void then(CompletableFuture<T> call, Consumer<Optional<T>> next) {
     var unused =
         call.whenComplete(
             (result, failure) ->

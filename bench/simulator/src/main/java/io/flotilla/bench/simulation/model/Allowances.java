@@ -2,9 +2,9 @@ package io.flotilla.bench.simulation.model;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
-import io.flotilla.shardkv.rules.txn.Lock;
-import io.flotilla.shardkv.rules.txn.Part;
-import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.TransactionId;
 import io.flotilla.v1.TransactRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.model;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.command.TransactionId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.TransactResponse;

@@ -5,7 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.fault.MoveStep;
 import io.flotilla.bench.simulation.seed.Scenario;
 import io.flotilla.bench.simulation.seed.Scene;
-import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.sim.SimNode;
 import io.flotilla.v1.LeaveRequest;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.flotilla.bench.simulation.scenario;
 
-import io.flotilla.bench.simulation.fault.Demands;
+import io.flotilla.bench.simulation.fault.RequiredProgress;
 import io.flotilla.bench.simulation.seed.Scenario;
 import io.flotilla.bench.simulation.seed.Scene;
 import java.util.List;
@@ -34,7 +34,8 @@ final class DeadLink implements Scenario {
     scene.pass(NOTICED_NANOS);
     requireDown(scene, List.of());
 
-    Demands demands = new Demands(scene.cluster(), scene.truth(), "progress", true);
+    RequiredProgress demands =
+        new RequiredProgress(scene.cluster(), scene.truth(), "progress", true);
     scene.simulation().network().partition(scene.nodes(1, 1), scene.nodes(6, 6));
     demands.require();
   }

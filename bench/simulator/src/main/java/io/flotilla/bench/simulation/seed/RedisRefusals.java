@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.seed;
 
-import io.flotilla.shardkv.redis.data.WorkLimit;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.rows.WorkLimit;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -17,7 +17,7 @@ import io.flotilla.bench.simulation.workload.Keys;
 import io.flotilla.bench.simulation.workload.Workload;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinRequest;

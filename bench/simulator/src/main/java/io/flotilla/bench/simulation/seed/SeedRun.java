@@ -20,15 +20,15 @@ import io.flotilla.bench.simulation.fault.Timeline;
 import io.flotilla.bench.simulation.judge.Judges;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.bench.simulation.mix.Activity;
-import io.flotilla.bench.simulation.mix.DisksGoBack;
 import io.flotilla.bench.simulation.mix.Exclusions;
 import io.flotilla.bench.simulation.mix.Feature;
+import io.flotilla.bench.simulation.mix.JudgedTallies;
 import io.flotilla.bench.simulation.mix.LeaseGraces;
 import io.flotilla.bench.simulation.mix.Mix;
-import io.flotilla.bench.simulation.mix.Rewriting;
 import io.flotilla.bench.simulation.mix.Run;
-import io.flotilla.bench.simulation.mix.Tallies;
 import io.flotilla.bench.simulation.mix.TimeDoubts;
+import io.flotilla.bench.simulation.mix.ending.DiskRollback;
+import io.flotilla.bench.simulation.mix.ending.KeyRewrites;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Moment;
 import io.flotilla.bench.simulation.model.ReferenceModel;
@@ -63,8 +63,8 @@ public final class SeedRun {
 
   /**
    * Of so many seeds, one ends with a {@link StarvedMajority}, one with a {@link LastingFault} and
-   * one with {@link DisksGoBack}. The fourth has {@link ClusterWideFaults}, and ends with a {@link
-   * Rewriting}.
+   * one with {@link DiskRollback}. The fourth has {@link ClusterWideFaults}, and ends with a {@link
+   * KeyRewrites}.
    */
   private static final int ENDINGS = 4;
 
@@ -136,7 +136,7 @@ public final class SeedRun {
     this.run = new Run(cluster, watch, truth, workload.recorder(), activities.keySet(), exclusions);
     watch.add(new TimeDoubts(cluster, run.applied.allowances()));
     watch.add(new LeaseGraces(cluster, watch, truth, run.applied.allowances()));
-    truth.listen(new Tallies(run.applied.ledger()));
+    truth.listen(new JudgedTallies(run.applied.ledger()));
     ReadsAtFreeze reads = new ReadsAtFreeze(cluster, keys);
     cluster.tap(
         new MoveTap(
@@ -227,12 +227,12 @@ public final class SeedRun {
       boolean areClocksRight = !activities.containsKey(Feature.WRONG_CLOCK);
       run.reached(LastingFault.judge(cluster, truth, areClocksRight).label(), 1);
     } else if (ending == 1 && exclusions.has(FaultKind.DISKS_GO_BACK)) {
-      DisksGoBack.judge(simulation, cluster.config())
+      DiskRollback.judge(simulation, cluster.config())
           .forEach(situation -> run.reached(situation, 1));
     } else if (ending == 3 && exclusions.has(FaultKind.REWRITES)) {
-      Rewriting drawn = Rewriting.drawn(simulation);
+      KeyRewrites drawn = KeyRewrites.drawn(simulation);
       drawn.judge(simulation);
-      Stream.of(Rewriting.values())
+      Stream.of(KeyRewrites.values())
           .forEach(scene -> run.reached(scene.label(), scene == drawn ? 1 : 0));
     }
     if (simulation.seed() % LOST_CONTROLLER_OF == 3 && exclusions.has(FaultKind.LOST_CONTROLLER)) {

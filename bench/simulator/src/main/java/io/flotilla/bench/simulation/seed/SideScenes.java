@@ -26,11 +26,11 @@ final class SideScenes {
         run.reached("side scene of Redis with refusals", 1);
       }
       case 6 -> {
-        RaftMishaps.judge(seed);
+        MembershipFaults.judge(seed);
         run.reached("side scene of Raft", 1);
       }
       case 8 -> {
-        FickleNodes.judge(seed);
+        RefusedAttempts.judge(seed);
         run.reached("side scene of the client", 1);
       }
       default -> {}

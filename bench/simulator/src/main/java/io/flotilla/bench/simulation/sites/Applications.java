@@ -29,8 +29,8 @@ final class Applications {
   }
 
   /** Writes some keys of a new space. */
-  Settings newSettings(Operator operator, RandomGenerator random) {
-    return new Settings(operator, random, clients.get(0), newSpace());
+  RarelyWrittenKeys newSettings(Operator operator, RandomGenerator random) {
+    return new RarelyWrittenKeys(operator, random, clients.get(0), newSpace());
   }
 
   FollowingLoad load() {

@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import io.flotilla.bench.simulation.copies.SimStandby.Job;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.LostLine;
 import io.flotilla.copies.mirror.Promotion;
@@ -18,7 +18,7 @@ record Disasters(
     RandomGenerator random,
     SitesJudge judge,
     Operator operator,
-    Troubles troubles,
+    SiteFaults troubles,
     Applications applications,
     List<Situation> reached) {
   /** About how often a command changes the reservations. */
@@ -41,7 +41,7 @@ record Disasters(
     Site old = judge.primary();
     Site successor = judge.standby();
     long statedLosses = operator.statedLosses();
-    Settings settings = applications.newSettings(operator, random);
+    RarelyWrittenKeys settings = applications.newSettings(operator, random);
     operator.awaitCut(operator.keepMirror());
     begin();
     troubles.awaitStep(operator.keepMirror(), INTERVAL_STEPS);

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** The episode in which somebody promotes a standby without space, beside a healthy primary. */
 record FullStandby(
-    SitesJudge judge, Operator operator, Troubles troubles, List<Situation> reached) {
+    SitesJudge judge, Operator operator, SiteFaults troubles, List<Situation> reached) {
   private static final long MARGIN_BYTES = 16 << 20;
 
   /** The promotion and its dry run must refuse, and leave both sites in their roles. */

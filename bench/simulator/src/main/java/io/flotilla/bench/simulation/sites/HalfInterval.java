@@ -2,7 +2,7 @@ package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.bench.simulation.cluster.HeldOperations;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import io.flotilla.bench.simulation.copies.SimStandby.Job;
 import io.flotilla.client.cut.Cut;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.flotilla.bench.simulation.model.Texts;
 import io.flotilla.bench.simulation.sites.Site.Change;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
-import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.copies.mirror.LostWriteSink;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
@@ -37,9 +37,9 @@ final class JudgedLosses {
   }
 
   /** The file of one mirror. Only a finished list outlasts a kill. */
-  LostWrites file() {
+  LostWriteSink file() {
     List<LostLine.Write> open = new ArrayList<>();
-    return new LostWrites() {
+    return new LostWriteSink() {
       @Override
       public String name() {
         return name;

@@ -2,13 +2,13 @@ package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.HeldOperations;
-import io.flotilla.bench.simulation.cluster.SimStandby;
-import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import io.flotilla.bench.simulation.copies.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby.Job;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.handoff.Futures;
-import io.flotilla.client.reserve.Standing;
-import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.client.reserve.ReservationSnapshot;
+import io.flotilla.copies.mirror.LostWriteSink;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.copies.mirror.StandbyRefusal;
@@ -47,7 +47,7 @@ final class Operator {
     this.interval = interval;
   }
 
-  Job<?> mirror(Site from, Optional<LostWrites> file) {
+  Job<?> mirror(Site from, Optional<LostWriteSink> file) {
     Job<?> job =
         started(
             commands.mirror(from.cluster, judge.other(from).cluster, interval, file, new Lines()));
@@ -62,7 +62,7 @@ final class Operator {
 
   /** The modification counters of the shards of a site that serves. */
   List<Long> counters(Site site) {
-    CompletableFuture<Standing> look = site.cluster.operator().reservations().look();
+    CompletableFuture<ReservationSnapshot> look = site.cluster.operator().reservations().look();
     await(site + " shows its counters", look::isDone);
     Check.that(!look.isCompletedExceptionally(), "liveness: %s fails: %s", site, look);
     return look.join().shards().stream().map(ReservationResponse::getCounter).toList();

@@ -8,7 +8,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Texts;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.Reservation;
+import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;

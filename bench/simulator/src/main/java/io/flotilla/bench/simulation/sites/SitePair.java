@@ -2,8 +2,8 @@ package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.cluster.SimStandby;
-import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import io.flotilla.bench.simulation.copies.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby.Job;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.sim.Simulation;
@@ -36,7 +36,7 @@ public final class SitePair {
   private final Site home;
   private final SitesJudge judge;
   private final Operator operator;
-  private final Troubles troubles;
+  private final SiteFaults troubles;
   private Optional<Job<?>> patient = Optional.empty();
   private long endedPromotions;
 
@@ -47,7 +47,7 @@ public final class SitePair {
     this.home = new Site(primary, /* isPrimary= */ true);
     this.judge = new SitesJudge(home, new Site(standby.cluster(), /* isPrimary= */ false));
     this.operator = new Operator(standby, judge, Duration.ofMillis(random.nextLong(300, 1_500)));
-    this.troubles = new Troubles(simulation, random, judge, operator);
+    this.troubles = new SiteFaults(simulation, random, judge, operator);
   }
 
   /** Starts or kills a mirror, or harms the standby. The primary has faults of its own. */

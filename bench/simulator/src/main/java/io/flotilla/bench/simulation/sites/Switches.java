@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.bench.simulation.cluster.SimStandby.Job;
+import io.flotilla.bench.simulation.copies.SimStandby.Job;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -11,7 +11,7 @@ record Switches(
     RandomGenerator random,
     SitesJudge judge,
     Operator operator,
-    Troubles troubles,
+    SiteFaults troubles,
     Applications applications,
     List<Situation> reached) {
   /** About how often a command changes the reservations. */

@@ -2,7 +2,7 @@ package io.flotilla.bench.simulation.sites;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
-import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.mirror.MirrorListener;
 import java.time.Duration;

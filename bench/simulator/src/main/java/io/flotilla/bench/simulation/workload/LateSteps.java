@@ -2,8 +2,8 @@ package io.flotilla.bench.simulation.workload;
 
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.shardkv.rules.Stamp;
-import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.command.TransactionId;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.OpId;

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * <p>One list is stored under a different key after each write. That covers deletes and reads of
  * absent keys: a snapshot of its {@link #places} must find it exactly once.
  */
-final class ListKeys {
+public final class ListKeys {
   /** The name of the moving list in the history. */
   static final String MOVING = "moving";
 
@@ -92,13 +92,13 @@ final class ListKeys {
     return reads;
   }
 
-  static Effect.Read read(String list, Optional<ByteString> value) {
+  public static Effect.Read read(String list, Optional<ByteString> value) {
     return new Effect.Read(
         list, value.map(text -> text.toStringUtf8().lines().toList()).orElse(List.of()));
   }
 
   /** The bytes that add {@code element} to a list. */
-  static ByteString encode(String element) {
+  public static ByteString encode(String element) {
     return ByteString.copyFromUtf8(element + "\n");
   }
 

@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.cut.Cut;

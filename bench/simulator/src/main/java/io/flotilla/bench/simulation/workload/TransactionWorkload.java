@@ -8,7 +8,7 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.InterceptedRpc;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.KeyValueStore;
-import io.flotilla.shardkv.rules.Stamp;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.serial.Effect;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.MoveMessage;
 import java.time.Duration;

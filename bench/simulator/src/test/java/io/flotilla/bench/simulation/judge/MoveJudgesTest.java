@@ -10,15 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.judge.Stage.Actor;
 import io.flotilla.raft.GroupStatus.Role;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
-import io.flotilla.shardkv.rules.Answer;
-import io.flotilla.shardkv.rules.Change;
-import io.flotilla.shardkv.rules.KvCommand;
-import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.rules.OpId;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ final class MoveJudgesTest {
 
   @Test
   void aFenceThatGoesBackIsNoticed() {
-    truth.listen(new Fences());
+    truth.listen(new FencesGrow());
     source(shard(Phase.ABSENT, 5, 0, 0, 0));
 
     broken("fences", () -> source(shard(Phase.ABSENT, 4, 0, 0, 0)));
@@ -128,7 +128,7 @@ final class MoveJudgesTest {
 
   @Test
   void aWatermarkThatGoesBackIsNoticed() {
-    truth.listen(new Watermarks());
+    truth.listen(new SessionsStayExpired());
     source.expiring(7);
     source(shard(Phase.ABSENT, 1, 0, 0, 0));
     source.expiring(6);
@@ -138,7 +138,7 @@ final class MoveJudgesTest {
 
   @Test
   void aWatermarkLeftBehindInAMoveIsNoticed() {
-    truth.listen(new Watermarks());
+    truth.listen(new SessionsStayExpired());
     source(expired(shard(Phase.SERVING, 1, 1, 0, 0), 7));
 
     broken("watermarks", () -> target(expired(shard(Phase.SERVING, 2, 2, 0, 0), 6)));
@@ -146,7 +146,7 @@ final class MoveJudgesTest {
 
   @Test
   void aCounterLeftBehindInAMoveIsNoticed() {
-    truth.listen(new Counters());
+    truth.listen(new CountersGrow());
     source(shard(Phase.SERVING, 1, 1, 0, 5));
     source(shard(Phase.ABSENT, 2, 0, 0, 0));
 
@@ -216,7 +216,7 @@ final class MoveJudgesTest {
 
   private static Move move(long id, Move.Phase phase) {
     return new Move(
-        id, 0, GROUP.gid(), 1, OTHER.gid(), 1, 2, phase, false, false, "", MoveTally.NONE);
+        id, 0, GROUP.gid(), 1, OTHER.gid(), 1, 2, phase, false, false, "", MoveStats.NONE);
   }
 
   private static KvCommand.Mutate delete(long seq) {

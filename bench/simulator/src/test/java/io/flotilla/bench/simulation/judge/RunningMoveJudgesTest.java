@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.judge.Stage.Actor;
 import io.flotilla.raft.GroupStatus.Role;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.PieceCursor;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.command.PieceCursor;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.Namespace;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,7 +96,7 @@ final class RunningMoveJudgesTest {
 
   @Test
   void aShardThatStopsWithoutAMoveIsNoticed() {
-    truth.listen(new Undisturbed(truth));
+    truth.listen(new OtherShardsServe(truth));
     is(source, shard(Phase.SERVING, 1, 1, 0, 0));
 
     holds(() -> is(source, shard(Phase.SERVING, 3, 3, 0, 1)));
@@ -160,6 +160,6 @@ final class RunningMoveJudgesTest {
 
   private static Move move(Move.Phase phase) {
     return new Move(
-        MOVE, 0, GROUP.gid(), 1, OTHER.gid(), 1, 2, phase, false, false, "", MoveTally.NONE);
+        MOVE, 0, GROUP.gid(), 1, OTHER.gid(), 1, 2, phase, false, false, "", MoveStats.NONE);
   }
 }

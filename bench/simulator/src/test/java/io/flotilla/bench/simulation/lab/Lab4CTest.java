@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.scene.LabCluster;
-import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;

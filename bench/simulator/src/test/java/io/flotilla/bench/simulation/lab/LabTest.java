@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class LabTest {
   static Stream<String> names() {
-    return Lab.scenarios().stream().map(Scenario::name);
+    return Lab.scenarios().stream().map(LabScenario::name);
   }
 
   @Test

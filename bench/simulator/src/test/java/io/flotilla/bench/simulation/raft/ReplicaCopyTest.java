@@ -11,7 +11,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.transport.Frame;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.sim.Simulation;
 import java.util.Optional;
 import java.util.function.IntFunction;

@@ -9,9 +9,9 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.shardkv.redis.pages.Head;
-import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.redis.pages.Page;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.KeyValue;
@@ -214,7 +214,7 @@ public final class MovingCollections {
 
   private static void removeBelow(
       Page page, ByteString key, long id, Map<PageKey, ByteString> pages) {
-    for (LooseList.Loose child : LooseList.below(page)) {
+    for (OrphanPages.Loose child : OrphanPages.below(page)) {
       ByteString row = pages.remove(new PageKey(key, id, child.number()));
       assertThat(row).as("a page of %s", key).isNotNull();
       removeBelow(Page.decode(row), key, id, pages);

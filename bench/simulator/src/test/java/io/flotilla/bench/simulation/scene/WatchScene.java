@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.call.Caller;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
@@ -17,7 +17,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.watch.WatchSpec;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.QueryRequest;

@@ -2,18 +2,18 @@ package io.flotilla.shardkv.redis.channels;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
+import io.flotilla.base.call.InternalApi.RedisChannels;
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
-import io.flotilla.base.rpc.InternalApi.RedisChannels;
-import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ChannelMessage;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
-import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -59,7 +59,7 @@ public final class Channels {
   private final Topics topics = new Topics();
   private final Members members;
   private final Outbox outbox;
-  private final Surveys surveys;
+  private final PubSubCommand surveys;
 
   /** Serves the other nodes from now on. */
   public Channels(Seams seams, Cluster cluster, Consumer<String> log) {
@@ -67,7 +67,7 @@ public final class Channels {
     this.meter = seams.meter();
     this.members = new Members(seams, cluster, inbox);
     this.outbox = new Outbox(seams, members, inbox);
-    this.surveys = new Surveys(topics, members);
+    this.surveys = new PubSubCommand(topics, members);
     LoopServer server = new LoopServer(seams.loop(), seams.server());
     server.answer(RedisChannels.GREET, members::welcome);
     server.answer(RedisChannels.COUNT, surveys::answer);

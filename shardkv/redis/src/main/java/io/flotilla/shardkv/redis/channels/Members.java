@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.redis.channels;
 
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi.RedisChannels;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.RedisChannels;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ChannelBatch;

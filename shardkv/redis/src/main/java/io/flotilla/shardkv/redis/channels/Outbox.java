@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.redis.channels;
 
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.InternalApi.RedisChannels;
+import io.flotilla.base.call.InternalApi.RedisChannels;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ChannelBatch;
 import io.flotilla.internal.v1.ChannelCounts;
 import io.flotilla.internal.v1.ChannelMessage;
 import io.flotilla.raft.host.Seams;
-import io.flotilla.shardkv.redis.data.Publish;
+import io.flotilla.shardkv.redis.commands.Publish;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

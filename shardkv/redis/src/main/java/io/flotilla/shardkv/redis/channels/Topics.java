@@ -3,7 +3,7 @@ package io.flotilla.shardkv.redis.channels;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.internal.v1.ChannelMessage;
-import io.flotilla.shardkv.redis.data.Glob;
+import io.flotilla.shardkv.redis.Glob;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
+import io.flotilla.shardkv.redis.commit.Job;
+
 /** Decides when the commands of one connection start. Owned by the loop. */
 interface CommandOrder {
   /** The work of a command. */

@@ -7,11 +7,22 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.commands.CommandTable;
+import io.flotilla.shardkv.redis.commit.Multi;
+import io.flotilla.shardkv.redis.forward.ForwardingSession;
 import io.flotilla.shardkv.redis.forward.Hosts;
-import io.flotilla.shardkv.redis.forward.Visit;
+import io.flotilla.shardkv.redis.keyspace.Cursors;
+import io.flotilla.shardkv.redis.keyspace.Keyspace;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.PageCache;
+import io.flotilla.shardkv.redis.rows.WorkLimit;
+import io.flotilla.shardkv.redis.scheduling.InboundJobs;
+import io.flotilla.shardkv.redis.scheduling.KeyQueues;
+import io.flotilla.shardkv.redis.script.ScriptLanes;
+import io.flotilla.shardkv.redis.store.DiskRoom;
+import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.top.HotKeys;
 import java.time.Duration;
 import java.util.List;
@@ -91,8 +102,8 @@ public final class DataCommands {
   /** Sends the commands on contended keys to their leaders, and takes those of other nodes. */
   public void joinOthers(Seams seams, int node) {
     queues.forwardTo(new Hosts(seams, node, store.client().callerIds()));
-    Visit.serve(
-        seams, store.timeoutNanos(), (run, guest) -> GuestJobs.start(store, queues, run, guest));
+    ForwardingSession.serve(
+        seams, store.timeoutNanos(), (run, guest) -> InboundJobs.start(store, queues, run, guest));
   }
 
   /** The commands that a {@link DataConnection} executes. */

@@ -2,6 +2,9 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.redis.commit.Job;
+import io.flotilla.shardkv.redis.scheduling.KeyQueues;
+import io.flotilla.shardkv.redis.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

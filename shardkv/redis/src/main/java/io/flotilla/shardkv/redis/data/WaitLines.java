@@ -11,6 +11,8 @@ import io.flotilla.client.watch.Watcher;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PageFault;
+import io.flotilla.shardkv.redis.rows.Blocking;
+import io.flotilla.shardkv.redis.store.Store;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,9 +8,13 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.shardkv.redis.BlockedCommand;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.data.WaitLines.Line;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Blocking;
+import io.flotilla.shardkv.redis.scheduling.KeyQueues;
+import io.flotilla.shardkv.redis.store.Store;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * One blocking command. Each of its attempts is an ordinary job. After one that has found nothing,
  * it rests in the {@link WaitLines} of its keys. Owned by the loop.
  */
-final class Waiter implements BlockedCommand {
+public final class Waiter implements BlockedCommand {
   /** The pause after an attempt that has failed without effect. */
   private static final long PAUSE_NANOS = 200_000_000L;
 
@@ -105,7 +109,7 @@ final class Waiter implements BlockedCommand {
   }
 
   /** Has the last word before a write that gives the attempt this reply. */
-  boolean mayCommit(Reply reply) {
+  public boolean mayCommit(Reply reply) {
     boolean takes = isWrite() && next(reply).isEmpty();
     mayHaveTaken = false;
     // SAFETY redis-pops-need-their-client: the element would go to nobody
@@ -120,7 +124,7 @@ final class Waiter implements BlockedCommand {
     return !isOver && released.isEmpty() && !job.memory().isClosed() && checkRights().isEmpty();
   }
 
-  void answered(Reply reply) {
+  public void answered(Reply reply) {
     Optional<Request> next = next(reply);
     if (next.isEmpty()) {
       finish(reply);
@@ -138,7 +142,7 @@ final class Waiter implements BlockedCommand {
     }
   }
 
-  void failed(FlotillaException failure) {
+  public void failed(FlotillaException failure) {
     if (failure.code() == Code.UNKNOWN_OUTCOME && !mayHaveTaken) {
       // Only other jobs of its commit have written.
       failed(new FlotillaException(Code.UNAVAILABLE, "the key's group did not answer in time"));

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.redis.dump;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.data.CommandError;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.types.Scores;

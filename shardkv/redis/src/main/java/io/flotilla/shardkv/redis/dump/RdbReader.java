@@ -2,8 +2,8 @@ package io.flotilla.shardkv.redis.dump;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
-import io.flotilla.shardkv.redis.data.CommandError;
-import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.CommandError;
+import io.flotilla.shardkv.redis.rows.Rows;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 

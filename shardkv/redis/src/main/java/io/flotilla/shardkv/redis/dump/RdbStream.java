@@ -4,7 +4,7 @@ import static io.flotilla.shardkv.redis.dump.RdbReader.require;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
-import io.flotilla.shardkv.redis.data.CommandError;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.types.EntryId;
 import io.flotilla.shardkv.redis.types.OpenStream;

@@ -4,7 +4,7 @@ import static io.flotilla.shardkv.redis.dump.RdbReader.require;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.redis.data.CommandError;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Refusal;

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.redis.forward;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.InternalApi.RedisCommits;
+import io.flotilla.base.call.InternalApi.RedisCommits;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.client.transaction.CallerIds;
 import io.flotilla.internal.v1.ForwardStep;
@@ -46,7 +46,7 @@ public final class Hosts {
   public final class Host {
     private final String address;
     private final Link link;
-    private final Map<Long, Errand> errands = new LinkedHashMap<>();
+    private final Map<Long, OutboundBatch> errands = new LinkedHashMap<>();
     private final Alarm check = new Alarm(seams.loop(), this::check);
     private boolean isResting;
 
@@ -61,16 +61,17 @@ public final class Hosts {
     }
 
     /** Sends a run. {@code jobs} hears of it in later tasks. */
-    public void send(ForwardedRun run, Errand.Jobs jobs) {
+    public void send(ForwardedRun run, OutboundBatch.Jobs jobs) {
       long id = ++lastRun;
       errands.put(
-          id, new Errand(seams, step -> link.send(id, step), jobs, () -> errands.remove(id)));
+          id,
+          new OutboundBatch(seams, step -> link.send(id, step), jobs, () -> errands.remove(id)));
       link.send(id, ForwardStep.newBuilder().setStart(run));
       check.ringWithin(PATIENCE_NANOS);
     }
 
     private void take(ForwardStep step) {
-      Errand errand = errands.get(step.getRun());
+      OutboundBatch errand = errands.get(step.getRun());
       if (errand != null) {
         errand.take(step);
       }
@@ -90,7 +91,7 @@ public final class Hosts {
     private void closed() {
       isResting = true;
       seams.loop().schedule(REST_NANOS, () -> hosts.remove(address));
-      List.copyOf(errands.values()).forEach(Errand::end);
+      List.copyOf(errands.values()).forEach(OutboundBatch::end);
     }
   }
 }

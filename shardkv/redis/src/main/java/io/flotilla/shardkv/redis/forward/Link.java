@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.redis.forward;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.InternalApi.RedisCommits;
+import io.flotilla.base.call.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;

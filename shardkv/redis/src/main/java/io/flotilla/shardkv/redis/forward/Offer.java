@@ -29,11 +29,11 @@ public final class Offer {
   private int unvoted;
   private int holders;
 
-  private Offer(EventLoop loop, CallerIds.Held held, List<Guest> guests, Runnable onVoted) {
+  private Offer(EventLoop loop, CallerIds.Held held, List<InboundBatch> guests, Runnable onVoted) {
     this.loop = loop;
     this.held = held;
     this.onVoted = onVoted;
-    this.timeout = new Alarm(loop, () -> guests.forEach(Guest::closeIfSilent));
+    this.timeout = new Alarm(loop, () -> guests.forEach(InboundBatch::closeIfSilent));
     this.unvoted = guests.size();
     this.holders = guests.size();
     timeout.ringIn(VOTE_NANOS_MAX);
@@ -48,9 +48,9 @@ public final class Offer {
       EventLoop loop,
       CallerIds ids,
       Transaction transaction,
-      Map<Guest, List<Reply>> replies,
+      Map<InboundBatch, List<Reply>> replies,
       Consumer<Optional<Transaction>> then) {
-    List<Guest> guests = List.copyOf(replies.keySet());
+    List<InboundBatch> guests = List.copyOf(replies.keySet());
     if (!replies.entrySet().stream().allMatch(each -> each.getKey().fits(each.getValue()))) {
       then.accept(Optional.empty());
       return;
@@ -60,7 +60,7 @@ public final class Offer {
             TransactionLimits.keys(transaction.request()), Comparator.comparingInt(KeySlot::slot));
     Optional<CallerIds.Held> held = ids.take(home);
     if (held.isEmpty()) {
-      guests.forEach(Guest::giveBack);
+      guests.forEach(InboundBatch::giveBack);
       then.accept(Optional.empty());
       return;
     }
@@ -80,9 +80,9 @@ public final class Offer {
   }
 
   private static void conclude(
-      List<Guest> guests, Transaction named, Consumer<Optional<Transaction>> then) {
+      List<InboundBatch> guests, Transaction named, Consumer<Optional<Transaction>> then) {
     // SAFETY redis-guests-commit-by-consent: an origin that has not accepted runs its jobs itself
-    if (guests.stream().anyMatch(Guest::isOver)) {
+    if (guests.stream().anyMatch(InboundBatch::isOver)) {
       then.accept(Optional.empty());
       return;
     }

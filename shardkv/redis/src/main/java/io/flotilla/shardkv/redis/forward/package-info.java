@@ -2,9 +2,10 @@
  * Runs the commands on contended keys at the node that leads them, so that they share commits
  * instead of conflicting. Each still counts once if that node dies.
  *
- * <p>A <i>run</i> is some jobs of one connection. It is an {@code Errand} at its <i>origin</i>,
- * whose {@code Hosts} sends it, and a {@code Guest} at its <i>host</i>, where it belongs to a
- * {@code Visit}. A {@code Link} carries its steps, and {@code ReplyCodec} converts its replies.
+ * <p>A <i>run</i> is some jobs of one connection. It is an {@code OutboundBatch} at its
+ * <i>origin</i>, whose {@code Hosts} sends it, and a {@code InboundBatch} at its <i>host</i>, where
+ * it belongs to a {@code ForwardingSession}. A {@code Link} carries its steps, and {@code
+ * ReplyCodec} converts its replies.
  *
  * <pre>
  * origin                      host                          shard

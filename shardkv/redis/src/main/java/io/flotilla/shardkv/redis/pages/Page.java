@@ -120,7 +120,7 @@ public final class Page {
         requireIntact(at - valueAt == framed(PageRef.SIZE));
         PageRef ref = PageRef.read(ByteBuffer.wrap(data, at - PageRef.SIZE, PageRef.SIZE));
         requireIntact(ref.count() > 0 && ref.count() <= ref.bytes() && ref.pageBytes() > 0);
-        requireIntact(ref.bytes() <= CHILD_BYTES_MAX && LooseList.isPage(ref.number()));
+        requireIntact(ref.bytes() <= CHILD_BYTES_MAX && OrphanPages.isPage(ref.number()));
       }
       starts = ++size < starts.length ? starts : Arrays.copyOf(starts, 2 * size);
     }

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.redis.pages;
 
-import io.flotilla.shardkv.redis.pages.LooseList.Loose;
+import io.flotilla.shardkv.redis.pages.OrphanPages.Loose;
 import io.flotilla.shardkv.redis.pages.Page.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class Revision {
     this.known = known;
     this.stamp = random.nextLong() | 1;
     // Writers that work side by side on one id cannot agree on numbers, so they draw them.
-    this.nextNumber = LooseList.FIRST_PAGE + (random.nextLong() >>> 3);
+    this.nextNumber = OrphanPages.FIRST_PAGE + (random.nextLong() >>> 3);
   }
 
   /**
@@ -107,9 +107,9 @@ public final class Revision {
   }
 
   /** The stored pages that are neither named nor overwritten. */
-  public LooseList loose() {
+  public OrphanPages loose() {
     List<Loose> all = new ArrayList<>(loose);
     unusedNumbers.forEach(number -> all.add(new Loose(number, false)));
-    return new LooseList(all);
+    return new OrphanPages(all);
   }
 }

@@ -2,9 +2,9 @@ package io.flotilla.shardkv.redis.port;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.RedisCommands;
-import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;

@@ -42,14 +42,14 @@ final class ConnectionCommands {
   private static final Reply NO_INTEGER = Reply.error("value is not an integer or out of range");
   private static final Reply NO_CLUSTER = Reply.error("This instance has cluster support disabled");
 
-  private final Face face;
+  private final PortContext face;
   private final Login login;
   private final long id;
   private int protocol = 2;
   private int database;
   private ByteString name = ByteString.EMPTY;
 
-  ConnectionCommands(Face face, Login login, long id) {
+  ConnectionCommands(PortContext face, Login login, long id) {
     this.face = face;
     this.login = login;
     this.id = id;
@@ -229,7 +229,7 @@ final class ConnectionCommands {
         Reply.of("id"),
         Reply.of(id),
         Reply.of("mode"),
-        Reply.of(Face.mode(face.topology().isPresent())),
+        Reply.of(PortContext.mode(face.topology().isPresent())),
         Reply.of("role"),
         Reply.of(face.role().isStandby() ? "replica" : "master"),
         Reply.of("modules"),

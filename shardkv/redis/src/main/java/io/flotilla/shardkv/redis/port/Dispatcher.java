@@ -38,7 +38,7 @@ final class Dispatcher {
   private static final Reply UNHEARD =
       new Reply.Failure("READONLY this cluster is a standby or is demoted; publish at the primary");
 
-  private final Face face;
+  private final PortContext face;
   private final Runnable onResumed;
   private final Runnable onQuit;
   private final Login login;
@@ -58,7 +58,7 @@ final class Dispatcher {
    *     for its keys
    */
   Dispatcher(
-      Face face,
+      PortContext face,
       ByteStream stream,
       ReplyQueue replies,
       long id,

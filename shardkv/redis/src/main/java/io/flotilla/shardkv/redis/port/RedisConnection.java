@@ -64,7 +64,8 @@ final class RedisConnection implements ByteStream.Listener {
 
   private Optional<Timeout> stuck = Optional.empty();
 
-  RedisConnection(Face face, ByteStream stream, long id, Consumer<RedisConnection> onClosed) {
+  RedisConnection(
+      PortContext face, ByteStream stream, long id, Consumer<RedisConnection> onClosed) {
     this.loop = face.loop();
     this.stream = stream;
     this.onClosed = onClosed;

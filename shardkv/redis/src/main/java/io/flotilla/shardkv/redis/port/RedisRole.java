@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.redis.port;
 
+import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;
-import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.ShardMap;
@@ -15,9 +15,9 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.data.DataCommands;
-import io.flotilla.shardkv.redis.data.DiskRoom;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.store.DiskRoom;
 import io.flotilla.shardkv.service.Operations;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -56,7 +56,8 @@ public final class RedisRole implements NodeRole {
    */
   public record Host(String release, LongSupplier heapBytes, int clientsMax, long idleNanosMax) {}
 
-  private record Running(Seams seams, FlotillaClient client, Face single, Optional<Face> cluster) {}
+  private record Running(
+      Seams seams, FlotillaClient client, PortContext single, Optional<PortContext> cluster) {}
 
   private final DataRole data;
   private final WallClock clock;
@@ -120,9 +121,9 @@ public final class RedisRole implements NodeRole {
             log);
     MissingCommands missing = new MissingCommands(seams.meter(), log);
     Warnings warnings = new Warnings(seams.loop()::nanoTime, log);
-    Function<Optional<Topology>, Face> faces =
+    Function<Optional<Topology>, PortContext> faces =
         its -> face(node, operations, client, scripts, channels, missing, warnings, its);
-    Face single = faces.apply(Optional.empty());
+    PortContext single = faces.apply(Optional.empty());
     single.data().joinOthers(seams, node.identity().node());
     running =
         Optional.of(new Running(seams, client, single, topology.map(any -> faces.apply(topology))));
@@ -144,7 +145,7 @@ public final class RedisRole implements NodeRole {
    */
   public void drain(Runnable then) {
     onDrained = Optional.of(then);
-    running.flatMap(Running::cluster).flatMap(Face::topology).ifPresent(Topology::withdraw);
+    running.flatMap(Running::cluster).flatMap(PortContext::topology).ifPresent(Topology::withdraw);
     running.ifPresent(parts -> parts.seams.loop().schedule(DRAIN_NANOS_MAX, this::drained));
     List.copyOf(open).forEach(RedisConnection::end);
     if (open.isEmpty()) {
@@ -159,7 +160,7 @@ public final class RedisRole implements NodeRole {
     running = Optional.empty();
   }
 
-  private Face face(
+  private PortContext face(
       NodeAccess node,
       Operations operations,
       FlotillaClient client,
@@ -172,7 +173,7 @@ public final class RedisRole implements NodeRole {
     EventLoop loop = seams.loop();
     Supplier<Optional<ShardMap>> map = operations::map;
     SiteRole role = new SiteRole(loop, operations, client);
-    return new Face(
+    return new PortContext(
         loop,
         seams.meter(),
         logins,
@@ -202,7 +203,7 @@ public final class RedisRole implements NodeRole {
         topology);
   }
 
-  private ByteStream.Listener accept(ByteStream stream, Optional<Face> face) {
+  private ByteStream.Listener accept(ByteStream stream, Optional<PortContext> face) {
     if (face.isEmpty() || onDrained.isPresent()) {
       return new Refused(stream);
     }

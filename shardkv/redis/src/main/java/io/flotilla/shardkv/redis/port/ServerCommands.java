@@ -6,11 +6,11 @@ import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.Glob;
 import io.flotilla.shardkv.redis.channels.Channels;
-import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.data.DataCommands;
-import io.flotilla.shardkv.redis.data.Glob;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.time.Duration;
@@ -186,7 +186,7 @@ final class ServerCommands {
         "Server",
         lines(
             "redis_version:" + REDIS_VERSION,
-            "redis_mode:" + Face.mode(isCluster),
+            "redis_mode:" + PortContext.mode(isCluster),
             // Without it, Redisson unpacks the events of its scripts with the sizes of Windows.
             "os:JVM",
             "arch_bits:64",

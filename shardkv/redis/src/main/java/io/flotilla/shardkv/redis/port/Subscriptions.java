@@ -3,10 +3,10 @@ package io.flotilla.shardkv.redis.port;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.RedisCommands;
 import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.channels.Subscriber;
-import io.flotilla.shardkv.redis.data.CommandError;
 import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -21,7 +21,7 @@ final class Subscriptions implements Subscriber.Connection {
       "a Redis client has subscribed to keyspace notifications, which Flotilla never sends;"
           + " follow the keys with a watch instead";
 
-  private final Face face;
+  private final PortContext face;
   private final Login login;
   private final ConnectionCommands connection;
   private final ReplyQueue replies;
@@ -29,7 +29,11 @@ final class Subscriptions implements Subscriber.Connection {
   private final Subscriber subscriber;
 
   Subscriptions(
-      Face face, Login login, ConnectionCommands connection, ReplyQueue replies, Runnable end) {
+      PortContext face,
+      Login login,
+      ConnectionCommands connection,
+      ReplyQueue replies,
+      Runnable end) {
     this.face = face;
     this.login = login;
     this.connection = connection;

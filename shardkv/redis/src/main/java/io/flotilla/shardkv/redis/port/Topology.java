@@ -1,10 +1,10 @@
 package io.flotilla.shardkv.redis.port;
 
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.RedisCluster;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.HostPort;
-import io.flotilla.base.rpc.InternalApi.RedisCluster;
-import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Reply;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
@@ -16,8 +16,8 @@ import io.flotilla.internal.v1.RedisNodeRequest;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Masters.Share;
-import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -62,7 +62,7 @@ final class Topology {
   private final List<Consumer<Share>> beginning = new ArrayList<>();
   private final TreeMap<Integer, RedisNode> nodes = new TreeMap<>();
   private final TreeMap<Integer, Claim> claims = new TreeMap<>();
-  private final ToldMasters told = new ToldMasters();
+  private final AdvertisedMasters told = new AdvertisedMasters();
   private OptionalLong surveyedNanos = OptionalLong.empty();
   private boolean isWithdrawn;
 

@@ -9,7 +9,7 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.rules.KeyListener;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Row;

@@ -8,7 +8,7 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.shardkv.group.ScanPage;
-import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -101,7 +101,7 @@ final class ShardSweep {
                       row.lifetime().isCollection()
                           && CollectionRows.idOf(row.value()) == first.id())) {
             remove(first);
-          } else if (LooseList.isPage(first.number())) {
+          } else if (OrphanPages.isPage(first.number())) {
             lookLater(first.end());
           } else {
             clear(first);
@@ -114,7 +114,7 @@ final class ShardSweep {
     Runnable next = () -> lookLater(after(note.bytes()));
     if (findings.notes.contains(note)) {
       Futures.continueOn(
-          scope, Notes.clear(client.get(), note), any -> next.run(), failure -> next.run());
+          scope, OrphanNotes.clear(client.get(), note), any -> next.run(), failure -> next.run());
       return;
     }
     if (notes.size() < NOTES_MAX) {

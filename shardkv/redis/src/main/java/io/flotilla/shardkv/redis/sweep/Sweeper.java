@@ -10,7 +10,7 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.redis.sweep.ShardSweep.Findings;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
-import io.flotilla.shardkv.redis.data.CommandError;
-import io.flotilla.shardkv.redis.data.Counters;
+import io.flotilla.shardkv.redis.CommandError;
+import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.OptionalLong;

@@ -2,9 +2,9 @@ package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.redis.data.Rows;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.PagedMap;
+import io.flotilla.shardkv.redis.rows.Rows;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

@@ -1,11 +1,11 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.data.CommandError;
-import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Rows;
 import io.flotilla.shardkv.redis.types.Combination.Operator;
 import io.flotilla.shardkv.redis.types.Combination.Source;
 import java.util.ArrayList;

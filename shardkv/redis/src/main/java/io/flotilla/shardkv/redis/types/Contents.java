@@ -1,10 +1,10 @@
 package io.flotilla.shardkv.redis.types;
 
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.redis.data.OpenCollection;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PagedMap;
+import io.flotilla.shardkv.redis.rows.OpenCollection;
 import java.util.Comparator;
 import java.util.List;
 

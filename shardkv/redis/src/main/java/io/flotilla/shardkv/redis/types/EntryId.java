@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.data.CommandError;
+import io.flotilla.shardkv.redis.CommandError;
 import java.nio.ByteBuffer;
 
 /** The id of an entry of a stream. Both numbers are unsigned. */

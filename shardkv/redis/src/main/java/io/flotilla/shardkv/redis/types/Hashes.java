@@ -2,15 +2,14 @@ package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
-import io.flotilla.shardkv.redis.data.CommandError;
-import io.flotilla.shardkv.redis.data.Counters;
-import io.flotilla.shardkv.redis.data.LongDouble;
-import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.CommandError;
+import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Rows;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.data.CommandError;
-import io.flotilla.shardkv.redis.data.Counters;
-import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.CommandError;
+import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Rows;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

@@ -2,11 +2,11 @@ package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.redis.data.OpenCollection;
-import io.flotilla.shardkv.redis.data.Rows;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PagedMap;
+import io.flotilla.shardkv.redis.rows.OpenCollection;
+import io.flotilla.shardkv.redis.rows.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

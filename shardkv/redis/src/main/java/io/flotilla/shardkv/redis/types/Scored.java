@@ -2,8 +2,8 @@ package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.redis.data.Rows;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.rows.Rows;
 import java.util.Comparator;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.data.Rows;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Rows;
 
 /** The commands that find the members of a sorted set by their names. Pure. */
 final class SortedSets {

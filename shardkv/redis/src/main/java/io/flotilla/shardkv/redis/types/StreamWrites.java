@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.redis.types;
 
-import io.flotilla.shardkv.redis.data.CommandError;
-import io.flotilla.shardkv.redis.data.Rows;
+import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Rows;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,11 +1,11 @@
 package io.flotilla.shardkv.redis.types;
 
 import io.flotilla.shardkv.redis.Command;
-import io.flotilla.shardkv.redis.data.Rows;
-import io.flotilla.shardkv.redis.data.Rule;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Rows;
+import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.types.BlockingPop.Pop;
 import io.flotilla.shardkv.redis.types.Combination.Operator;
 import java.util.List;
@@ -78,8 +78,8 @@ public final class TypeCommands {
 
   private static final List<Rule> SORTED_SETS =
       List.of(
-          write("zadd", -4, AddCommand::zadd),
-          write("zincrby", 4, AddCommand::zadd),
+          write("zadd", -4, ZaddCommand::zadd),
+          write("zincrby", 4, ZaddCommand::zadd),
           write("zrem", -3, SortedSets::zrem),
           write("zremrangebyrank", 4, Bounds.RANK::remove),
           write("zremrangebyscore", 4, Bounds.SCORE::remove),
@@ -94,13 +94,13 @@ public final class TypeCommands {
           read("zrevrank", 3, with(SortedSets::rank, true)),
           read("zcount", 4, Bounds.SCORE::count),
           read("zlexcount", 4, Bounds.LEX::count),
-          read("zrange", -4, RangeCommand::zrange),
-          read("zrevrange", -4, RangeCommand.fixed(Bounds.RANK, true)),
-          read("zrangebyscore", -4, RangeCommand.fixed(Bounds.SCORE, false)),
-          read("zrevrangebyscore", -4, RangeCommand.fixed(Bounds.SCORE, true)),
-          read("zrangebylex", -4, RangeCommand.fixed(Bounds.LEX, false)),
-          read("zrevrangebylex", -4, RangeCommand.fixed(Bounds.LEX, true)),
-          rule(Command.storing("zrangestore", -5, 2, 2), RangeCommand::zrangestore),
+          read("zrange", -4, ZrangeCommand::zrange),
+          read("zrevrange", -4, ZrangeCommand.fixed(Bounds.RANK, true)),
+          read("zrangebyscore", -4, ZrangeCommand.fixed(Bounds.SCORE, false)),
+          read("zrevrangebyscore", -4, ZrangeCommand.fixed(Bounds.SCORE, true)),
+          read("zrangebylex", -4, ZrangeCommand.fixed(Bounds.LEX, false)),
+          read("zrevrangebylex", -4, ZrangeCommand.fixed(Bounds.LEX, true)),
+          rule(Command.storing("zrangestore", -5, 2, 2), ZrangeCommand::zrangestore),
           read("zrandmember", -2, with(Samples::sample, Kind.ZSET)),
           read("zscan", -3, with(Scans::scan, Kind.ZSET)),
           counted("zintercard", -3, READ, CombineCommand::zintercard));
@@ -113,7 +113,7 @@ public final class TypeCommands {
           read("xlen", 2, StreamReads::xlen),
           read("xrange", -4, with(StreamReads::range, false)),
           read("xrevrange", -4, with(StreamReads::range, true)),
-          rule(new Command("xread", -4, READ, 2, 0, 1), new ReadCommand()));
+          rule(new Command("xread", -4, READ, 2, 0, 1), new XreadCommand()));
 
   private static final List<Rule> BLOCKING_POPS =
       List.of(

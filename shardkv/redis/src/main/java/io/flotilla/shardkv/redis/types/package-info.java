@@ -6,12 +6,12 @@
  * {@code Contents} reads and writes a whole collection.
  *
  * <p>{@code Hashes}, {@code Sets}, {@code Lists}, {@code ListSearches} and {@code SortedSets} have
- * the simple commands. {@code AddCommand} is ZADD, and {@code RangeCommand} is ZRANGE, whose {@code
- * Bounds} become a {@code Span} of ranks. {@code Pops}, {@code Samples} and {@code Scans} each
- * serve several types, and a {@code BlockingPop} waits for one of these pops. {@code
+ * the simple commands. {@code ZaddCommand} is ZADD, and {@code ZrangeCommand} is ZRANGE, whose
+ * {@code Bounds} become a {@code Span} of ranks. {@code Pops}, {@code Samples} and {@code Scans}
+ * each serve several types, and a {@code BlockingPop} waits for one of these pops. {@code
  * SetCombinations} and {@code CombineCommand} make a {@code Combination} of several keys.
  *
- * <p>{@code StreamWrites}, {@code StreamReads} and {@code ReadCommand}, which is XREAD, work on an
+ * <p>{@code StreamWrites}, {@code StreamReads} and {@code XreadCommand}, which is XREAD, work on an
  * {@code OpenStream}, whose entries lie in the order of their {@code EntryId}.
  */
 package io.flotilla.shardkv.redis.types;

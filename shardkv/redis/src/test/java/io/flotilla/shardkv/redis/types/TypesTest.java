@@ -3,7 +3,7 @@ package io.flotilla.shardkv.redis.types;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.data.MemoryPort;
+import io.flotilla.shardkv.redis.commit.MemoryPort;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import java.util.ArrayList;

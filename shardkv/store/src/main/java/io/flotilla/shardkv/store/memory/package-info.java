@@ -2,7 +2,7 @@
  * The in-memory part of a store: changes since the last checkpoint, and cached rows.
  *
  * <pre>
- * BriefRows                         rows that will soon be removed, such as locks
+ * ShortLivedRows                         rows that will soon be removed, such as locks
  * RecentRows                        the overlays of one store
  * ├ UnwrittenRows                   visits them for a sample
  * └ Overlay                         one layer in memory

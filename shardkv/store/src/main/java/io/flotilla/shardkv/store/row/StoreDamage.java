@@ -3,7 +3,7 @@ package io.flotilla.shardkv.store.row;
 /**
  * A store has failed in a way that damage would explain, so none of it may be served. That is only
  * a sign: a refused system call or a bug looks the same, and strikes all replicas at once. An
- * {@code Examination} of the named file decides whether anything is given up.
+ * {@code DamageCheck} of the named file decides whether anything is given up.
  */
 public final class StoreDamage extends Exception {
   private static final long serialVersionUID = 1;

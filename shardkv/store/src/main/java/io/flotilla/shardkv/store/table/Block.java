@@ -43,7 +43,7 @@ final class Block {
   static byte[] encode(byte[] start, byte[] end, ByteBuffer block, TableFormat format) {
     byte[] records = new byte[block.position()];
     block.get(0, records);
-    ByteBuffer packed = Packing.pack(records, format);
+    ByteBuffer packed = Compression.pack(records, format);
     ByteBuffer out = ByteBuffer.allocate(END_AT + end.length + packed.remaining());
     out.putInt(0).putChar((char) end.length).put(end).put(packed);
     return out.putInt(0, Crc.of(start, out.array(), Integer.BYTES)).array();
@@ -73,11 +73,13 @@ final class Block {
     }
     endBytes = length(pair, valueAt + Integer.BYTES);
     int packedAt = endAt() + endBytes;
-    int length = Packing.lengthOf(pair, packedAt, pairBytes, BYTES_MAX);
+    int length = Compression.lengthOf(pair, packedAt, pairBytes, BYTES_MAX);
     if (bytes.length < length) {
       bytes = new byte[length + length / 2];
     }
-    return length >= 0 && Packing.unpack(pair, packedAt, pairBytes, bytes, length) && index(length);
+    return length >= 0
+        && Compression.unpack(pair, packedAt, pairBytes, bytes, length)
+        && index(length);
   }
 
   /** Finds the records; false if the last one does not end with the block. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * A value in a values file, which is verified when it is read. Any loop.
  *
- * @param isPacked whether it has the form of {@link Packing}, as in every table with blocks
+ * @param isPacked whether it has the form of {@link Compression}, as in every table with blocks
  */
 record LargeValue(FileEntry entry, MappedFile file, TableRecord.Place place, boolean isPacked)
     implements StoredRow.FiledValue {
@@ -33,7 +33,7 @@ record LargeValue(FileEntry entry, MappedFile file, TableRecord.Place place, boo
     if (!isPacked) {
       return UnsafeByteOperations.unsafeWrap(stored);
     }
-    return Packing.unpackValue(stored, length())
+    return Compression.unpackValue(stored, length())
         .orElseThrow(() -> file.damage("a value has a wrong length"));
   }
 }

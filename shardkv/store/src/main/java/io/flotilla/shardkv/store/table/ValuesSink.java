@@ -64,7 +64,7 @@ final class ValuesSink implements AutoCloseable {
     ByteString stored =
         format == TableFormat.PAIRS
             ? value
-            : UnsafeByteOperations.unsafeWrap(Packing.pack(value.toByteArray(), format));
+            : UnsafeByteOperations.unsafeWrap(Compression.pack(value.toByteArray(), format));
     own.get().append(stored, crc, ownCrc);
     // The entry and the mapping of the new file are known only at the end.
     int index =

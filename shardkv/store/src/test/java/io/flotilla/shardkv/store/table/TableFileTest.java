@@ -148,14 +148,14 @@ final class TableFileTest {
 
   @Test
   void packedBytesThatLieAboutTheirSizeAreRefused() {
-    ByteBuffer packed = Packing.pack(new byte[5_000], TableFormat.COMPRESSED);
+    ByteBuffer packed = Compression.pack(new byte[5_000], TableFormat.COMPRESSED);
     byte[] honest = Arrays.copyOf(packed.array(), packed.limit());
-    assertThat(Packing.unpack(honest, 0, Block.BYTES_MAX)).contains(new byte[5_000]);
+    assertThat(Compression.unpack(honest, 0, Block.BYTES_MAX)).contains(new byte[5_000]);
 
     for (int lie : List.of(-1, 0, 4_999, 5_001, Block.BYTES_MAX + 1, Integer.MAX_VALUE)) {
       for (int at : List.of(0, Integer.BYTES)) {
         byte[] lying = ByteBuffer.wrap(honest.clone()).putInt(at, lie).array();
-        assertThat(Packing.unpack(lying, 0, Block.BYTES_MAX)).isEmpty();
+        assertThat(Compression.unpack(lying, 0, Block.BYTES_MAX)).isEmpty();
       }
     }
   }

@@ -12,22 +12,22 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.scene.MovingCollections;
-import io.flotilla.bench.simulation.workload.PagedRows;
+import io.flotilla.bench.simulation.workload.redis.PagedRows;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.cut.Cut;
-import io.flotilla.client.reserve.Standing;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.copies.LiveWriter;
-import io.flotilla.copies.archive.Moment;
+import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupSeries;
-import io.flotilla.copies.backup.Restore;
-import io.flotilla.copies.backup.Restore.Mode;
-import io.flotilla.copies.backup.Risk;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.restore.Restore;
+import io.flotilla.copies.restore.Restore.Mode;
+import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import java.time.Duration;
@@ -82,8 +82,8 @@ final class CollectionCopiesTest {
 
     // The collections keep their ids, and get pages that the backup and the archive do not know.
     moving.ask(target, List.of("RPUSH p/list" + " later".repeat(100)));
-    Restore.Options overwrite = options(Mode.CLUSTER, "", "", Risk.OVERWRITE);
-    Optional<Moment> latest = Optional.of(Moment.LATEST);
+    Restore.Options overwrite = options(Mode.CLUSTER, "", "", RestoreRisk.OVERWRITE);
+    Optional<RestorePoint> latest = Optional.of(RestorePoint.LATEST);
     SimProcess killed = start(target, overwrite, latest);
     while (!hasStoredParts(scene.await(target.operator().reservations().look()))) {
       assertThat(killed.isRunning()).isTrue();
@@ -97,7 +97,7 @@ final class CollectionCopiesTest {
   }
 
   /** The memo ends with a bit for each part, and has the new name only from this restore on. */
-  private static boolean hasStoredParts(Standing seen) {
+  private static boolean hasStoredParts(ReservationSnapshot seen) {
     ByteString memo = seen.memo();
     return seen.isWhole()
         && memo.toStringUtf8().contains("Z\0")
@@ -114,7 +114,7 @@ final class CollectionCopiesTest {
     int before = moving.step();
     int seen = cuts.size();
     scene.until("a later cut", () -> cuts.size() > seen + 1);
-    Optional<Moment> moment = Optional.of(new Moment(cuts.get(seen + 1)));
+    Optional<RestorePoint> moment = Optional.of(new RestorePoint(cuts.get(seen + 1)));
     int after = moving.step() + 1;
     scene.until("the last cut", () -> cuts.size() > seen + 3);
     archiver.kill();
@@ -136,7 +136,10 @@ final class CollectionCopiesTest {
     assertThat(moving.stepIn(live, "p/")).isEqualTo(then);
     assertThat(moving.ask(live, List.of("EXISTS p/later q/list"))).containsExactly("0");
 
-    restore(live, options(Mode.CLUSTER, "", "", Risk.OVERWRITE), Optional.of(Moment.LATEST));
+    restore(
+        live,
+        options(Mode.CLUSTER, "", "", RestoreRisk.OVERWRITE),
+        Optional.of(RestorePoint.LATEST));
     assertThat(moving.stepIn(live, "p/")).isGreaterThan(then);
     moving.assertNoPageIsLeft(live);
   }
@@ -259,18 +262,21 @@ final class CollectionCopiesTest {
     archiver.kill();
     write(page);
 
-    assertLiveListIsSpared(Optional.of(Moment.LATEST));
+    assertLiveListIsSpared(Optional.of(RestorePoint.LATEST));
   }
 
-  private void assertLiveListIsSpared(Optional<Moment> moment) {
+  private void assertLiveListIsSpared(Optional<RestorePoint> moment) {
     for (Mode mode : List.of(Mode.REPLACE, Mode.CLUSTER)) {
       moving.ask(live, List.of("DEL p/small"));
-      SimProcess refused = start(live, options(mode, "", "", Risk.OVERWRITE), moment);
+      SimProcess refused = start(live, options(mode, "", "", RestoreRisk.OVERWRITE), moment);
       scene.until("the restore ends", () -> !refused.isRunning());
       assertThat(refused.failure().orElseThrow()).hasMessageContaining("1 broken collection");
       assertThat(moving.ask(live, List.of("EXISTS p/small"))).containsExactly("0");
 
-      restore(live, options(mode, "", "", Risk.OVERWRITE, Risk.INCOMPLETE_BACKUP), moment);
+      restore(
+          live,
+          options(mode, "", "", RestoreRisk.OVERWRITE, RestoreRisk.INCOMPLETE_BACKUP),
+          moment);
       assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
     }
   }
@@ -316,19 +322,21 @@ final class CollectionCopiesTest {
             new ArchiveJob(job, series, live.id(), Duration.ofMillis(200), listener).run());
   }
 
-  private static Restore.Options options(Mode mode, String prefix, String into, Risk... risks) {
+  private static Restore.Options options(
+      Mode mode, String prefix, String into, RestoreRisk... risks) {
     return new Restore.Options(
         mode, copyFromUtf8(prefix), copyFromUtf8(into), new LinkedHashSet<>(List.of(risks)), false);
   }
 
   private List<String> restore(
-      SimCluster target, Restore.Options options, Optional<Moment> moment) {
+      SimCluster target, Restore.Options options, Optional<RestorePoint> moment) {
     SimProcess restore = start(target, options, moment);
     scene.finish(restore);
     return restore.printed();
   }
 
-  private SimProcess start(SimCluster target, Restore.Options options, Optional<Moment> moment) {
+  private SimProcess start(
+      SimCluster target, Restore.Options options, Optional<RestorePoint> moment) {
     FlotillaClient client = target.client("restorer-" + ++restores, Duration.ofSeconds(10));
     return scene.start(
         (job, series) -> {

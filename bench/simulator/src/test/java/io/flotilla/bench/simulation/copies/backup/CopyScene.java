@@ -18,22 +18,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** A cluster without faults, a bucket, and the commands that copy between them. */
-final class CopyScene {
+public final class CopyScene {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  final Simulation simulation = new Simulation(1);
+  public final Simulation simulation = new Simulation(1);
   final SimCluster cluster;
-  final SimStore bucket = new SimStore(simulation, simulation.random("bucket"), true);
-  final FlotillaClient client;
+  public final SimStore bucket = new SimStore(simulation, simulation.random("bucket"), true);
+  public final FlotillaClient client;
 
   private int commands;
 
   /** The work of one process. The job has that process's client and seams. */
-  interface Command {
+  public interface Command {
     void run(BackupJob job, Place series) throws IOException;
   }
 
-  CopyScene() {
+  public CopyScene() {
     this(ClusterConfig.smallest());
   }
 
@@ -44,18 +44,18 @@ final class CopyScene {
     cluster.awaitLatestLevel();
   }
 
-  SimProcess start(Command command) {
+  public SimProcess start(Command command) {
     SimProcess process = new SimProcess(simulation, "command-" + ++commands);
     BackupJob job = new BackupJob(cluster.client(process.name(), TIMEOUT), process, TIMEOUT);
     process.start(() -> command.run(job, bucket.series(process)), () -> {});
     return process;
   }
 
-  void run(Command command) {
+  public void run(Command command) {
     finish(start(command));
   }
 
-  void finish(SimProcess process) {
+  public void finish(SimProcess process) {
     until("the command ends", () -> !process.isRunning());
     assertThat(process.failure()).isEmpty();
   }
@@ -65,20 +65,20 @@ final class CopyScene {
     return start((job, series) -> job.addTo(series, Optional.of(Retention.newest(1))));
   }
 
-  void backUp() {
+  public void backUp() {
     finish(startBackup());
   }
 
-  void put(String key, String value) {
+  public void put(String key, String value) {
     await(client.put(key, value));
   }
 
-  <T> T await(CompletableFuture<T> call) {
+  public <T> T await(CompletableFuture<T> call) {
     until("an answer", call::isDone);
     return call.join();
   }
 
-  void until(String what, BooleanSupplier condition) {
+  public void until(String what, BooleanSupplier condition) {
     assertThat(simulation.runUntil(condition, TIMEOUT.toNanos())).as(what).isTrue();
   }
 }

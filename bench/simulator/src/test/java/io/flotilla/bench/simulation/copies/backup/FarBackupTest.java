@@ -6,7 +6,7 @@ import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.backup.BackupSeries;
-import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.restore.Restore;
 import io.flotilla.raft.RaftConfig;
 import java.util.Set;
 import java.util.stream.IntStream;

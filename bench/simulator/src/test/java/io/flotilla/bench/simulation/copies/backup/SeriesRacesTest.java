@@ -6,8 +6,8 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.backup.BackupVerifier;
 import io.flotilla.copies.backup.SavedBackup;
-import io.flotilla.copies.backup.Verification;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +117,7 @@ final class SeriesRacesTest {
     scene.run(
         (job, series) -> {
           for (SavedBackup backup : BackupSeries.good(series)) {
-            records.add(new Verification(job.seams()).read(backup).records());
+            records.add(new BackupVerifier(job.seams()).read(backup).records());
           }
         });
     return records;

@@ -10,7 +10,7 @@ import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupSeries;
-import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.restore.Restore;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.Purpose;

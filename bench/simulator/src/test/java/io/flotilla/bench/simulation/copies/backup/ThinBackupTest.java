@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.backup.BackupSeries;
-import io.flotilla.copies.backup.Restore;
+import io.flotilla.copies.restore.Restore;
 import io.flotilla.sim.ThinLink;
 import java.util.List;
 import java.util.Set;

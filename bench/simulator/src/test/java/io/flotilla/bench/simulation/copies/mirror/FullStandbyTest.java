@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.copies.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.sim.SimDisk;
 import org.junit.jupiter.api.Tag;

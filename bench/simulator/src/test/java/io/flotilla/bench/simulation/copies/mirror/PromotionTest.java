@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.copies.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.v1.Purpose;

@@ -6,7 +6,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.bench.simulation.scene.RecoveryTool;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.Method;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.TransactionScene;
@@ -26,8 +26,8 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi.Kv;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.client.reserve.Standing;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -103,7 +103,7 @@ final class ReservationTest {
   void aNewerWriterAndTheReleaseFenceTheOldOne() {
     ReservedWriter old = reserve(0);
     ReservedWriter newer = reserve(0);
-    Standing beforeRelease = look();
+    ReservationSnapshot beforeRelease = look();
 
     assertRefused(old.write(List.of(row(A, "old"))), "taken the cluster over");
     assertRefused(old.reserve(Purpose.STANDBY, 0), "taken the cluster over");
@@ -117,7 +117,7 @@ final class ReservationTest {
 
   @Test
   void aCommittedTransactionIsAppliedBeforeItsShardIsReserved() {
-    Standing seen = look();
+    ReservationSnapshot seen = look();
     world.separateGroups();
     world.run(appendTo("x", A, B));
     CompletableFuture<ReservedWriter> writer =
@@ -338,7 +338,7 @@ final class ReservationTest {
     return scene.await(client.getVersioned(key)).orElseThrow().version();
   }
 
-  private Standing look() {
+  private ReservationSnapshot look() {
     return scene.await(client.reservations().look());
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.copies.SimProcess;
-import io.flotilla.bench.simulation.mix.UserGate;
+import io.flotilla.bench.simulation.mix.users.UserGate;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;

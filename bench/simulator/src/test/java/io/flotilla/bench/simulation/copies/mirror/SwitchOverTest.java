@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;

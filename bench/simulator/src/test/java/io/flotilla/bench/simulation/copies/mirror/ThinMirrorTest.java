@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.copies.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
-import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.sim.ThinLink;

@@ -7,17 +7,17 @@ import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.cluster.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
-import io.flotilla.client.reserve.Standing;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
-import io.flotilla.copies.mirror.LostWrites;
+import io.flotilla.copies.mirror.LostWriteSink;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.StandbyRefusal;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Purpose;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 
 /** The primary {@code east} and its standby {@code west}, with what their mirrors report. */
-abstract class TwoSites implements MirrorListener, LostWrites {
+abstract class TwoSites implements MirrorListener, LostWriteSink {
   static final long SECOND = 1_000_000_000L;
   static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -132,7 +132,7 @@ abstract class TwoSites implements MirrorListener, LostWrites {
 
   void leaveAGap(SimCluster cluster) {
     Reservations reservations = cluster.operator().reservations();
-    Standing seen = await(reservations.look());
+    ReservationSnapshot seen = await(reservations.look());
     await(
         await(reservations.reserve(seen, Purpose.RESTORE, seen.highestVersion() + 1_000))
             .release(0));

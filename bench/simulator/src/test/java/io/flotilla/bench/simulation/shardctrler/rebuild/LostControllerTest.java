@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.GroupCalls;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
@@ -17,18 +17,18 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
-import io.flotilla.client.reserve.Standing;
 import io.flotilla.client.reserve.VersionFloor;
+import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.move.GroupCommands;
 import io.flotilla.shardctrler.move.Step;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.rebuild.RebuildPlan;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardctrler.state.MoveTally;
-import io.flotilla.shardkv.rules.Phase;
-import io.flotilla.shardkv.rules.ShardState.Tally;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.shardkv.rules.state.ShardState.Tally;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
@@ -91,7 +91,7 @@ final class LostControllerTest {
     scene.cluster().awaitLatestLevel();
     Reservations reservations = scene.operator().reservations();
     long floor = VersionFloor.above(1_000, 3, scene.cluster().trueMillis());
-    Standing seen = scene.await(reservations.look());
+    ReservationSnapshot seen = scene.await(reservations.look());
     scene.await(scene.await(reservations.reserve(seen, Purpose.RESTORE, floor)).release(0));
     kill(LOST);
 
@@ -218,7 +218,7 @@ final class LostControllerTest {
     scene.settle();
     long epoch = state().map().shard(shard).epoch() + 1;
     Move late =
-        new Move(999, shard, 4, 1, 5, 1, epoch, Move.Phase.COPY, false, false, "", MoveTally.NONE);
+        new Move(999, shard, 4, 1, 5, 1, epoch, Move.Phase.COPY, false, false, "", MoveStats.NONE);
     SimNode sender = scene.simulation().node("late");
     CompletableFuture<Optional<ByteString>> answer = new CompletableFuture<>();
 

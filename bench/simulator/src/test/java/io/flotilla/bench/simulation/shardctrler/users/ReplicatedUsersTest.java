@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Access;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
 import io.flotilla.base.rpc.Origin;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;

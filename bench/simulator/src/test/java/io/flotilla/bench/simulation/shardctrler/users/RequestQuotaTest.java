@@ -4,7 +4,7 @@ import static io.flotilla.bench.simulation.scene.RedisScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.bench.simulation.mix.UserGate;
+import io.flotilla.bench.simulation.mix.users.UserGate;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;

@@ -2,7 +2,7 @@ package io.flotilla.bench.simulation.shardkv.expiry;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.flotilla.bench.simulation.mix.Rewriting;
+import io.flotilla.bench.simulation.mix.ending.KeyRewrites;
 import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,25 +14,25 @@ final class RewritesTest {
 
   @Test
   void aRangeDeleteRemovesKeysWhoseDeadlinesAreCorrectedMeanwhile() {
-    judge(Rewriting.RANGE_DELETE_DURING_A_CORRECTION);
+    judge(KeyRewrites.RANGE_DELETE_DURING_A_CORRECTION);
   }
 
   @Test
   void aRestoredPrefixKeepsLeasedKeysAndLosesCorrectedOnes() {
-    judge(Rewriting.RESTORE_BESIDE_A_LEASE_AND_A_CORRECTION);
+    judge(KeyRewrites.RESTORE_BESIDE_A_LEASE_AND_A_CORRECTION);
   }
 
   @Test
   void aDemotionGivesAHeldLockToNoWaiter() {
-    judge(Rewriting.DEMOTION_UNDER_A_HELD_LOCK);
+    judge(KeyRewrites.DEMOTION_UNDER_A_HELD_LOCK);
   }
 
   @Test
   void aLockIsFreeAtTheSuccessorWhenItsHolderLetsGo() {
-    judge(Rewriting.SWITCH_OVER_UNDER_A_HELD_LOCK);
+    judge(KeyRewrites.SWITCH_OVER_UNDER_A_HELD_LOCK);
   }
 
-  private static void judge(Rewriting scene) {
+  private static void judge(KeyRewrites scene) {
     for (int seed = Integer.getInteger("flotilla.firstSeed", 1),
             left = Integer.getInteger("flotilla.seeds", SEEDS);
         left > 0;

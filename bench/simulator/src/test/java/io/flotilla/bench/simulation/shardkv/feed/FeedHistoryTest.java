@@ -15,7 +15,7 @@ import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.shardkv.history.HistoryLimits;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.sim.IoKind;
 import io.flotilla.sim.SimDisk;
 import java.time.Duration;

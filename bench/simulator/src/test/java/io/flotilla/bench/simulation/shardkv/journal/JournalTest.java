@@ -4,8 +4,8 @@ import static io.flotilla.bench.simulation.scene.RedisScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.InterceptedRpc;

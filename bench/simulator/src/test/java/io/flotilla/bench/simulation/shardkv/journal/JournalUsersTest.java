@@ -3,10 +3,10 @@ package io.flotilla.bench.simulation.shardkv.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.rpc.Caller;
-import io.flotilla.base.rpc.InternalApi;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
-import io.flotilla.bench.simulation.mix.UserGate;
+import io.flotilla.bench.simulation.mix.users.UserGate;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;

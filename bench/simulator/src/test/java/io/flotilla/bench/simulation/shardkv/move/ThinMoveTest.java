@@ -7,7 +7,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.ThinLink;
 import java.util.SplittableRandom;

@@ -14,7 +14,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.scene.RecoveryTool;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;

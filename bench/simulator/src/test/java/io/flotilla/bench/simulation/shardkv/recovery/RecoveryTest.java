@@ -20,11 +20,11 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
-import io.flotilla.client.reserve.Standing;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
@@ -72,7 +72,7 @@ final class RecoveryTest {
   void continuesAboveTheFloorOfARestore() {
     outage.cluster.awaitLatestLevel();
     Reservations reservations = outage.client.reservations();
-    Standing seen = outage.await(reservations.look());
+    ReservationSnapshot seen = outage.await(reservations.look());
     long floor = VersionFloor.above(1_000, 3, outage.cluster.trueMillis());
     outage.await(outage.await(reservations.reserve(seen, Purpose.RESTORE, floor)).release(0));
     String key = outage.keysOf(outage.shardsOf(3).get(0)).get(0);

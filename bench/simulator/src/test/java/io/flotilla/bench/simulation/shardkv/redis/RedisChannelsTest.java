@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.cluster.ClusterNode;
-import io.flotilla.bench.simulation.fault.HostMishaps;
-import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
+import io.flotilla.bench.simulation.fault.ForwardedCommitFaults;
+import io.flotilla.bench.simulation.fault.ForwardedCommitFaults.Fate;
 import io.flotilla.bench.simulation.scene.RedisScene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ class RedisChannelsTest {
   private final RedisScene redis =
       new RedisScene(
           (simulation, node) ->
-              new HostMishaps(simulation, step -> fates.apply(step)).install(node));
+              new ForwardedCommitFaults(simulation, step -> fates.apply(step)).install(node));
 
   private record Listener(RedisLink link, List<String> messages) {}
 

@@ -4,7 +4,7 @@ import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.scene.RedisScene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.bench.simulation.scene.RedisScene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

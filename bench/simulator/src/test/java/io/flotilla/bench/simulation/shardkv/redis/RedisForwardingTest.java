@@ -3,17 +3,17 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.call.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.Access;
-import io.flotilla.base.rpc.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
-import io.flotilla.bench.simulation.fault.HostMishaps;
-import io.flotilla.bench.simulation.fault.HostMishaps.Fate;
+import io.flotilla.bench.simulation.fault.ForwardedCommitFaults;
+import io.flotilla.bench.simulation.fault.ForwardedCommitFaults.Fate;
 import io.flotilla.bench.simulation.scene.RedisScene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
 import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.shardkv.redis.pages.PagedMap;
@@ -99,7 +99,7 @@ class RedisForwardingTest {
             change,
             (simulation, node) -> {
               install.accept(node);
-              new HostMishaps(simulation, step -> fates.apply(step)).install(node);
+              new ForwardedCommitFaults(simulation, step -> fates.apply(step)).install(node);
             });
     leadAtHost(opened);
     return opened;

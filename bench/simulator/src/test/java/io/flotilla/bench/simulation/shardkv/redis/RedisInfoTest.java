@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.bench.simulation.scene.RedisScene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

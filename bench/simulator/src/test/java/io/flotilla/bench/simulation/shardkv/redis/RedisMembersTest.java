@@ -2,7 +2,7 @@ package io.flotilla.bench.simulation.shardkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.rpc.InternalApi.RedisChannels;
+import io.flotilla.base.call.InternalApi.RedisChannels;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
@@ -11,7 +11,7 @@ import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;

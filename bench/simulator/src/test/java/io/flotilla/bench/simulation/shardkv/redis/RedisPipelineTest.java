@@ -5,11 +5,11 @@ import static io.flotilla.bench.simulation.scene.RedisScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.call.Caller;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.scene.RedisScene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.internal.v1.Heat;
 import io.flotilla.shardkv.top.TopReport;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.scene.RedisScene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -9,7 +9,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.scene.RedisScene.Caller;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.Collections;
 import java.util.List;

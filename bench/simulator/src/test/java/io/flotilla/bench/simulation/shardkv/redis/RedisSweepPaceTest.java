@@ -10,11 +10,11 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.client.Transaction;
-import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.redis.sweep.PageWrites;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.v1.Write;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -68,7 +68,7 @@ class RedisSweepPaceTest {
     int collections = 2_000;
     List<Write> orphans =
         IntStream.range(0, collections)
-            .mapToObj(i -> new PageKey(RedisScene.bytes("{a}" + i), 5, LooseList.FIRST_PAGE))
+            .mapToObj(i -> new PageKey(RedisScene.bytes("{a}" + i), 5, OrphanPages.FIRST_PAGE))
             .map(page -> PageWrites.put(page, ByteString.EMPTY))
             .toList();
     Lists.partition(orphans, 500)

@@ -11,13 +11,13 @@ import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.shardkv.redis.pages.LooseList;
+import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.redis.sweep.DeadPages;
-import io.flotilla.shardkv.redis.sweep.Notes;
+import io.flotilla.shardkv.redis.sweep.OrphanNotes;
 import io.flotilla.shardkv.redis.sweep.PageWrites;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Purpose;
@@ -86,7 +86,7 @@ class RedisSweeperTest {
 
   @Test
   void claimedPagesStayUntilTheClaimEnds() {
-    PageKey page = new PageKey(bytes("k"), 5, LooseList.FIRST_PAGE);
+    PageKey page = new PageKey(bytes("k"), 5, OrphanPages.FIRST_PAGE);
     write(
         PageWrites.put(page.claim(), ByteString.EMPTY).toBuilder()
             .setExpiry(Expiry.newBuilder().setTtlMs(50_000))
@@ -130,7 +130,7 @@ class RedisSweeperTest {
   @Test
   void aWriterThatTakesItsNoteBackKeepsItsPages() {
     race(
-        page -> Notes.clear(redis.library, noteOf(page)),
+        page -> OrphanNotes.clear(redis.library, noteOf(page)),
         page ->
             Transaction.when(Transaction.present(noteOf(page).bytes()))
                 .then(PageWrites.delete(noteOf(page))));
@@ -145,7 +145,7 @@ class RedisSweeperTest {
       write(
           PageWrites.put(
               noteOf(page),
-              new LooseList(List.of(new LooseList.Loose(page.number(), false))).encode()));
+              new OrphanPages(List.of(new OrphanPages.Loose(page.number(), false))).encode()));
       CompletableFuture<?> swept =
           round == 0 ? CompletableFuture.completedFuture(true) : sweep.apply(page);
       scene.pass(round * MILLI / 10);
@@ -167,7 +167,7 @@ class RedisSweeperTest {
     write(
         PageWrites.put(
             noteOf(loose),
-            new LooseList(List.of(new LooseList.Loose(loose.number(), false))).encode()));
+            new OrphanPages(List.of(new OrphanPages.Loose(loose.number(), false))).encode()));
 
     paged.awaitPasses(1);
     assertThat(paged.rowsOf("k")).hasSize(5);
@@ -180,7 +180,7 @@ class RedisSweeperTest {
   }
 
   private PageKey orphan(String key, long id) {
-    PageKey page = new PageKey(bytes(key), id, LooseList.FIRST_PAGE);
+    PageKey page = new PageKey(bytes(key), id, OrphanPages.FIRST_PAGE);
     write(PageWrites.put(page, bytes("page")));
     return page;
   }

@@ -23,7 +23,7 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.raft.host.DiskQuota;
-import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.AppendRequest;

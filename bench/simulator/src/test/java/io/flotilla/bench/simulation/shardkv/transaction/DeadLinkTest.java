@@ -8,11 +8,11 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
-import io.flotilla.bench.simulation.fault.Demands;
+import io.flotilla.bench.simulation.fault.RequiredProgress;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.scene.TransactionScene;
 import io.flotilla.bench.simulation.seed.Scene;
-import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.internal.v1.RelayRequest;
@@ -38,7 +38,8 @@ final class DeadLinkTest {
   void threeNodesMeetAllDemandsWithoutOneLink(int one, int other) {
     Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest().with(3, 3));
     scene.begin();
-    Demands demands = new Demands(scene.cluster(), scene.truth(), "progress", true);
+    RequiredProgress demands =
+        new RequiredProgress(scene.cluster(), scene.truth(), "progress", true);
     cut(scene, one, other);
     scene.pass(15 * SECOND);
 

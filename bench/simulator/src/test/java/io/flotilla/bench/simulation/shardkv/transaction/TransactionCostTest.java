@@ -12,7 +12,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.raft.RaftConfig;
-import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.sim.Simulation;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -12,9 +12,9 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
-import io.flotilla.bench.simulation.mix.DisksGoBack;
-import io.flotilla.bench.simulation.mix.ForkSeries;
-import io.flotilla.bench.simulation.mix.ForkedCluster;
+import io.flotilla.bench.simulation.mix.ending.DiskRollback;
+import io.flotilla.bench.simulation.mix.ending.ForkSeries;
+import io.flotilla.bench.simulation.mix.ending.ForkedCluster;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
@@ -29,9 +29,9 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.archive.ArchiveSurvey;
-import io.flotilla.copies.archive.Moment;
-import io.flotilla.copies.backup.Restore;
-import io.flotilla.shardkv.rules.Eras;
+import io.flotilla.copies.archive.RestorePoint;
+import io.flotilla.copies.restore.Restore;
+import io.flotilla.shardkv.rules.state.Eras;
 import io.flotilla.sim.Simulation;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -72,7 +72,7 @@ final class OtherHistoryTest {
   void noReaderOrCopyJoinsTheTwoHistories() {
     for (long seed = 1; seed <= Long.getLong("flotilla.seeds", 4); seed++) {
       Simulation each = new Simulation(seed);
-      assertThatCode(() -> DisksGoBack.judge(each, ClusterConfig.drawn(each.random("cluster"))))
+      assertThatCode(() -> DiskRollback.judge(each, ClusterConfig.drawn(each.random("cluster"))))
           .as("seed %d", seed)
           .doesNotThrowAnyException();
     }
@@ -240,7 +240,7 @@ final class OtherHistoryTest {
       site.put(KEY, "new");
       series.backUp();
       assertThat(series.hasToldWhy()).isTrue();
-      series.requireRestored(Moment.LATEST, site.rows());
+      series.requireRestored(RestorePoint.LATEST, site.rows());
       assertThat(series.spans()).hasSize(2);
     }
   }
@@ -256,7 +256,7 @@ final class OtherHistoryTest {
       site.goBack(copy);
       List.of("1", "2").forEach(key -> site.put(KEY + key, "new"));
       series.archive();
-      series.requireRestored(Moment.LATEST, site.rows());
+      series.requireRestored(RestorePoint.LATEST, site.rows());
     }
   }
 
@@ -270,7 +270,7 @@ final class OtherHistoryTest {
       series.backUp();
       site.goBack(copy);
       List.of("1", "2").forEach(key -> site.put(KEY + key, "new"));
-      Moment beforeTheNewBackup = new Moment(series.archive().time());
+      RestorePoint beforeTheNewBackup = new RestorePoint(series.archive().time());
 
       assertThatThrownBy(() -> series.requireRestored(beforeTheNewBackup, site.rows()))
           .hasMessageContaining("the archive has a gap");
@@ -287,17 +287,18 @@ final class OtherHistoryTest {
       series.stopArchiver();
       site.put(KEY, "not archived");
       site.copy(); // The restart costs the history in memory, which undoes nothing.
-      assertThat(series.isRefusedAsUndone(Moment.LATEST)).isFalse();
+      assertThat(series.isRefusedAsUndone(RestorePoint.LATEST)).isFalse();
       site.goBack(copy);
 
       for (int writes = 0; writes < 3; writes++) {
-        assertThat(series.isRefusedAsUndone(Moment.LATEST)).isTrue();
+        assertThat(series.isRefusedAsUndone(RestorePoint.LATEST)).isTrue();
         site.put(KEY, "new");
       }
-      assertThat(series.isRefusedAsUndone(Moment.LATEST, Restore.Mode.ONLY_MISSING)).isFalse();
-      assertThat(series.isRefusedAsUndone(new Moment(undone.time()))).isFalse();
+      assertThat(series.isRefusedAsUndone(RestorePoint.LATEST, Restore.Mode.ONLY_MISSING))
+          .isFalse();
+      assertThat(series.isRefusedAsUndone(new RestorePoint(undone.time()))).isFalse();
       series.backUp();
-      assertThat(series.isRefusedAsUndone(Moment.LATEST)).isFalse();
+      assertThat(series.isRefusedAsUndone(RestorePoint.LATEST)).isFalse();
     }
   }
 
@@ -312,11 +313,11 @@ final class OtherHistoryTest {
       site.goBack(copy);
       series.backUp();
 
-      series.requireRestored(Moment.LATEST, site.rows());
+      series.requireRestored(RestorePoint.LATEST, site.rows());
       assertThat(series.spans())
           .hasSize(2)
           .isSortedAccordingTo(comparing(ArchiveSurvey.Span::last));
-      series.requireRestored(new Moment(undone.time()), Map.of(KEY, "undone"));
+      series.requireRestored(new RestorePoint(undone.time()), Map.of(KEY, "undone"));
     }
   }
 

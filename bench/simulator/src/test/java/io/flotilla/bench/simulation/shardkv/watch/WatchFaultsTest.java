@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.shardkv.watch;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.rpc.Caller;
+import io.flotilla.base.call.Caller;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.WatchReader;
 import io.flotilla.bench.simulation.scene.WatchScene;

@@ -7,7 +7,7 @@ import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.fault.Nemesis;
 import io.flotilla.bench.simulation.mix.AppliedChanges;
 import io.flotilla.bench.simulation.mix.Exclusions;
-import io.flotilla.bench.simulation.mix.JudgedWatcher;
+import io.flotilla.bench.simulation.mix.watch.JudgedWatcher;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.bench.simulation.workload.Keys;
 import io.flotilla.bench.simulation.workload.Mover;

@@ -1,0 +1,178 @@
+package io.flotilla.bench.drill;
+
+import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.drill.history.RecordedLoad;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.MoveMessage;
+import io.flotilla.v1.StatusResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The context of a drill's script: the cluster, an admin client, time, a random generator, and the
+ * history that records its actions. One thread.
+ */
+final class DrillContext {
+
+  private final DrillSite site;
+  private final AdminClient admin;
+  private final RetryingAdmin operator;
+  private final RandomGenerator random;
+  private final RecordedLoad load;
+  private final long endNanos;
+  private final TreeMap<Long, MoveMessage> moves = new TreeMap<>();
+  private final List<String> problems = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+  private final long firstMove;
+
+  DrillContext(
+      DrillSite site, AdminClient admin, RandomGenerator random, RecordedLoad load, long endNanos) {
+    this.site = site;
+    this.admin = admin;
+    this.operator = new RetryingAdmin(admin);
+    this.random = random;
+    this.load = load;
+    this.endNanos = endNanos;
+    this.firstMove = operator.lastMove();
+  }
+
+  DrillSite site() {
+    return site;
+  }
+
+  ServerControl servers() {
+    return site.servers();
+  }
+
+  AdminClient admin() {
+    return admin;
+  }
+
+  RecordedLoad load() {
+    return load;
+  }
+
+  RandomGenerator random() {
+    return random;
+  }
+
+  /** One of these, drawn at random. */
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** Whether the drill has time left. */
+  boolean goesOn() {
+    return System.nanoTime() - endNanos < 0;
+  }
+
+  /** Records the start of a fault or change. */
+  @FormatMethod
+  RecordedLoad.Fault fault(String format, Object... arguments) {
+    return load.fault(String.format(Locale.ROOT, format, arguments));
+  }
+
+  /** Sleeps while clients run, at most until the drill's end time. */
+  void hold(long millis) {
+    long left = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
+    sleep(Math.min(millis, left));
+  }
+
+  /** Sleeps while clients run, even past the drill's end time. */
+  void holdFully(long millis) {
+    sleep(millis);
+  }
+
+  ShardMap map() {
+    return operator.map();
+  }
+
+  StatusResponse status() {
+    return ask(admin::status);
+  }
+
+  /** Waits until every shard is where it should be and no move is under way. */
+  void settle() {
+    until("every shard has arrived", () -> isSettled());
+  }
+
+  /** Waits for a condition, and records a problem if the cluster stalls first. */
+  void until(String what, BooleanSupplier condition) {
+    operator
+        .until(condition)
+        .ifPresent(left -> problem("stalled while waiting until " + what + ": " + left));
+  }
+
+  /** Records a failed expectation. */
+  void problem(String what) {
+    problems.add(what);
+  }
+
+  List<String> problems() {
+    return problems;
+  }
+
+  /** Adds a result of the script's own to the report. */
+  void note(String what) {
+    notes.add(what);
+  }
+
+  List<String> notes() {
+    return notes;
+  }
+
+  /** Every move since the drill began, in the state it was last seen in. */
+  List<MoveMessage> moves() {
+    collectMoves();
+    return List.copyOf(moves.values());
+  }
+
+  /** Calls the controller with retries. The call must be idempotent. */
+  <T> T ask(Supplier<CompletableFuture<T>> call) {
+    return operator.ask(asked -> call.get());
+  }
+
+  /** Calls once, and ignores a refusal or timeout. */
+  void attempt(Supplier<CompletableFuture<?>> call) {
+    try {
+      call.get().join();
+    } catch (CompletionException failure) {
+      if (!(failure.getCause() instanceof FlotillaException)) {
+        throw failure;
+      }
+    }
+  }
+
+  private boolean isSettled() {
+    collectMoves();
+    return RetryingAdmin.isOwned(map()) && status().getLiveMoves() == 0;
+  }
+
+  /** Saves the controller's list of moves. It keeps only a thousand, and a drill may make more. */
+  void collectMoves() {
+    for (MoveMessage move : ask(() -> admin.moves(true)).getMovesList()) {
+      if (move.getId() > firstMove) {
+        moves.put(move.getId(), move);
+      }
+    }
+  }
+
+  private static void sleep(long millis) {
+    try {
+      Thread.sleep(Math.max(0, millis));
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the drill was interrupted", stop);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.flotilla.bench.measure;
+
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import io.flotilla.bench.load.KeyNames;
+import io.flotilla.bench.load.LoadConfig;
+import io.flotilla.bench.load.Target;
+import io.flotilla.client.Transaction;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** The keys of a large store, which are written in random order. */
+final class LargeKeySet {
+  private static final KeyNames NAMES = new KeyNames(LoadConfig.KEY_BYTES_DEFAULT);
+  private static final int OUTSTANDING = 4_096;
+  private static final int CHECKED_KEYS = 1_000;
+  private static final int RETRIES = 3;
+
+  /**
+   * Each transaction makes etcd copy its buffer of recent writes, so few large ones load faster.
+   */
+  static final int TRANSACTION_PUTS = 1_024;
+
+  private final int[] order;
+  private final int valueBytes;
+
+  LargeKeySet(int keys, int valueBytes) {
+    this.valueBytes = valueBytes;
+    order = IntStream.range(0, keys).toArray();
+    Collections.shuffle(Ints.asList(order), new Random(1));
+  }
+
+  /** Writes all keys, and reads some of them back. Any thread. */
+  void into(Store store) throws IOException {
+    long start = System.nanoTime();
+    Target client = store.client();
+    int step = store.name().equals(Peers.ETCD) ? TRANSACTION_PUTS : 1;
+    Driver.fill(
+        (order.length + step - 1) / step,
+        OUTSTANDING / step,
+        call -> retried(() -> put(client, call * step, step), RETRIES));
+    for (int at = 0; at < order.length; at += order.length / CHECKED_KEYS) {
+      ByteString key = key(order[at]);
+      if (!retried(() -> client.get(key), RETRIES).join().equals(Optional.of(value(order[at])))) {
+        throw new IOException(store.name() + " lacks the key " + key.toStringUtf8());
+      }
+    }
+    Text.say("%s took %,d keys in %.0f s", store.name(), order.length, Driver.secondsSince(start));
+  }
+
+  static ByteString key(int number) {
+    return NAMES.key(number);
+  }
+
+  private ByteString value(int number) {
+    return Driver.value(valueBytes, number);
+  }
+
+  private CompletableFuture<Void> put(Target client, int from, int count) {
+    if (count == 1) {
+      return client.put(key(order[from]), value(order[from]));
+    }
+    var puts =
+        Arrays.stream(order, from, Math.min(order.length, from + count))
+            .mapToObj(number -> Transaction.put(key(number), value(number)))
+            .toList();
+    return client.transact(Transaction.always().then(puts)).thenAccept(done -> {});
+  }
+
+  /** One election among so many calls must not cost all figures of a store. */
+  private static <T> CompletableFuture<T> retried(
+      Supplier<CompletableFuture<T>> call, int retries) {
+    if (retries == 0) {
+      return call.get();
+    }
+    return call.get()
+        .exceptionallyComposeAsync(
+            failure -> retried(call, retries - 1),
+            CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS));
+  }
+}

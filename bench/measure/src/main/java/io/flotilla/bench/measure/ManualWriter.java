@@ -1,0 +1,49 @@
+package io.flotilla.bench.measure;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Replaces the text between the markers of a section, and leaves the rest of the pages alone. */
+record ManualWriter(Path root, Path out) {
+  static final List<String> PAGES =
+      List.of("README.md", "docs/understand/performance.md", "docs/reference/measurements.md");
+
+  private static final String END = "<!-- end -->";
+
+  static String marker(String name) {
+    return "<!-- bench/run " + name + " -->\n";
+  }
+
+  void write(Section section) throws IOException {
+    for (Map.Entry<String, String> block : section.blocks().entrySet()) {
+      if (!replace(marker(block.getKey()), block.getValue())) {
+        Text.say("No page has the marker %s", marker(block.getKey()).strip());
+      }
+    }
+  }
+
+  private boolean replace(String marker, String block) throws IOException {
+    for (String page : PAGES) {
+      String text = Files.readString((Files.exists(out.resolve(page)) ? out : root).resolve(page));
+      if (text.contains(marker)) {
+        int from = text.indexOf(marker) + marker.length();
+        int to = text.indexOf("<!-- ", from);
+        if (!text.startsWith(END, to)) {
+          throw new IOException(page + " lacks " + END + " after " + marker.strip());
+        }
+        save(page, text.substring(0, from) + "\n" + block + "\n" + text.substring(to));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void save(String name, String text) throws IOException {
+    Path file = out.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text);
+  }
+}

@@ -1,0 +1,151 @@
+package io.flotilla.bench.measure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Results reach the pages between their markers, and nowhere else. */
+final class ManualWriterTest {
+  private static final Path CHECKOUT = Path.of("../..");
+  private static final String PAGE = "docs/reference/measurements.md";
+
+  @TempDir Path temp;
+
+  @Test
+  void aPartRewritesOnlyItsOwnBlock() throws IOException {
+    String other = "\n<!-- bench/run b -->\nof b\n<!-- end -->\n";
+    Path root = checkout("before\n<!-- bench/run a -->\nold\n<!-- end -->\nbetween" + other);
+
+    new ManualWriter(root, root).write(section("a", "new"));
+
+    assertThat(root.resolve(PAGE))
+        .hasContent("before\n<!-- bench/run a -->\n\nnew\n\n<!-- end -->\nbetween" + other);
+  }
+
+  @Test
+  void anotherDirectoryCollectsAllPartsAndLeavesTheManualAlone() throws IOException {
+    String page = "<!-- bench/run a -->\n<!-- end -->\n<!-- bench/run b -->\n<!-- end -->\n";
+    ManualWriter manual = new ManualWriter(checkout(page), temp.resolve("out"));
+
+    manual.write(section("a", "first"));
+    manual.write(section("b", "second"));
+
+    assertThat(manual.root().resolve(PAGE)).hasContent(page);
+    assertThat(manual.out().resolve(PAGE)).content().contains("first", "second");
+  }
+
+  @Test
+  void aBlockWithoutItsEndDoesNotSwallowTheNextOne() throws IOException {
+    String page = "<!-- bench/run a -->\nprose\n<!-- bench/run b -->\n<!-- end -->\n";
+    Path root = checkout(page);
+
+    assertThatThrownBy(() -> new ManualWriter(root, root).write(section("a", "new")))
+        .hasMessageContaining("lacks <!-- end -->");
+    assertThat(root.resolve(PAGE)).hasContent(page);
+  }
+
+  @Test
+  void everyPartAndHeadlineHasItsPlaceInTheManual() throws IOException {
+    List<String> names = new ArrayList<>(List.of("millions headline", "scale-out headline"));
+    Stream.of(Part.values()).filter(p -> p != Part.RELEASE).forEach(p -> names.add("" + p));
+    for (String name : names) {
+      new ManualWriter(CHECKOUT, temp).write(section(name, "the result of " + name + "."));
+    }
+
+    StringBuilder pages = new StringBuilder();
+    for (String page : ManualWriter.PAGES) {
+      pages.append(Files.readString(temp.resolve(page)));
+    }
+    assertThat(names).allMatch(name -> pages.indexOf("the result of " + name + ".") >= 0);
+  }
+
+  @Test
+  void theReadmeIsNotSigned() {
+    Section section = section("a", "long");
+    section.into(Section.HEADLINE);
+    section.add("short");
+
+    section.sign("", List.of("etcd"), List.of("A turn failed."));
+
+    assertThat(section.blocks().get("a")).contains("`bench/run a`", "A turn failed.");
+    assertThat(section.blocks()).containsEntry("a headline", "short\n");
+  }
+
+  /** A second copy of a block, or one on another page, would keep its old figures. */
+  @Test
+  void everyBlockStandsOnceOnAPageThatIsRewritten() throws IOException {
+    List<String> markers = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(CHECKOUT.resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        List<String> found =
+            Files.readString(page).lines().filter(l -> l.startsWith("<!-- bench/run ")).toList();
+        if (!found.isEmpty()) {
+          assertThat(ManualWriter.PAGES).contains(CHECKOUT.relativize(page).toString());
+        }
+        markers.addAll(found);
+      }
+    }
+    assertThat(markers).isNotEmpty().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void everyJmhClassHasARowAndEveryRowItsBenchmark() throws IOException {
+    Path sources = CHECKOUT.resolve("bench/jmh/src/main/java/io/flotilla/bench/jmh");
+    List<String> shown = new ArrayList<>(List.of(JmhPart.FOOTPRINT));
+    JmhPart.ROWS.forEach(row -> shown.add(row.benchmark()));
+
+    for (String benchmark : shown) {
+      String[] name = benchmark.split("\\.");
+      assertThat(sources.resolve(name[0] + ".java")).content().contains(" " + name[1] + "(");
+    }
+    assertThat(sources.toFile().list((folder, file) -> file.endsWith("Benchmark.java")))
+        .isSubsetOf(shown.stream().map(name -> name.replaceFirst("\\..*", ".java")).toList());
+  }
+
+  @Test
+  void measuredFiguresGetThreeDigitsAndCountsStayExact() {
+    Table table = new Table("what", "value");
+    table.row("rate", 61_234.5);
+    table.row("count", 61_234);
+    table.row("ratio", 1.0);
+    table.row("latency", 0.0324);
+    table.row("rounded up", 99.96);
+    table.row("undefined", 1 / 0.0);
+
+    assertThat(table + "\n")
+        .isEqualTo(
+            """
+            | what       |  value |
+            |------------|-------:|
+            | rate       | 61,200 |
+            | count      | 61,234 |
+            | ratio      |   1.00 |
+            | latency    | 0.0324 |
+            | rounded up |    100 |
+            | undefined  |    n/a |
+            """);
+  }
+
+  private Path checkout(String page) throws IOException {
+    Path root = temp.resolve("root");
+    for (String each : ManualWriter.PAGES) {
+      Files.createDirectories(root.resolve(each).getParent());
+      Files.writeString(root.resolve(each), each.equals(PAGE) ? page : "");
+    }
+    return root;
+  }
+
+  private static Section section(String name, String text) {
+    Section section = new Section(name);
+    section.add(text);
+    return section;
+  }
+}

@@ -1,0 +1,44 @@
+package io.flotilla.bench.measure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No process and no file outlives its site. */
+@Tag("process")
+final class ProcessScopeTest {
+  @TempDir Path temp;
+
+  @Test
+  void closingEndsChildrenOfChildrenAndRefusesNewProcesses() throws Exception {
+    ProcessScope site = new ProcessScope(temp.resolve("data"), temp.resolve("logs"));
+    Process shell;
+    ProcessHandle child;
+    try (site) {
+      Files.writeString(site.directory("node").resolve("file"), "data");
+      shell = site.start("shell", new ProcessBuilder("sh", "-c", "sleep 600 & wait"));
+      site.await("it has a child", () -> shell.children().findAny().isPresent());
+      child = shell.children().findAny().orElseThrow();
+    }
+
+    assertThat(shell.toHandle().isAlive()).isFalse();
+    assertThat(child.info().command()).isEmpty();
+    assertThat(temp.resolve("data")).doesNotExist();
+    assertThatThrownBy(() -> site.run("late", "true")).hasMessage("the run was stopped");
+  }
+
+  @Test
+  void aWaitEndsWhenItsServerDoesAndNamesTheLog() throws Exception {
+    try (ProcessScope site = new ProcessScope(temp.resolve("data"), temp)) {
+      site.start("server", new ProcessBuilder("false"));
+
+      assertThatThrownBy(() -> site.await("it serves", () -> false))
+          .hasMessageEndingWith("server.log");
+    }
+  }
+}

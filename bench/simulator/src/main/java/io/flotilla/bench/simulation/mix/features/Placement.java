@@ -1,0 +1,148 @@
+package io.flotilla.bench.simulation.mix.features;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.mix.Activity;
+import io.flotilla.bench.simulation.mix.Feature;
+import io.flotilla.bench.simulation.mix.Run;
+import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.shardctrler.placement.PlacementConfig;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.SetPlacementRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Automatic placement beside the mover. It replaces a silent node after a few seconds, and may add
+ * groups for a few kilobytes. The last node runs in the process of the first, if no group begins on
+ * both. In half of the runs, the cluster has counted enough calls to give a node its leaderships
+ * one by one.
+ */
+public record Placement(RandomGenerator random) implements Activity {
+  public static final int REPLICAS = 3;
+
+  private static final long SECOND = 1_000_000_000L;
+
+  /** A cluster with 6,000 calls in a minute is busy, and a node that crashes forgets its part. */
+  private static final int BUSY_WAVES = 150;
+
+  private static final int WAVE_CALLS = 64;
+
+  @Override
+  public ClusterConfig configure(ClusterConfig config) {
+    return config.with(
+        config
+            .controller()
+            .with(
+                new PlacementConfig(
+                    true,
+                    random.nextLong(2 * SECOND, 6 * SECOND),
+                    "",
+                    4L << random.nextInt(10, 16))));
+  }
+
+  @Override
+  public void install(Run run) {
+    sibling(run).ifPresent(node -> node.configureMore(config -> config.withProcess(1)));
+  }
+
+  /** Below feature level 4, the controller ignores processes. */
+  private static Optional<ClusterNode> sibling(Run run) {
+    int last = run.cluster.config().nodes();
+    boolean areApart =
+        IntStream.rangeClosed(1, run.cluster.config().groups())
+            .mapToObj(run.cluster::replicasOf)
+            .noneMatch(nodes -> nodes.contains(1) && nodes.contains(last));
+    return Optional.of(run.cluster.nodes().get(last - 1))
+        .filter(any -> areApart && !run.has(Feature.OLD_LEVEL));
+  }
+
+  @Override
+  public void prepare(Run run) {
+    sibling(run)
+        .ifPresent(
+            node ->
+                run.await(
+                    "the sibling has registered",
+                    () ->
+                        run.truth
+                            .controller()
+                            .filter(state -> state.processOf(node.id()) == 1)
+                            .isPresent()));
+    run.await(enable(run, true));
+    if (random.nextBoolean()) {
+      makeBusy(run);
+    }
+  }
+
+  private static void makeBusy(Run run) {
+    for (int wave = 0; wave < BUSY_WAVES; wave++) {
+      CompletableFuture<?>[] gets =
+          IntStream.range(0, WAVE_CALLS)
+              .mapToObj(key -> run.cluster.operator().get(ByteString.copyFromUtf8("busy/" + key)))
+              .toArray(CompletableFuture<?>[]::new);
+      run.await("a wave of gets ends", CompletableFuture.allOf(gets)::isDone);
+    }
+  }
+
+  @Override
+  public void start(Run run, long nanos) {
+    for (long at = SECOND; at < nanos; at += SECOND) {
+      run.simulation.at(
+          at,
+          "look at the placement",
+          () ->
+              run.then(
+                  run.cluster.operator().admin().placement(),
+                  answer -> answer.ifPresent(seen -> countWarmUps(run, seen))));
+    }
+  }
+
+  private static void countWarmUps(Run run, PlacementResponse placement) {
+    run.reached(
+        "leaderships that wait for a warm-up",
+        placement.getWaitingList().stream().filter(line -> line.endsWith("warms up")).count());
+  }
+
+  /** The final comparison of replicas needs groups that stay where they are. */
+  @Override
+  public void finish(Run run) {
+    run.await(enable(run, false));
+  }
+
+  public static CompletableFuture<?> enable(Run run, boolean isOn) {
+    return run.cluster
+        .operator()
+        .admin()
+        .setPlacement(
+            SetPlacementRequest.newBuilder().setEnabled(isOn).setReplicas(REPLICAS).build());
+  }
+
+  @Override
+  public void judge(Run run, ReferenceModel model) {
+    run.reached("placement beside a sibling", sibling(run).isPresent() ? 1 : 0);
+    sibling(run)
+        .ifPresent(
+            node -> run.truth.controller().ifPresent(state -> requireApart(state, node.id())));
+    run.reached(
+        "placement step",
+        run.cluster.nodes().stream().mapToLong(ClusterNode::placementSteps).sum());
+  }
+
+  private static void requireApart(ControllerState state, int sibling) {
+    Stream.concat(state.group(0).stream(), state.map().groups().values().stream())
+        .filter(group -> !state.replacements().live().containsKey(group.gid()))
+        .forEach(
+            group ->
+                Check.that(
+                    !group.isOn(1) || !group.isOn(sibling),
+                    "placement: group %d has two replicas in one process",
+                    group.gid()));
+  }
+}

@@ -1,0 +1,203 @@
+package io.flotilla.bench.simulation.mix.library;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.copies.SimProcess;
+import io.flotilla.bench.simulation.mix.Activity;
+import io.flotilla.bench.simulation.mix.Run;
+import io.flotilla.bench.simulation.model.Ledger.Change;
+import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionScope;
+import io.flotilla.shardkv.rules.MoveSizes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A program writes keys with two transactions at the limit of their width, reads them, and removes
+ * them with one range delete, whose steps have hundreds of keys. It repeats each call until it has
+ * an answer.
+ */
+public final class WideCalls implements Activity {
+  private static final String NAME = "wide";
+  private static final String PREFIX = "wide/";
+  private static final String TAGGED = PREFIX + "{wide}";
+
+  /** Says how many transactions have committed, so that a late one has no effect. */
+  private static final ByteString PROGRESS = copyFromUtf8("wide-progress");
+
+  /** docs/guarantees.md: "at most 1,024 keys", and "up to 1,000 keys within one {tag}". */
+  private static final int WIDTH_MAX = 1_024;
+
+  private static final int ATOMIC_KEYS_MAX = 1_000;
+  private static final int LARGE_STEP_KEYS = 100;
+
+  private final RandomGenerator random;
+  private final List<ByteString> first = new ArrayList<>();
+  private final List<ByteString> second = new ArrayList<>();
+  private final ByteString deleted;
+  private Optional<SimProcess> process = Optional.empty();
+  private boolean wasUnknown;
+
+  public WideCalls(RandomGenerator random) {
+    this.random = random;
+    int width = WIDTH_MAX - 1 - (random.nextBoolean() ? 0 : random.nextInt(20));
+    int tagged = ATOMIC_KEYS_MAX - 50;
+    IntStream.range(0, width)
+        .forEach(number -> first.add(copyFromUtf8((number < tagged ? TAGGED : PREFIX) + number)));
+    IntStream.range(tagged, random.nextInt(4) == 0 ? ATOMIC_KEYS_MAX : ATOMIC_KEYS_MAX + 150)
+        .forEach(number -> second.add(copyFromUtf8(TAGGED + number)));
+    this.deleted = copyFromUtf8(random.nextBoolean() ? PREFIX : TAGGED);
+  }
+
+  /** A shard of a thousand keys would hardly move in smaller pieces. */
+  @Override
+  public ClusterConfig configure(ClusterConfig config) {
+    return config.with(new MoveSizes(8 << 10, 64 << 10));
+  }
+
+  @Override
+  public void start(Run run, long nanos) {
+    SimProcess program = new SimProcess(run.simulation, NAME);
+    FlotillaClient client = run.cluster.client(NAME, Duration.ofSeconds(4));
+    process = Optional.of(program);
+    program.start(
+        () -> {
+          program.pause(Duration.ofNanos(random.nextLong(nanos / 2)));
+          work(run, program, client);
+        },
+        () -> Application.requireSuccess(program));
+  }
+
+  private void work(Run run, SimProcess program, FlotillaClient client) {
+    Transaction wide =
+        Transaction.when(
+                Stream.concat(Stream.of(PROGRESS), first.stream())
+                    .map(Transaction::absent)
+                    .toList())
+            .then(first.stream().map(key -> Transaction.put(key, valueOf(key))).toList())
+            .then(Transaction.put(PROGRESS, copyFromUtf8("1")));
+    repeat(run, program, () -> client.transact(wide));
+    requireKeys(run, program, client, first);
+    repeat(run, program, () -> client.atomically(this::extend));
+    List<ByteString> all = keys().toList();
+    requireKeys(run, program, client, all);
+    wasUnknown = false;
+    long count = repeat(run, program, () -> client.deleteRange(Range.prefix(deleted)));
+    List<ByteString> left = keys().filter(key -> !key.startsWith(deleted)).toList();
+    int removed = all.size() - left.size();
+    Check.that(
+        wasUnknown ? count <= removed : count == removed,
+        "range deletes: %d keys were removed, and %d were counted",
+        removed,
+        count);
+    requireKeys(run, program, client, left);
+  }
+
+  /** Its commit compares a range of nearly a thousand keys. */
+  private CompletableFuture<Boolean> extend(TransactionScope tx) {
+    return tx.get(PROGRESS)
+        .thenCombine(
+            tx.scan(Range.prefix(TAGGED)),
+            (progress, page) -> {
+              if (progress.equals(Optional.of(copyFromUtf8("1")))) {
+                second.forEach(key -> tx.put(key, valueOf(key)));
+                tx.put(PROGRESS, copyFromUtf8("2"));
+              }
+              return true;
+            });
+  }
+
+  private void requireKeys(
+      Run run, SimProcess program, FlotillaClient client, List<ByteString> keys) {
+    List<ByteString> found = new ArrayList<>();
+    Optional<Range> rest = Optional.of(Range.prefix(PREFIX));
+    while (rest.isPresent() && found.size() <= keys.size()) {
+      Range range = rest.get();
+      ScanPage page = repeat(run, program, () -> client.scan(range));
+      page.rows().stream()
+          .filter(row -> row.value().value().equals(valueOf(row.key())))
+          .forEach(row -> found.add(row.key()));
+      rest = page.next().map(range::after);
+    }
+    long count = repeat(run, program, () -> client.count(Range.prefix(PREFIX)));
+    Check.that(
+        count == keys.size() && found.equals(keys.stream().sorted(KeyOrder.UNSIGNED).toList()),
+        "wide calls: of %d keys, a scan finds %d and a count %d",
+        keys.size(),
+        found.size(),
+        count);
+  }
+
+  private <T> T repeat(Run run, SimProcess program, Supplier<CompletableFuture<T>> call) {
+    while (true) {
+      try {
+        if (run.load.isAtLatestLevel()) {
+          return program.await(call.get());
+        }
+      } catch (FlotillaException failure) {
+        Application.requireOfFaults(failure);
+        wasUnknown |= !failure.isRetrySafe();
+      }
+      program.pause(Duration.ofMillis(300));
+    }
+  }
+
+  private Stream<ByteString> keys() {
+    return Stream.concat(first.stream(), second.stream());
+  }
+
+  private static ByteString valueOf(ByteString key) {
+    return key.substring(key.size() - 2);
+  }
+
+  @Override
+  public void finish(Run run) {
+    run.cluster.awaitLatestLevel();
+    run.await("the wide calls have ended", () -> !process.orElseThrow().isRunning());
+  }
+
+  @Override
+  public void judge(Run run, ReferenceModel model) {
+    ByteString tagged = copyFromUtf8(TAGGED);
+    Map<Integer, Long> steps =
+        run.applied.ledger().of(KeySlot.shard(tagged, run.cluster.config().shards())).stream()
+            .filter(change -> change.key().startsWith(tagged) && change.row().isEmpty())
+            .collect(Collectors.groupingBy(Change::entry, TreeMap::new, Collectors.counting()));
+    boolean isAtomic =
+        deleted.equals(tagged)
+            && keys().filter(key -> key.startsWith(tagged)).count() <= ATOMIC_KEYS_MAX;
+    Check.that(
+        !isAtomic || steps.size() == 1,
+        "range deletes: one within a tag took the steps %s",
+        steps.values());
+    run.reached("transaction of over 1,000 keys", 1);
+    run.reached(
+        "range delete of several large steps",
+        steps.values().stream().filter(keys -> keys > LARGE_STEP_KEYS).count() > 1 ? 1 : 0);
+  }
+
+  @Override
+  public void close() {
+    process.ifPresent(SimProcess::kill);
+  }
+}

@@ -1,0 +1,241 @@
+package io.flotilla.bench.simulation.workload.redis;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.workload.redis.RedisTokens.Call;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.sim.Simulation;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Makes the commands on collections for a {@link RedisWorkload}, and judges their replies by {@link
+ * RedisTokens}. Jobs pass through two lists, members through two sets, and timers from a sorted set
+ * into a hash. Copies of these are made and dropped, so that pages lose their heads. {@link
+ * RedisEvents} adds a stream.
+ */
+final class RedisCollections {
+  private static final int ADDED_MAX = 12;
+  private static final int POPPED_MAX = 4;
+
+  /** Each kind has two collections, and drops its copies at a third key. */
+  private enum Family {
+    JOBS(
+        "RPUSH first|LPUSH first",
+        "LPOP first #|RPOP first #|LPOP second #",
+        "LMOVE first second LEFT RIGHT|RPOPLPUSH second first|LMOVE first first RIGHT LEFT",
+        "LRANGE first 0 -1;LRANGE second 0 -1",
+        "COPY first copy REPLACE|LTRIM copy 3 -9"),
+    MEMBERS(
+        "SADD first",
+        "SPOP first #|SPOP second #",
+        "SMOVE first second token|SMOVE second first token",
+        "SMEMBERS first;SMEMBERS second",
+        "SUNIONSTORE copy first second|SDIFFSTORE copy copy second"),
+    TIMERS(
+        "ZADD first",
+        "ZPOPMIN first #|ZPOPMAX first #",
+        "EVAL script 2 first second",
+        "ZRANGE first 0 -1;HKEYS second",
+        "ZRANGESTORE copy first 0 -1|ZREMRANGEBYRANK copy 2 -4");
+
+    final String adds;
+    final String pops;
+    final String moves;
+    final String look;
+    final String copies;
+
+    Family(String adds, String pops, String moves, String look, String copies) {
+      this.adds = adds;
+      this.pops = pops;
+      this.moves = moves;
+      this.look = look;
+      this.copies = copies;
+    }
+  }
+
+  private static final String FIRE =
+      "local due = redis.call('zpopmin', KEYS[1]) if due[1] then"
+          + " redis.call('hset', KEYS[2], due[1], due[2]) end return #due";
+
+  /** Requests that are sent together, and what takes the reply to the last of them. */
+  record Exchange(List<Request> requests, Consumer<Reply> take) {}
+
+  private final Simulation simulation;
+  private final RandomGenerator random;
+  private final Consumer<String> reach;
+  private final Map<Family, RedisTokens> models = new TreeMap<>();
+  private final RedisEvents events;
+
+  /** With a tag, the keys of a family share a slot, and work in cluster mode too. */
+  private final boolean hasTags;
+
+  private int tokens;
+
+  RedisCollections(Simulation simulation, RandomGenerator random, Consumer<String> reach) {
+    this.simulation = simulation;
+    this.random = random;
+    this.reach = reach;
+    this.events = new RedisEvents(simulation, random, reach);
+    this.hasTags = random.nextBoolean();
+    for (Family family : Family.values()) {
+      models.put(family, new RedisTokens(family.name().toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  /** A few exchanges on one family or on the stream, which begin now. */
+  List<Exchange> any() {
+    if (random.nextInt(4) == 0) {
+      return Stream.generate(events::any).limit(random.nextInt(1, 5)).toList();
+    }
+    Family family = Family.values()[random.nextInt(Family.values().length)];
+    return Stream.generate(() -> any(family)).limit(random.nextInt(1, 5)).toList();
+  }
+
+  private Exchange any(Family family) {
+    return switch (random.nextInt(10)) {
+      case 0, 1, 2 -> add(family);
+      case 3, 4 -> pop(family);
+      case 5, 6 -> new Exchange(List.of(request(family, pick(family.moves))), this::moved);
+      case 7 -> look(family);
+      default -> {
+        String choices = random.nextInt(3) == 0 ? "DEL copy|PEXPIRE copy 100" : family.copies;
+        yield new Exchange(List.of(request(family, pick(choices))), reply -> {});
+      }
+    };
+  }
+
+  /** A look at each family, and at the stream. */
+  List<Exchange> looks() {
+    return Stream.concat(Stream.of(Family.values()).map(this::look), Stream.of(events.look()))
+        .toList();
+  }
+
+  List<String> keys() {
+    Stream<String> ofFamilies =
+        Stream.of(Family.values())
+            .flatMap(family -> Stream.of("first", "second", "copy").map(key -> word(family, key)));
+    return Stream.concat(ofFamilies, Stream.of(RedisEvents.KEY)).toList();
+  }
+
+  void judge() {
+    models.values().forEach(RedisTokens::judge);
+    events.judge();
+  }
+
+  private Exchange add(Family family) {
+    long begin = simulation.now();
+    List<String> added =
+        Stream.generate(() -> "token" + ++tokens).limit(random.nextInt(1, ADDED_MAX)).toList();
+    StringBuilder text = new StringBuilder(pick(family.adds));
+    for (String token : added) {
+      text.append(family == Family.TIMERS ? " " + random.nextInt(50) + " " : " ").append(token);
+    }
+    return new Exchange(
+        List.of(request(family, text.toString())),
+        reply -> {
+          if (isAnswer(reply) || isUnknown(reply)) {
+            model(family).add(added, since(begin), isAnswer(reply));
+          }
+          // A command that ran twice would have found its members there.
+          Check.that(
+              !isAnswer(reply) || family == Family.JOBS || reply.equals(Reply.of(added.size())),
+              "redis: %s is answered with %s",
+              text,
+              reply);
+        });
+  }
+
+  private Exchange pop(Family family) {
+    long begin = simulation.now();
+    int count = random.nextInt(1, POPPED_MAX);
+    return new Exchange(
+        List.of(request(family, pick(family.pops).replace("#", Integer.toString(count)))),
+        reply -> {
+          if (isUnknown(reply)) {
+            model(family).losePop(count, since(begin));
+          } else if (!tokensIn(reply).isEmpty()) {
+            model(family).pop(tokensIn(reply), since(begin));
+            reach.accept("redis pop");
+          }
+        });
+  }
+
+  private void moved(Reply reply) {
+    if (isAnswer(reply) && !reply.equals(Reply.NIL) && !reply.equals(Reply.of(0))) {
+      reach.accept("redis move between collections");
+    }
+  }
+
+  private Exchange look(Family family) {
+    long begin = simulation.now();
+    return new Exchange(
+        Stream.of(("MULTI;" + family.look + ";EXEC").split(";", -1))
+            .map(text -> request(family, text))
+            .toList(),
+        reply -> {
+          if (isAnswer(reply)) {
+            model(family).look(tokensIn(reply), since(begin));
+          }
+        });
+  }
+
+  private RedisTokens model(Family family) {
+    return Objects.requireNonNull(models.get(family));
+  }
+
+  private Call since(long begin) {
+    return new Call(begin, simulation.now());
+  }
+
+  static List<String> tokensIn(Reply reply) {
+    if (reply instanceof Reply.Aggregate aggregate) {
+      return aggregate.items().stream().flatMap(item -> tokensIn(item).stream()).toList();
+    }
+    return reply instanceof Reply.Bulk bulk && bulk.bytes().toStringUtf8().startsWith("token")
+        ? List.of(bulk.bytes().toStringUtf8())
+        : List.of();
+  }
+
+  /** Throws for an error that no fault explains. */
+  static boolean isAnswer(Reply reply) {
+    if (!(reply instanceof Reply.Failure failure)) {
+      return true;
+    }
+    Check.that(
+        !failure.line().contains("damaged") && !failure.line().startsWith("WRONGTYPE"),
+        "redis: a collection answers %s",
+        failure.line());
+    return false;
+  }
+
+  static boolean isUnknown(Reply reply) {
+    return !isAnswer(reply) && ((Reply.Failure) reply).line().startsWith("UNKNOWN");
+  }
+
+  private Request request(Family family, String text) {
+    return Request.of(
+        Stream.of(text.split(" ", -1)).map(word -> word(family, word)).toArray(String[]::new));
+  }
+
+  private String word(Family family, String word) {
+    String name = "redis-" + family.name().toLowerCase(Locale.ROOT);
+    return switch (word) {
+      case "first", "second", "copy" -> (hasTags ? "{" + name + "}" : name + "-") + word;
+      case "token" -> "token" + Math.max(1, tokens - random.nextInt(4 * ADDED_MAX));
+      case "script" -> FIRE;
+      default -> word;
+    };
+  }
+
+  private String pick(String choices) {
+    List<String> all = List.of(choices.split("\\|", -1));
+    return all.get(random.nextInt(all.size()));
+  }
+}

@@ -1,0 +1,59 @@
+package io.flotilla.client;
+
+import io.flotilla.v1.Lineage;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The cluster that a client belongs to, with all that it knows of that cluster's past. Pure. */
+final class ClusterLineage {
+  /** Its id; empty until a client that names none has heard of one. */
+  final String cluster;
+
+  private final Set<String> family = new TreeSet<>();
+  private long promotions;
+
+  ClusterLineage(String cluster) {
+    this.cluster = cluster;
+    family.add(cluster);
+  }
+
+  /** Takes what the cluster says of itself. An older answer takes nothing away. */
+  void learn(Lineage own) {
+    promotions = Math.max(promotions, own.getPromotions());
+    family.addAll(own.getPredecessorsList());
+  }
+
+  List<String> predecessors() {
+    return family.stream().filter(member -> !member.equals(cluster)).toList();
+  }
+
+  /** Whether the other cluster has held the same data, before this one or after it. */
+  boolean isRelated(String other, Lineage its) {
+    return family.contains(other) || !Collections.disjoint(family, its.getPredecessorsList());
+  }
+
+  boolean isSucceededBy(String other, ReservationResponse role) {
+    // SAFETY clients-never-go-back: an old primary that has returned lacks acknowledged writes
+    if (role.getLineage().getPromotions() <= promotions) {
+      return false;
+    }
+    return isPrimary(role) && isRelated(other, role.getLineage());
+  }
+
+  private static boolean isPrimary(ReservationResponse role) {
+    return role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED;
+  }
+
+  /** Whether it serves reads that may be old. A standby with a successor refuses them. */
+  static boolean isCopy(ReservationResponse role) {
+    return role.getPurpose() == Purpose.STANDBY && !isSuperseded(role);
+  }
+
+  static boolean isSuperseded(ReservationResponse role) {
+    return !isPrimary(role) && !role.getLineage().getSuccessor().isEmpty();
+  }
+}

@@ -1,0 +1,79 @@
+package io.flotilla.client;
+
+import io.flotilla.client.cut.PinRequest;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.view.Views;
+import io.flotilla.v1.LookRequest;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An old primary still serves views and watches. So a client that follows probes before each view,
+ * and when a poll hints at a successor. A probe is a read of no key, which needs no right, and
+ * which a cluster with a successor refuses.
+ */
+final class PrimaryProbes {
+  /**
+   * As for a cut, a cluster that was just created or upgraded gets this long to reach its level.
+   */
+  private static final Duration LEVEL_WAIT = Duration.ofSeconds(3);
+
+  private PrimaryProbes() {}
+
+  /** Completes when the cluster in use has shown that it has no successor. Any thread. */
+  static CompletableFuture<Outcome> send(ClientCore core, CallOptions options) {
+    Operation.Builder look = Operation.newBuilder().setLook(LookRequest.getDefaultInstance());
+    return core.keys.call(options.forParts(), 0, () -> look, outcome -> outcome);
+  }
+
+  /**
+   * Below feature level 3, every probe is refused and sent again. So a first, short probe finds
+   * that out, and a second one gets the rest of the time if the cluster was only slow.
+   */
+  private static CompletableFuture<Outcome> sendBeforeView(ClientCore core, CallOptions options) {
+    Duration rest = Duration.ofNanos(options.deadlineNanos()).minus(LEVEL_WAIT);
+    if (rest.compareTo(LEVEL_WAIT) < 0) {
+      return send(core, options);
+    }
+    return send(core, options.withDeadline(LEVEL_WAIT))
+        .exceptionallyCompose(
+            failure ->
+                Futures.causeOf(failure) instanceof FlotillaException known && known.isTransient()
+                    ? send(core, options.withDeadline(rest))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Opens a view after a probe, within one deadline. Any thread. */
+  static CompletableFuture<Views.Opened> openView(
+      ClientCore core, PinRequest pins, CallOptions options) {
+    long dueNanos = core.seams.loop().nanoTime() + options.deadlineNanos();
+    CompletableFuture<Views.Opened> result = core.seams.loop().newFuture();
+    var unused =
+        sendBeforeView(core, options)
+            .whenComplete(
+                (outcome, failure) -> {
+                  // The view explains a lasting failure better, such as that of an old release.
+                  // But a level that is too low has had its time, as a transient failure has.
+                  if (failure != null
+                      && Futures.causeOf(failure) instanceof FlotillaException known
+                      && (known.isTransient()
+                          || known.code() == FlotillaException.Code.UNSUPPORTED)) {
+                    result.completeExceptionally(known);
+                    return;
+                  }
+                  long leftNanos = Math.max(1, dueNanos - core.seams.loop().nanoTime());
+                  CompletableFuture<Views.Opened> open =
+                      core.views.open(pins, leftNanos, opened -> opened);
+                  Futures.onCancel(result, () -> open.cancel(false));
+                  Futures.forward(
+                      open,
+                      result,
+                      opened -> opened,
+                      Runnable::run,
+                      opened -> new ClientView(core, options, opened).close());
+                });
+    return result;
+  }
+}

@@ -1,0 +1,108 @@
+package io.flotilla.client;
+
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ReservationRequest;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.RoleRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Reads the role of one cluster, with a client that stays there. Owned by the loop. */
+final class RoleReader {
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  final String cluster;
+  final List<String> addresses;
+
+  private final ClientCore core;
+  private final CallOptions options;
+  private Optional<ReservationResponse> role = Optional.empty();
+  private boolean isAsking;
+  private boolean hasReported;
+
+  RoleReader(ClientSeams seams, String cluster, List<String> addresses) {
+    ClientConfig config = ClientConfig.of(addresses).withDeadline(DEADLINE).withoutFollowing();
+    this.cluster = cluster;
+    this.addresses = addresses;
+    this.core = new ClientCore(seams, config, Optional.empty());
+    this.options = CallOptions.of(config);
+  }
+
+  /** Reads the role, unless a read is under way. */
+  void look(Runnable then) {
+    if (isAsking) {
+      return;
+    }
+    isAsking = true;
+    Consumer<Optional<ReservationResponse>> report =
+        found -> {
+          isAsking = false;
+          hasReported = true;
+          role = found;
+          then.run();
+        };
+    ask(
+        Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()),
+        Outcome::getRole,
+        report,
+        () -> askOldRelease(report));
+  }
+
+  /**
+   * Release 0.4.0 shows a standby only in its reservation, and only to an admin. A cluster that
+   * refuses this too counts as a primary without a past.
+   */
+  private void askOldRelease(Consumer<Optional<ReservationResponse>> report) {
+    ask(
+        Operation.newBuilder().setReservation(ReservationRequest.getDefaultInstance()),
+        Outcome::getReservation,
+        report,
+        () -> report.accept(Optional.of(ReservationResponse.getDefaultInstance())));
+  }
+
+  private void ask(
+      Operation.Builder request,
+      Function<Outcome, ReservationResponse> answer,
+      Consumer<Optional<ReservationResponse>> report,
+      Runnable ifUnknown) {
+    Futures.continueOn(
+        core.seams.loop(),
+        core.keys.call(options, 0, () -> request, answer),
+        found -> report.accept(Optional.of(found)),
+        failure -> {
+          if (failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.PERMISSION_DENIED) {
+            ifUnknown.run();
+          } else {
+            report.accept(Optional.empty());
+          }
+        });
+  }
+
+  /** The result of the last read. If it is present, so is the map. */
+  Optional<ReservationResponse> role() {
+    return map().flatMap(any -> role);
+  }
+
+  Optional<ShardMap> map() {
+    return core.watch.mapOf(cluster);
+  }
+
+  boolean hasReported() {
+    return hasReported;
+  }
+
+  boolean isSilent() {
+    return hasReported && role().isEmpty();
+  }
+
+  void close() {
+    core.close();
+  }
+}

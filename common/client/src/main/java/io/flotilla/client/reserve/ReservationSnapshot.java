@@ -1,0 +1,75 @@
+package io.flotilla.client.reserve;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.v1.Lineage;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The reservations of all shards, each as it was at some moment of one look. Immutable.
+ *
+ * @param shards by their number
+ */
+public record ReservationSnapshot(List<ReservationResponse> shards) {
+  /** How many keys the cluster holds. */
+  public long rows() {
+    return shards.stream().mapToLong(ReservationResponse::getRows).sum();
+  }
+
+  /** What the cluster is reserved for; empty if no shard is reserved. */
+  public Optional<Purpose> purpose() {
+    return shards.stream()
+        .filter(ReservationSnapshot::isHeld)
+        .map(ReservationResponse::getPurpose)
+        .findFirst();
+  }
+
+  /** Whether every shard is reserved, and has all that was written to it. */
+  public boolean isWhole() {
+    return shards.stream().allMatch(ReservationSnapshot::isHeld) && !isRecovered();
+  }
+
+  /** Whether a reserved shard has been recovered by force. */
+  public boolean isRecovered() {
+    return shards.stream().anyMatch(ReservationResponse::getRecovered);
+  }
+
+  /** What a writer has last {@link ReservedWriter#remember remembered}. */
+  public ByteString memo() {
+    return shards.get(0).getMemo();
+  }
+
+  /** How the cluster is related to others, according to shard 0. */
+  public Lineage lineage() {
+    return shards.get(0).getLineage();
+  }
+
+  /** Whether this cluster is a primary that has replaced {@code other}, whose lineage is given. */
+  public boolean succeeds(String other, Lineage its) {
+    // A detached standby has no predecessors, and an undone promotion has the lower count.
+    return purpose().isEmpty()
+        && lineage().getPredecessorsList().contains(other)
+        && lineage().getPromotions() > its.getPromotions();
+  }
+
+  /** Whether the newest writer came from {@link Reservations#nextBrief}. */
+  public boolean hasBriefWriter() {
+    return (writer() & Reservations.BRIEF) != 0;
+  }
+
+  /** No key has a higher version. */
+  public long highestVersion() {
+    return shards.stream().mapToLong(ReservationResponse::getCounter).max().orElseThrow();
+  }
+
+  /** The newest writer of any shard. */
+  public long writer() {
+    return shards.stream().mapToLong(ReservationResponse::getWriter).max().orElseThrow();
+  }
+
+  static boolean isHeld(ReservationResponse shard) {
+    return shard.getPurpose() != Purpose.PURPOSE_UNSPECIFIED;
+  }
+}

@@ -1,0 +1,83 @@
+package io.flotilla.deploy.command;
+
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.health.ClusterHealth;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.view.Table;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Option;
+
+/** A command whose result is a table. */
+public abstract class ListingCommand extends ClientCommand {
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "table|json",
+      description = "How to print (default table).")
+  private Table.Format format = Table.Format.TABLE;
+
+  public ListingCommand(Shell shell) {
+    super(shell);
+  }
+
+  public final boolean isJson() {
+    return format == Table.Format.JSON;
+  }
+
+  /** The controller's answer. If there is none, the nodes that still run name the cause. */
+  public final <T> T awaitController(CompletableFuture<T> call) {
+    try {
+      return await(call);
+    } catch (FlotillaException failure) {
+      String causes = failure.code() == FlotillaException.Code.UNAVAILABLE ? causes() : "";
+      if (causes.isEmpty()) {
+        throw failure;
+      }
+      throw CommandFailure.of(Exit.UNAVAILABLE, "the controller does not answer: %s", causes);
+    }
+  }
+
+  private String causes() {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+      NodeReports reports =
+          Await.end(new MonitorClient(rpc, MonitorClient.TIMEOUT).reports(endpoints()));
+      return isInitialized(reports) ? new ClusterHealth(reports).summary() : "";
+    }
+  }
+
+  /** The reports of all nodes that answer, of which at least one belongs to a cluster. */
+  public final NodeReports reports(MonitorClient monitor) {
+    NodeReports reports = Await.end(monitor.reports(endpoints()));
+    if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
+      throw FlotillaException.denied(monitor.denial().orElseThrow());
+    }
+    if (reports.byAddress().isEmpty()) {
+      // The client names the cause, such as a refused certificate.
+      try (FlotillaClient client = FlotillaClient.connect(config())) {
+        await(client.withDeadline(MonitorClient.TIMEOUT).admin().status());
+      }
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE, "no node reports at %s", String.join(",", endpoints()));
+    }
+    if (!isInitialized(reports)) {
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE,
+          "no node that answers serves a cluster yet; node %d: %s",
+          reports.byNode().firstKey(),
+          reports.byNode().values().iterator().next().getNotReady());
+    }
+    return reports;
+  }
+
+  private static boolean isInitialized(NodeReports reports) {
+    return reports.byAddress().values().stream().anyMatch(node -> !node.getCluster().isEmpty());
+  }
+
+  public final void print(Table table) throws IOException {
+    table.print(shell().out(), format);
+  }
+}

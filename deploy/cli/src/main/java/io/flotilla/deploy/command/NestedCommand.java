@@ -1,0 +1,36 @@
+package io.flotilla.deploy.command;
+
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Spec;
+
+/** A change that is a subcommand of a listing, such as {@code nodes forget}. */
+public abstract class NestedCommand extends ClientCommand {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  public NestedCommand(Shell shell) {
+    super(shell);
+  }
+
+  public abstract void change(AdminClient admin);
+
+  /** Throws if the change should not be made. */
+  public void check(FlotillaClient client) {}
+
+  @Override
+  protected final int run(FlotillaClient client) {
+    // The listing would take an earlier --endpoints, and the change would go to another cluster.
+    List<OptionSpec> misplaced = spec.parent().commandLine().getParseResult().matchedOptions();
+    if (!misplaced.isEmpty()) {
+      throw CommandFailure.usage(
+          "%s stands before '%s'; write options after it",
+          misplaced.get(0).longestName(), spec.name());
+    }
+    check(client);
+    change(client.admin());
+    return Exit.DONE;
+  }
+}

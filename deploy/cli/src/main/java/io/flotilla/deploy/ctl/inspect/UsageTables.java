@@ -1,0 +1,102 @@
+package io.flotilla.deploy.ctl.inspect;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.KeyText;
+import io.flotilla.deploy.view.Table;
+import io.flotilla.shardkv.usage.UsageReport;
+import io.flotilla.shardkv.usage.UsageReport.Line;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What {@code ctl usage} prints.
+ *
+ * @param limit how many prefixes get a line
+ * @param problems why keys are missing
+ */
+record UsageTables(UsageReport report, int limit, List<String> problems) implements JsonText {
+  private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+
+  void print(PrintStream out) throws IOException {
+    Table prefixes = new Table("size", "percent", "keys", "prefix");
+    for (Line line : shown()) {
+      boolean isOwn = line.prefix().equals(report.total().prefix());
+      add(prefixes, line, isOwn ? "(no further separator)" : KeyText.of(line.prefix()));
+    }
+    if (report.lines().size() > limit || (report.isEstimate() && isWorthALine(others()))) {
+      add(prefixes, others(), "(others)");
+    }
+    add(prefixes, report.total(), "(total)");
+    prefixes.print(out, Table.Format.TABLE);
+    if (!report.largest().isEmpty()) {
+      Table values = new Table("value", "key");
+      report
+          .largest()
+          .forEach(each -> values.row(size(UsageReport.bytesOf(each)), KeyText.of(each.getKey())));
+      out.println();
+      values.print(out, Table.Format.TABLE);
+    }
+    if (report.isEstimate()) {
+      out.println();
+      out.println("These are estimates, and the largest values are those of a sample.");
+    }
+  }
+
+  @Override
+  public void write(JsonGenerator json) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("prefix", KeyText.of(report.total().prefix()));
+    json.writeBooleanField("estimated", report.isEstimate());
+    Table prefixes = new Table("prefix", "keys", "bytes");
+    shown().forEach(line -> prefixes.row(KeyText.of(line.prefix()), line.keys(), line.bytes()));
+    prefixes.writeField(json, "prefixes");
+    write(json, "others", others());
+    write(json, "total", report.total());
+    Table values = new Table("key", "bytes");
+    report
+        .largest()
+        .forEach(each -> values.row(KeyText.of(each.getKey()), UsageReport.bytesOf(each)));
+    values.writeField(json, "largest");
+    JsonText.array(json, "problems", problems);
+    json.writeEndObject();
+  }
+
+  private static void write(JsonGenerator json, String name, Line line) throws IOException {
+    json.writeObjectFieldStart(name);
+    json.writeNumberField("keys", line.keys());
+    json.writeNumberField("bytes", line.bytes());
+    json.writeEndObject();
+  }
+
+  private List<Line> shown() {
+    return report.lines().stream().limit(limit).toList();
+  }
+
+  private Line others() {
+    Line total = report.total();
+    return new Line(
+        total.prefix(),
+        Math.max(0, total.keys() - shown().stream().mapToLong(Line::keys).sum()),
+        Math.max(0, total.bytes() - shown().stream().mapToLong(Line::bytes).sum()));
+  }
+
+  /** Rounding leaves up to one key and one byte for each line. */
+  private boolean isWorthALine(Line rest) {
+    return Math.max(rest.keys(), rest.bytes()) > shown().size();
+  }
+
+  private void add(Table table, Line line, String name) {
+    double percent = 100.0 * line.bytes() / Math.max(1, report.total().bytes());
+    table.row(size(line.bytes()), percent, line.keys(), name);
+  }
+
+  private static String size(long bytes) {
+    int unit = Math.min(UNITS.size(), (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
+    return unit == 0
+        ? bytes + " B"
+        : String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit - 1));
+  }
+}

@@ -1,0 +1,141 @@
+package io.flotilla.deploy.ctl.inspect;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.ReplicaClient;
+import io.flotilla.client.ReplicaDigest;
+import io.flotilla.copies.collections.BrokenCollections;
+import io.flotilla.copies.collections.LiveCollections;
+import io.flotilla.deploy.backup.ShellSeams;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.ListingCommand;
+import io.flotilla.deploy.command.Progress;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.Table;
+import io.flotilla.v1.Purpose;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Compares the full state of all replicas. */
+@Command(
+    name = "verify",
+    header = "Check that the replicas of each shard agree.",
+    description =
+        "Have every replica read all it holds, and compare rows, sessions and counters of every"
+            + " shard. Then check that each collection has its pages. The cluster serves meanwhile. Exit"
+            + " code 1 if replicas differ or a collection is broken, and otherwise 3 if something could"
+            + " not be checked. The column shards includes those that a group has given away.")
+public final class VerifyCommand extends ListingCommand {
+  private static final long RETRY_MILLIS = 1_000;
+
+  @Option(
+      names = "--wait",
+      description = "Retry until every replica could be compared; there is no time limit.")
+  private boolean wait;
+
+  public VerifyCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) throws IOException {
+    Table table =
+        new Table(
+            "group", "node", "index", "shards", "rows", "sessions", "digest", "verdict", "what");
+
+    ShardMap map = await(client.admin().query(-1));
+    Progress progress = new Progress(shell(), "rows");
+    long rows = 0;
+    int groups = 0;
+    boolean isEqual = true;
+    boolean isComplete = true;
+    for (GroupMembers group : map.groups().values()) {
+      long before = rows;
+      double share = (double) groups / map.groups().size();
+      DigestComparison found =
+          compare(
+              client,
+              group,
+              (read, shard) ->
+                  progress.at(
+                      before + read,
+                      share + (double) shard / map.shardCount() / map.groups().size()));
+      found.addTo(table);
+      isEqual &= found.isEqual();
+      isComplete &= found.isComplete();
+      rows += found.rows();
+      groups++;
+    }
+    progress.end("compared", rows);
+    print(table);
+    boolean hasChecked = checkCollections(client, wait && isEqual);
+    if (isEqual && !isComplete) {
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE, "not every replica could be compared; --wait retries until it can be");
+    }
+    if (!isEqual) {
+      return Exit.NO;
+    }
+    return hasChecked ? Exit.DONE : Exit.UNAVAILABLE;
+  }
+
+  /** Ends the command if one is broken. Returns false if a fault has kept them from being read. */
+  private boolean checkCollections(FlotillaClient client, boolean retries) {
+    LiveCollections collections = new LiveCollections(client, new ShellSeams(shell()));
+    while (true) {
+      try {
+        requireNone(collections.broken(ByteString.EMPTY));
+        return true;
+      } catch (FlotillaException failure) {
+        shell().warn("the collections were not checked: " + Reasons.of(failure));
+        if (isReserved(client)) {
+          return true;
+        } else if (!retries) {
+          return false;
+        }
+      }
+      Await.pause(RETRY_MILLIS);
+    }
+  }
+
+  /** A standby, a demoted cluster or one that is being restored may give no view for good. */
+  private static boolean isReserved(FlotillaClient client) {
+    return Await.end(
+        client
+            .reservations()
+            .role()
+            .thenApply(role -> role.getPurpose() != Purpose.PURPOSE_UNSPECIFIED)
+            .exceptionally(silence -> false));
+  }
+
+  private void requireNone(Set<ByteString> broken) {
+    BrokenCollections.name(broken, "the cluster", shell()::warn);
+    if (!broken.isEmpty()) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "the cluster has %s; %s",
+          BrokenCollections.count(broken),
+          BrokenCollections.REMEDY);
+    }
+  }
+
+  private DigestComparison compare(
+      FlotillaClient client, GroupMembers group, ReplicaClient.Progress progress) {
+    while (true) {
+      List<ReplicaDigest> digests = Await.end(client.replicas().verify(group, progress));
+      DigestComparison comparison = new DigestComparison(group.gid(), digests);
+      if (comparison.isComplete() || !wait) {
+        return comparison;
+      }
+    }
+  }
+}

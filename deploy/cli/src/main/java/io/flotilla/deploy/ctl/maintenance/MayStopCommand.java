@@ -1,0 +1,170 @@
+package io.flotilla.deploy.ctl.maintenance;
+
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.ctl.inspect.MissingReports;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.health.StopCheck;
+import io.flotilla.internal.v1.ReserveStopResponse;
+import java.security.SecureRandom;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The question before each step of a rolling restart. It asks the nodes, and needs no leader. */
+@Command(
+    name = "may-stop",
+    header = "Tell by the exit code whether a node may stop now.",
+    description =
+        "Exit with 0 if every group keeps a majority of ready, caught-up voters without the process"
+            + " of NODE, and with 1 if not. Only --wait reserves the stop.")
+public final class MayStopCommand extends ClientCommand {
+  private static final long PAUSE_MILLIS = 500;
+
+  private final SecureRandom random = new SecureRandom();
+  private final long holder = random.nextLong() | 1;
+
+  @Parameters(paramLabel = "NODE")
+  private int node;
+
+  @Option(
+      names = "--wait",
+      description =
+          "Return when the answer is yes; there is no time limit. Other callers then count NODE as"
+              + " stopped, until it restarts or 60 s have passed.")
+  private boolean wait;
+
+  @Option(
+      names = "--cancel",
+      description = "End the reservation of NODE, because it will not stop.")
+  private boolean cancel;
+
+  public MayStopCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) {
+    if (wait && cancel) {
+      throw CommandFailure.usage("give --wait or --cancel, not both");
+    }
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+      MonitorClient monitor = new MonitorClient(rpc, timeout());
+      StopCalls stops = new StopCalls(rpc, timeout());
+      if (cancel) {
+        return cancel(reports(monitor), stops, client);
+      }
+      String said = "";
+      while (true) {
+        String obstacle = obstacle(monitor, stops, client);
+        if (obstacle.isEmpty()) {
+          shell().out().println("node " + node + " may stop");
+          return Exit.DONE;
+        }
+        if (!wait) {
+          throw CommandFailure.of(Exit.NO, "node %d must not stop: %s", node, obstacle);
+        }
+        if (!obstacle.equals(said)) {
+          shell().say("still waiting: %s", obstacle);
+          said = obstacle;
+        }
+      }
+    }
+  }
+
+  private String obstacle(MonitorClient monitor, StopCalls stops, FlotillaClient client) {
+    NodeReports earlier = reports(monitor);
+    Await.pause(PAUSE_MILLIS);
+    NodeReports now = earlier.byAddress().isEmpty() ? earlier : reports(monitor);
+    if (now.byAddress().isEmpty()) {
+      String silence = MissingReports.explain(endpoints(), client);
+      if (!wait) {
+        throw CommandFailure.of(Exit.UNAVAILABLE, "%s", silence);
+      }
+      return silence;
+    }
+    String obstacle = StopCheck.obstacle(node, earlier, now);
+    if (!obstacle.isEmpty()) {
+      return obstacle;
+    }
+    requireKnown(now, client);
+    return wait ? keeper(now).map(address -> reserve(address, now, monitor, stops)).orElse("") : "";
+  }
+
+  /**
+   * Reserves first and checks again afterwards. Of two callers at once, at least one then sees the
+   * reservation of the other.
+   */
+  private String reserve(
+      String address, NodeReports earlier, MonitorClient monitor, StopCalls stops) {
+    Caller.Result<ReserveStopResponse> answer = stops.reserve(address, holder);
+
+    if (answer.failure().isPresent()) {
+      return "node " + node + " has not reserved its stop: " + answer.failure().get().message();
+    }
+    if (!answer.response().orElseThrow().getHeld()) {
+      return StopCheck.reservedFor(node);
+    }
+    String obstacle = StopCheck.obstacle(node, earlier, reports(monitor));
+    if (!obstacle.isEmpty()) {
+      var unused = stops.cancel(address, holder);
+      // Both callers may have given way, and must not meet again.
+      Await.pause(random.nextLong(2 * PAUSE_MILLIS));
+    }
+    return obstacle;
+  }
+
+  private int cancel(NodeReports reports, StopCalls stops, FlotillaClient client) {
+    if (reports.byAddress().isEmpty()) {
+      throw CommandFailure.of(Exit.UNAVAILABLE, "%s", MissingReports.explain(endpoints(), client));
+    }
+    requireKnown(reports, client);
+    Optional<RpcFailure> failure =
+        keeper(reports).map(address -> stops.cancel(address, 0)).flatMap(Caller.Result::failure);
+
+    if (failure.isPresent()) {
+      throw CommandFailure.of(Exit.UNKNOWN, "node %d: %s", node, failure.get().message());
+    }
+    shell().out().println("the stop of node " + node + " is not reserved");
+    return Exit.DONE;
+  }
+
+  /**
+   * The address of the node that keeps the reservation for the whole process. It is empty if the
+   * process is down, because every caller then counts it as stopped anyway.
+   */
+  private Optional<String> keeper(NodeReports reports) {
+    return reports.processOf(node).stream()
+        .filter(each -> reports.byNode().containsKey(each))
+        .min(Integer::compare)
+        .map(first -> reports.addresses().get(first));
+  }
+
+  /** Reports leave out drained nodes. A mistyped id must not get a yes. */
+  private void requireKnown(NodeReports reports, FlotillaClient client) {
+    if (!reports.addresses().containsKey(node)
+        && await(client.admin().nodes()).getNodesList().stream()
+            .noneMatch(each -> each.getNode().getNode() == node)) {
+      throw CommandFailure.usage("there is no node %d; see 'ctl nodes'", node);
+    }
+  }
+
+  private NodeReports reports(MonitorClient monitor) {
+    NodeReports reports = Await.end(monitor.reports(endpoints()));
+    if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
+      throw FlotillaException.denied(monitor.denial().orElseThrow());
+    }
+    return reports;
+  }
+}

@@ -1,0 +1,130 @@
+package io.flotilla.deploy.ctl.maintenance;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.NestedCommand;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.deploy.view.SiteStatus;
+import io.flotilla.shardctrler.level.UpgradeCheck;
+import io.flotilla.v1.FinishUpgradeResponse;
+import io.flotilla.v1.SiteRecord;
+import io.flotilla.v1.StatusResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Shows how far an upgrade is, and finishes it. */
+@Command(
+    name = "upgrade",
+    header = "Show the state of an upgrade, or finish it.",
+    description =
+        "Show the feature level, and what an unfinished upgrade waits for. Changes nothing.")
+public final class UpgradeCommand extends ClientCommand {
+  UpgradeCommand(Shell shell) {
+    super(shell);
+  }
+
+  public static CommandLine line(Shell shell) {
+    return new CommandLine(new UpgradeCommand(shell)).addSubcommand(new Finish(shell));
+  }
+
+  @Override
+  protected int run(FlotillaClient client) {
+    UpgradeCheck check = new UpgradeCheck(await(client.admin().nodes()));
+    StatusResponse status = await(client.admin().status());
+    int level = FeatureLevel.of(status.getFeatureLevel());
+    if (level >= check.target()) {
+      shell().out().println(finished(level));
+      return Exit.DONE;
+    }
+    shell().print("the cluster uses feature level %d, so the upgrade can still be undone", level);
+    shell()
+        .out()
+        .println(
+            check.obstacle().isEmpty()
+                ? "all nodes support level "
+                    + check.target()
+                    + "; 'ctl upgrade finish' raises it for good"
+                : check.obstacle());
+    await(standbysBelow(check.target(), client, status)).forEach(shell().out()::println);
+    return Exit.DONE;
+  }
+
+  /** One line for each standby that does not use {@code level} yet. */
+  private static CompletableFuture<List<String>> standbysBelow(
+      int level, FlotillaClient client, StatusResponse status) {
+    List<SiteRecord> below =
+        status.getSitesList().stream().filter(record -> record.getFeatureLevel() < level).toList();
+    if (below.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    return ReservedStatus.ask(client, status)
+        .thenApply(
+            reserved ->
+                SiteStatus.of(below, reserved, Instant.now()).stream()
+                    .filter(SiteStatus::isStandby)
+                    .map(
+                        site ->
+                            site.name()
+                                + " does not use feature level "
+                                + level
+                                + " yet; finish its upgrade first")
+                    .toList());
+  }
+
+  private static String finished(int level) {
+    return "the cluster uses feature level " + level + ", and no upgrade is under way";
+  }
+
+  @Command(
+      name = "finish",
+      header = "Turn on the features of the new release, for good.",
+      description =
+          "Turn on the features of the new release. After this, no node can go back to the old one."
+              + " Exit code 1 if a node is in the way, or a standby whose own upgrade is not finished.")
+  static final class Finish extends NestedCommand {
+    @Option(
+        names = "--before-standbys",
+        description = "Finish it although a standby uses a lower feature level.")
+    private boolean beforeStandbys;
+
+    Finish(Shell shell) {
+      super(shell);
+    }
+
+    @Override
+    public void check(FlotillaClient client) {
+      StatusResponse status = await(client.admin().status());
+      int target = new UpgradeCheck(await(client.admin().nodes())).target();
+      List<String> below = await(standbysBelow(target, client, status));
+      if (beforeStandbys || status.getFeatureLevel() >= target) {
+        below.forEach(shell()::warn);
+      } else if (!below.isEmpty()) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "the upgrade cannot be finished: %s, and let its mirror report that; or give --before-standbys",
+            String.join("; ", below));
+      }
+    }
+
+    @Override
+    public void change(AdminClient admin) {
+      // The controller checks this too, but its refusal would look like a wrong argument.
+      UpgradeCheck check = new UpgradeCheck(await(admin.nodes()));
+      if (!check.obstacle().isEmpty() && await(admin.status()).getFeatureLevel() < check.target()) {
+        throw CommandFailure.of(Exit.NO, "the upgrade cannot be finished: %s", check.obstacle());
+      }
+      FinishUpgradeResponse done = await(admin.finishUpgrade());
+      done.getWarningsList().forEach(shell()::warn);
+      shell().out().println(finished(done.getFeatureLevel()));
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package io.flotilla.deploy.ctl.placement;
+
+import io.flotilla.client.AdminClient;
+import io.flotilla.deploy.command.NestedCommand;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.SetPlacementRequest;
+import picocli.CommandLine.Command;
+
+/** Turns automatic placement off. */
+@Command(
+    name = "disable",
+    description = "Turn automatic placement off. Copies in progress continue.")
+public final class DisablePlacementCommand extends NestedCommand {
+  public DisablePlacementCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  public void change(AdminClient admin) {
+    await(admin.setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build()));
+    shell().out().println("placement is off");
+  }
+}

@@ -1,0 +1,52 @@
+package io.flotilla.deploy.ctl.placement;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.LeaveRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Removes a group. */
+@Command(
+    name = "leave",
+    header = "Move a group's shards away, and remove the group.",
+    description = "Take group GID out of the cluster once its shards have moved away.")
+public final class LeaveCommand extends WaitingCommand {
+  @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
+  private boolean hold;
+
+  @Option(
+      names = "--discard-all-data",
+      description = "Even if it is the last group. All keys of the cluster are then lost.")
+  private boolean discardsData;
+
+  @Option(
+      names = "--force",
+      description =
+          "Deprecated. Like --discard-all-data, it loses all keys if this is the last group.")
+  private boolean force;
+
+  @Parameters(paramLabel = "GID")
+  private int gid;
+
+  public LeaveCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) {
+    if (force) {
+      shell().warn("--force is deprecated; it discards all data if this is the last group");
+    }
+    LeaveRequest request =
+        LeaveRequest.newBuilder()
+            .addGids(gid)
+            .setHold(hold)
+            .setForce(discardsData || force)
+            .build();
+    long version = await(client.admin().leave(request)).getVersion();
+    // The group's nodes must run until it is out of the map: they still have to acknowledge moves.
+    return changed(client, version, map -> hold || !map.groups().containsKey(gid));
+  }
+}

@@ -1,0 +1,26 @@
+package io.flotilla.deploy.ctl.placement;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.ListingCommand;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.ClusterTables;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
+/** The nodes that have registered. */
+@Command(
+    name = "nodes",
+    header = "List the nodes, or forget one.",
+    description = "The nodes of the cluster and the groups on them.")
+public final class NodesCommand extends ListingCommand {
+  public NodesCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) throws IOException {
+    print(ClusterTables.nodes(awaitController(client.admin().nodes())));
+    return Exit.DONE;
+  }
+}

@@ -1,0 +1,140 @@
+package io.flotilla.deploy.ctl.placement;
+
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.LeaderZonesOption;
+import io.flotilla.deploy.command.ListingCommand;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.PlacementText;
+import io.flotilla.v1.PlacedNode;
+import io.flotilla.v1.PlacementResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Shows the placement and its plan. */
+@Command(
+    name = "placement",
+    header = "Show automatic placement, or turn it on or off.",
+    description =
+        "Show how replicas and leaders are spread, with warnings and the planned steps. Changes nothing without --leader-zones.")
+public final class PlacementCommand extends ListingCommand {
+  private static final long POLL_MILLIS = 500;
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /** A server that has just been started registers within this time. */
+  private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  @Option(
+      names = "--wait",
+      description = "Return when the placement is balanced; there is no time limit.")
+  private boolean wait;
+
+  @Option(
+      names = "--node",
+      split = ",",
+      paramLabel = "NODE",
+      description = "With --wait: first wait until these nodes have registered and respond.")
+  private List<Integer> expected = new ArrayList<>();
+
+  @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();
+
+  public PlacementCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) throws IOException {
+    if (!wait && !expected.isEmpty()) {
+      throw CommandFailure.usage("--node needs --wait");
+    }
+    expected.forEach(node -> CommandFailure.requirePositive("--node", node));
+    Optional<List<String>> zones = leaderZones.names();
+    zones.ifPresent(names -> awaitController(client.admin().setLeaderZones(names)));
+    PlacementResponse placement = awaitController(client.admin().placement());
+    if (wait) {
+      boolean mayAwaitNode = expected.isEmpty() && zones.isEmpty();
+      placement = awaitBalance(client, mayAwaitNode ? awaitArrival(client, placement) : placement);
+    }
+    if (isJson()) {
+      PlacementText.printJson(shell().out(), placement);
+    } else {
+      PlacementText.print(shell().out(), placement);
+    }
+    return Exit.DONE;
+  }
+
+  /** Whoever waits expects work. If there is none, the new node may not have registered yet. */
+  private PlacementResponse awaitArrival(FlotillaClient client, PlacementResponse first) {
+    long startNanos = System.nanoTime();
+    PlacementResponse placement = first;
+    while (placement.getEnabled() && placement.getBalanced()) {
+      if (System.nanoTime() - startNanos >= ARRIVAL_NANOS) {
+        shell()
+            .say(
+                "nothing had to move; to wait for a node that has not registered yet, give --node");
+        break;
+      }
+      placement = poll(client).orElse(placement);
+    }
+    return placement;
+  }
+
+  private PlacementResponse awaitBalance(FlotillaClient client, PlacementResponse first) {
+    long reportedNanos = System.nanoTime();
+    PlacementResponse placement = first;
+    while (!placement.getBalanced() || absence(placement).isPresent()) {
+      if (!placement.getEnabled() || placement.getPausedByCount() > 0) {
+        throw CommandFailure.of(Exit.NO, "%s", PlacementText.headline(placement));
+      }
+      if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
+        reportedNanos = System.nanoTime();
+        shell()
+            .say(
+                "still waiting: %s", absence(placement).orElse(PlacementText.remaining(placement)));
+      }
+      placement = poll(client).orElse(placement);
+    }
+    return placement;
+  }
+
+  /** Names an expected node that cannot take its share yet. */
+  private Optional<String> absence(PlacementResponse placement) {
+    for (int node : expected) {
+      String state =
+          placement.getNodesList().stream()
+              .filter(each -> each.getNode() == node)
+              .map(PlacedNode::getState)
+              .findFirst()
+              .orElse("not registered");
+      if (state.equals("drained")) {
+        throw CommandFailure.of(
+            Exit.NO, "node %d is drained; run 'ctl drain %d --undo'", node, node);
+      }
+      if (!state.equals("up")) {
+        return Optional.of("node " + node + " is " + state);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** An election in the controller is no reason to stop waiting. */
+  private Optional<PlacementResponse> poll(FlotillaClient client) {
+    Await.pause(POLL_MILLIS);
+    try {
+      return Optional.of(await(client.admin().placement()));
+    } catch (FlotillaException failure) {
+      shell().say("still waiting: %s", Reasons.of(failure));
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.flotilla.deploy.ctl.placement;
+
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Progress;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.WaitOption;
+import io.flotilla.v1.ChangeResponse;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
+
+/** A change of the map that may be waited for. */
+abstract class WaitingCommand extends ClientCommand {
+  @Mixin private WaitOption wait = new WaitOption();
+
+  WaitingCommand(Shell shell) {
+    super(shell);
+  }
+
+  /** How many items of a change remain, and whether it is complete. */
+  private record Rest(long left, boolean isNone) {}
+
+  /** Prints the map version and, with --wait, waits until the affected shards have moved. */
+  final int changed(FlotillaClient client, long version, Predicate<ShardMap> isSettled) {
+    tell(version);
+    settle(client, version, "shards moved", () -> shards(client, version, isSettled));
+    return Exit.DONE;
+  }
+
+  /** Prints the map version and, with --wait, waits until {@code left} counts no moving replica. */
+  final void changedReplicas(FlotillaClient client, long version, String what, LongSupplier left) {
+    tell(version);
+    settle(
+        client,
+        version,
+        what,
+        () -> {
+          long rest = left.getAsLong();
+          return new Rest(rest, rest == 0);
+        });
+  }
+
+  /** With --wait, waits until every shard is at its target. */
+  final void spread(FlotillaClient client, long version) {
+    settle(
+        client, version, "shards moved", () -> shards(client, version, WaitingCommand::isSpread));
+  }
+
+  final boolean isWaiting() {
+    return wait.isGiven();
+  }
+
+  /** Whether every shard is where it should be. */
+  static boolean isSpread(ShardMap map) {
+    return onTheirWay(map) == 0;
+  }
+
+  private void tell(long version) {
+    shell().out().println("map version " + version);
+    shell().out().flush();
+  }
+
+  private Rest shards(FlotillaClient client, long version, Predicate<ShardMap> isSettled) {
+    ShardMap map = await(client.admin().query(-1));
+    return new Rest(onTheirWay(map), map.version() >= version && isSettled.test(map));
+  }
+
+  private void settle(FlotillaClient client, long version, String what, Supplier<Rest> rest) {
+    if (wait.isGiven()) {
+      Settling settling = new Settling(client, version, what, rest);
+      wait.until(settling::isOver);
+      settling.end();
+    }
+  }
+
+  /** Follows one change, and shows its progress. */
+  private final class Settling {
+    private final long version;
+    private final Supplier<Rest> rest;
+    private final Progress progress;
+    private final StallReporter stalls;
+    private long most;
+
+    Settling(FlotillaClient client, long version, String what, Supplier<Rest> rest) {
+      this.version = version;
+      this.rest = rest;
+      this.progress = new Progress(shell(), what);
+      this.stalls = new StallReporter(shell(), client.admin());
+    }
+
+    /** A controller that is electing a leader is no reason to stop waiting. */
+    boolean isOver() {
+      try {
+        Rest now = rest.get();
+        most = Math.max(most, now.left());
+        progress.at(most - now.left(), most == 0 ? 0 : (double) (most - now.left()) / most);
+        if (!now.isNone()) {
+          stalls.look();
+        }
+        return now.isNone();
+      } catch (FlotillaException failure) {
+        if (failure.code() == FlotillaException.Code.INVALID_ARGUMENT) {
+          throw failure;
+        }
+        shell().say("still waiting for map version %d: %s", version, Reasons.of(failure));
+        return false;
+      }
+    }
+
+    void end() {
+      progress.end("settled:", most);
+    }
+  }
+
+  private static long onTheirWay(ShardMap map) {
+    return map.shards().stream().filter(shard -> shard.owner() != shard.target()).count();
+  }
+
+  /** Prints the warnings of a change, and returns its map version. */
+  final long versionOf(ChangeResponse change) {
+    change.getWarningsList().forEach(line -> shell().say("warning: %s", line));
+    return change.getVersion();
+  }
+}

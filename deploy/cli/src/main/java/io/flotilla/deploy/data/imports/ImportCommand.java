@@ -1,0 +1,279 @@
+package io.flotilla.deploy.data.imports;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.text.Plural;
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.copies.ClusterClock;
+import io.flotilla.copies.line.LostLine;
+import io.flotilla.deploy.backup.ShellSeams;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.DataCommand;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.InputFile;
+import io.flotilla.deploy.command.Progress;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.SignalStop;
+import io.flotilla.deploy.data.Arguments;
+import io.flotilla.deploy.data.imports.LostWritesReplay.OnConflict;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Puts every record of a file, or replays a file of lost writes. */
+@Command(
+    name = "import",
+    header = "Load keys from a TSV, CSV or JSON Lines file.",
+    description =
+        "Put every record of FILE (- is standard input). tsv and csv: key and value. jsonl:"
+            + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"
+            + " UTF-8. The whole file is checked first: with a bad line nothing is stored."
+            + " A file of lost writes is replayed only if none of its keys has changed since.")
+public final class ImportCommand extends DataCommand {
+
+  @Mixin private ImportOptions options = new ImportOptions();
+
+  @Option(
+      names = "--dry-run",
+      description = "Write nothing, and list each key that would change or that conflicts.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--keep-later-deadlines",
+      description = "A key that would outlast its record gets the value, but keeps its deadline.")
+  private boolean keepsLaterDeadlines;
+
+  @Option(
+      names = "--lost-writes",
+      description = "Replay FILE as lost writes, although it lacks their first line.")
+  private boolean isLostWrites;
+
+  @Option(
+      names = "--skip-conflicts",
+      description = "Lost writes: leave the keys that have changed, and write the others.")
+  private boolean skipsConflicts;
+
+  @Option(
+      names = "--overwrite-conflicts",
+      description = "Lost writes: also write the keys that have changed.")
+  private boolean overwritesConflicts;
+
+  @Option(
+      names = "--into-prefix",
+      paramLabel = "Q",
+      description = "Lost writes: write their values beside the live keys, with Q before each key.")
+  private Optional<String> into = Optional.empty();
+
+  @Parameters(paramLabel = "FILE")
+  private String name = "";
+
+  public ImportCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) throws IOException {
+    InputFile file = new InputFile(name);
+    options.check(file);
+    if (skipsConflicts && overwritesConflicts) {
+      throw CommandFailure.usage("give --skip-conflicts or --overwrite-conflicts, not both");
+    }
+    if (into.filter(String::isEmpty).isPresent()) {
+      throw CommandFailure.usage("--into-prefix must not be empty");
+    }
+    try (RereadableInput input = new RereadableInput(file, shell())) {
+      ClusterClock clock = new ClusterClock(client, prefix(), new ShellSeams(shell()));
+      Checked checked = check(file, input, clock);
+      if (checked.lost.isPresent()) {
+        if (keepsLaterDeadlines) {
+          throw CommandFailure.usage(
+              "--keep-later-deadlines is not for lost writes, where such a key is a conflict");
+        }
+        LostWritesInput lost = checked.lost.get();
+        return replay(
+            client, clock, file, input, into.isPresent() ? lost.beside(prefix(), clock) : lost);
+      }
+      checked.collections.requireLevel(client);
+      checked.collections.nameMissingHeads(shell()::warn);
+      RecordReader records = checked.expired.filter(reread(file, input));
+      LaterDeadlines deadlines = new LaterDeadlines(client, keepsLaterDeadlines);
+      try {
+        if (isDryRun) {
+          new ImportPreview(shell()).ofRecords(client, records, deadlines);
+        } else {
+          store(new Importer(client, file.toString(), deadlines), file, records, checked.records);
+        }
+      } finally {
+        deadlines.report(shell());
+      }
+      checked.expired.report(shell());
+    }
+    return Exit.DONE;
+  }
+
+  /** A file has either plain records or lost writes. */
+  private record Checked(
+      long records,
+      ImportedCollections collections,
+      ExpiredRecords expired,
+      Optional<LostWritesInput> lost) {}
+
+  /** Reads the whole file. Each kind of warning is given once. */
+  private Checked check(InputFile file, RereadableInput in, ClusterClock clock) throws IOException {
+    try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
+      stop.arm();
+      if (!options.isJson(file)) {
+        Map<RowWarning, Long> firstLines = new LinkedHashMap<>();
+        Checked checked = count(options.reader(file, in, firstLines::putIfAbsent), clock);
+        firstLines.forEach(
+            (warning, line) -> shell().warn(file + ":" + line + ": " + warning.text()));
+        return checked;
+      }
+      TextLines lines = options.lines(in);
+      Optional<String> first = lines.nextNonBlank();
+      Optional<LostWritesInput> lost =
+          LostWritesInput.read(first, lines, isLostWrites, clock, page -> {});
+      if (lost.isPresent()) {
+        return new Checked(0, new ImportedCollections(), new ExpiredRecords(clock), lost);
+      }
+      if (first.isPresent() && expectsLostWrites()) {
+        LostWritesInput.requireWrite(first.get(), lines.line());
+      }
+      Checked checked = count(new JsonLinesReader(lines, first), clock);
+      checked.expired.findReplaced(() -> reread(file, in));
+      return checked;
+    } catch (TextException bad) {
+      // The values in the later rows of a table may be any JSON.
+      Optional<String> advice =
+          options.isJson(file) || bad.line() == 1
+              ? ForeignExports.adviceFor(in.again())
+              : Optional.empty();
+      throw CommandFailure.usage(
+          "%s:%d: %s; nothing was imported", file, bad.line(), advice.orElse(bad.reason()));
+    }
+  }
+
+  private RecordReader reread(InputFile file, RereadableInput input) throws IOException {
+    return options.reader(file, input.again(), (warning, line) -> {});
+  }
+
+  private boolean expectsLostWrites() {
+    return isLostWrites || skipsConflicts || overwritesConflicts || into.isPresent();
+  }
+
+  private Checked count(RecordReader records, ClusterClock clock) throws IOException {
+    if (expectsLostWrites()) {
+      throw CommandFailure.usage(
+          "these options are for JSON lines of lost writes; if their first line is missing, give --lost-writes");
+    }
+    long total = 0;
+    ImportedCollections collections = new ImportedCollections();
+    ExpiredRecords expired = new ExpiredRecords(clock);
+    for (var next = records.next(); next.isPresent(); next = records.next()) {
+      next.get().refuseSeconds(records.line());
+      collections.add(clock.resolved(next.get().change()), records.line());
+      expired.add(next.get());
+      total++;
+    }
+    collections.requirePages();
+    return new Checked(total, collections, expired, Optional.empty());
+  }
+
+  private int replay(
+      FlotillaClient client,
+      ClusterClock clock,
+      InputFile file,
+      RereadableInput input,
+      LostWritesInput lost)
+      throws IOException {
+    OnConflict others = overwritesConflicts ? OnConflict.OVERWRITE : OnConflict.REFUSE;
+    LostWritesReplay replay =
+        new LostWritesReplay(client, clock, lost, skipsConflicts ? OnConflict.SKIP : others);
+    lost.requireLineageOf(client);
+    shell().say("%s: %s", file, lost.origin());
+    List<ByteString> doubtful =
+        lost.writes().stream()
+            .filter(LostLine.Write::mayBeOlder)
+            .map(write -> write.change().key())
+            .toList();
+    if (!doubtful.isEmpty()) {
+      shell()
+          .warn(
+              doubtful.size()
+                  + " of its keys may be older states or be made from them, and no option writes these; compare each with its 'expect', and remove 'may_be_older' from the lines that you want");
+    }
+
+    replay.check();
+    if (isDryRun) {
+      new ImportPreview(shell()).ofReplay(replay.steps(), doubtful, overwritesConflicts);
+    }
+    replay.refuseConflicts();
+    if (replay.isPartial()) {
+      shell()
+          .warn(
+              "the replay writes only a part of the file, so it tears each transaction that has one of the other keys; check those keys afterwards");
+    }
+    if (replay.transactions() > 1) {
+      shell()
+          .warn(
+              "the replay needs "
+                  + replay.transactions()
+                  + " transactions, so readers may see a part of it; if it stops, import the file again to complete it");
+    }
+    if (isDryRun) {
+      return Exit.DONE;
+    }
+    Runnable interrupted =
+        () -> shell().say("flotilla: %s: interrupted; import it again to complete it", file);
+    try (SignalStop stop = new SignalStop(shell(), interrupted, Exit.UNKNOWN)) {
+      stop.arm();
+      if (replay.needsPages()) {
+        TextLines lines = options.lines(input.again());
+        LostWritesInput.read(
+            lines.nextNonBlank(),
+            lines,
+            isLostWrites,
+            clock,
+            page -> replay.addPage(LostWritesInput.moved(page, prefix())));
+      }
+      replay.write();
+    }
+    shell().say("%s", replay.summary());
+    return Exit.DONE;
+  }
+
+  private ByteString prefix() {
+    return Arguments.bytes(into.orElse(""));
+  }
+
+  private void store(Importer importer, InputFile file, RecordReader records, long total)
+      throws IOException {
+    try (SignalStop stop =
+        new SignalStop(shell(), () -> interrupted(file, importer), Exit.UNKNOWN)) {
+      stop.arm();
+      Progress progress = new Progress(shell(), "records");
+      long imported =
+          importer.run(records, done -> progress.at(importer.imported(), (double) done / total));
+      progress.end("imported", imported);
+    }
+  }
+
+  private void interrupted(InputFile file) {
+    shell().say("flotilla: %s: interrupted; nothing was imported", file);
+  }
+
+  private void interrupted(InputFile file, Importer importer) {
+    shell()
+        .say(
+            "flotilla: %s: interrupted; the first %s imported, and maybe some"
+                + " after them; import it again to complete it",
+            file, Plural.of(importer.imported(), "record was", "records were"));
+  }
+}

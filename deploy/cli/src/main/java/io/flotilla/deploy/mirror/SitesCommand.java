@@ -1,0 +1,80 @@
+package io.flotilla.deploy.mirror;
+
+import io.flotilla.base.text.Printable;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.ListingCommand;
+import io.flotilla.deploy.command.NestedCommand;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.ReservedStatus;
+import io.flotilla.deploy.view.SiteStatus;
+import io.flotilla.v1.StatusResponse;
+import java.io.IOException;
+import java.time.Instant;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Lists the other clusters that a cluster knows, and forgets one. */
+@Command(
+    name = "sites",
+    header = "List the other sites, or forget one.",
+    description =
+        "List the standbys of this cluster with the moment that their mirrors have last reported, and the former primaries that may still take writes. A standby that does not follow is listed as promoted or demoted. The lag is -1 for a site without a moment.")
+public final class SitesCommand extends ListingCommand {
+  SitesCommand(Shell shell) {
+    super(shell);
+  }
+
+  public static CommandLine line(Shell shell) {
+    return new CommandLine(new SitesCommand(shell)).addSubcommand(new Forget(shell));
+  }
+
+  @Override
+  protected int run(FlotillaClient client) throws IOException {
+    StatusResponse status = awaitController(client.admin().status());
+    print(
+        SiteStatus.table(
+            SiteStatus.of(
+                status.getSitesList(), await(ReservedStatus.ask(client, status)), Instant.now())));
+    return Exit.DONE;
+  }
+
+  @Command(
+      name = "forget",
+      header = "Forget a site that is gone for good.",
+      description =
+          "Remove this cluster's record of CLUSTER, so that health, alerts, recoveries and upgrades no longer heed it. The other cluster is not changed: a former primary that returns takes writes again, and a running mirror notes its standby again.")
+  static final class Forget extends NestedCommand {
+    @Parameters(paramLabel = "CLUSTER")
+    private String cluster = "";
+
+    Forget(Shell shell) {
+      super(shell);
+    }
+
+    @Override
+    public void change(AdminClient admin) {
+      SiteStatus site =
+          await(admin.status()).getSitesList().stream()
+              .filter(note -> note.getCluster().equals(cluster))
+              .map(note -> new SiteStatus(note, Instant.now()))
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      CommandFailure.of(
+                          Exit.NO,
+                          "this cluster knows no site %s; 'ctl sites' lists their ids",
+                          Printable.of(cluster)));
+      await(admin.forgetSite(cluster));
+      shell().out().println(site.name() + " is forgotten");
+      shell()
+          .warn(
+              site.isStandby()
+                  ? "nothing here reports any more that it falls behind, unless its mirror still runs and notes it again"
+                  : "it is not fenced, so it takes writes if it returns, and nothing here reports that; erase its disks, or run 'ctl demote' there");
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.flotilla.deploy.setup;
+
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.shard.LeaderZones;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What the operator's file asks for.
+ *
+ * @param software the .deb or tar.gz for hosts that lack Flotilla
+ * @param backup an absolute path on the first host, or a bucket
+ * @param backupSecrets the text of the environment file with the bucket's credentials
+ * @param otherSite the folder of the cluster whose CA this one shares
+ */
+record ClusterSpec(
+    String name,
+    List<Host> hosts,
+    int replicas,
+    int shards,
+    LeaderZones leaderZones,
+    Optional<Path> software,
+    Optional<String> backup,
+    Optional<String> backupSecrets,
+    Optional<Path> otherSite) {
+  static final int CLIENT_PORT = 7101;
+  private static final int ZONES_MIN = 3;
+
+  /** A machine, by its name or IP address. Its zone may be empty. */
+  record Host(String name, String zone) {
+    boolean isIpv6() {
+      return name.contains(":");
+    }
+
+    HostPort at(int port) {
+      return new HostPort(isIpv6() ? "[" + name + "]" : name, port);
+    }
+  }
+
+  /** A host with the id that its certificate gives it. */
+  record Member(int id, Host host) {
+    String endpoint() {
+      return host.at(CLIENT_PORT).toString();
+    }
+
+    /** The form that {@code controllers} and {@code init} take. */
+    String asController() {
+      return id + "=" + endpoint();
+    }
+  }
+
+  /** What is allowed, but is more likely a slip. */
+  List<String> doubts(List<Member> controllers) {
+    List<String> doubts = new ArrayList<>();
+    Map<String, Host> byZone = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    boolean hasZones = hosts.stream().anyMatch(host -> !host.zone().isEmpty());
+    for (Host host : hosts) {
+      Host first = byZone.computeIfAbsent(host.zone(), any -> host);
+      if (hasZones && host.zone().isEmpty()) {
+        doubts.add(host.name() + " has no zone, but other hosts do");
+      } else if (!first.zone().equals(host.zone())) {
+        doubts.add(
+            String.format(
+                Locale.ROOT,
+                "%s and %s are in the zones '%s' and '%s', which count as two",
+                first.name(),
+                host.name(),
+                first.zone(),
+                host.zone()));
+      }
+    }
+    if (hasZones && replicas > 2) {
+      weakZone(controllers).ifPresent(doubts::add);
+    }
+    doubts.addAll(leaderZones.absentFrom(hosts.stream().map(Host::zone).toList()));
+    backup
+        .filter(target -> target.contains("$"))
+        .ifPresent(target -> doubts.add("'backup' expands no variable, and is taken as " + target));
+    return doubts;
+  }
+
+  private Optional<String> weakZone(List<Member> controllers) {
+    if (hosts.stream().map(Host::zone).distinct().count() < ZONES_MIN) {
+      return Optional.of(
+          "the hosts are in fewer than three zones, so the loss of one can stop the cluster");
+    }
+    List<String> zones = controllers.stream().map(member -> member.host().zone()).toList();
+    return zones.stream()
+        .filter(zone -> 2 * Collections.frequency(zones, zone) >= zones.size())
+        .findFirst()
+        .map(
+            zone ->
+                "the controller starts on the first hosts, and would lose its majority with the zone '"
+                    + zone
+                    + "'; in a new cluster, list one host of each zone first");
+  }
+
+  /** The oldest members, so that neither a new host nor another order of the file changes them. */
+  List<Member> controllers(List<Member> members) {
+    return members.stream().sorted(Comparator.comparingInt(Member::id)).limit(replicas).toList();
+  }
+}

@@ -1,0 +1,111 @@
+package io.flotilla.deploy.server.port;
+
+import io.flotilla.base.grpc.loop.NetworkLoop;
+import io.flotilla.base.grpc.server.SocketPort;
+import io.flotilla.base.port.PortBudget;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.deploy.config.RedisConfig;
+import io.flotilla.deploy.server.Resources;
+import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.port.RedisRole;
+import io.flotilla.shardkv.redis.script.ScriptLanes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The sockets of a node's Redis port, if it has any. The thread that starts the node owns it. */
+public final class RedisPorts implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RedisPorts.class);
+
+  private final RedisConfig config;
+  private final Logins logins;
+  private final PortBudget budget;
+  private final Function<String, EventLoop> loops;
+  private final List<SocketPort> ports = new ArrayList<>();
+  private Optional<RedisRole> role = Optional.empty();
+
+  /**
+   * @param budget that of the client port, because both spend the same heap and open files
+   * @param loops opens a loop that closes with the node
+   */
+  RedisPorts(
+      RedisConfig config, Logins logins, PortBudget budget, Function<String, EventLoop> loops) {
+    this.budget = budget;
+    this.config = config;
+    this.logins = logins;
+    this.loops = loops;
+  }
+
+  /** Creates the role that serves the sockets, unless both faces are off. */
+  public Optional<RedisRole> role(DataRole data) {
+    if (config.addresses().findAny().isPresent()) {
+      role =
+          Optional.of(
+              new RedisRole(
+                  data,
+                  System::currentTimeMillis,
+                  logins,
+                  config.advertised(),
+                  new DataCommands.Options(
+                      config.isOrdered(), config.mayFlushAll(), new ScriptLanes(loops)),
+                  new RedisRole.Host(
+                      Resources.version(),
+                      RedisPorts::heapBytes,
+                      budget.places(),
+                      config.idleNanosMax()),
+                  LOG::warn));
+    }
+    return role;
+  }
+
+  private static long heapBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
+  void open(NetworkLoop loop, Tls tls, SecurityWatch security) throws IOException {
+    if (config.single().isPresent()) {
+      HostPort address = config.single().get();
+      ports.add(
+          SocketPort.open(
+              address,
+              loop,
+              tls,
+              security.guard("redis"),
+              budget,
+              role.orElseThrow()::acceptSingle));
+      LOG.info("the Redis port listens on {}", address);
+    }
+    if (config.cluster().isPresent()) {
+      HostPort address = config.cluster().get();
+      ports.add(
+          SocketPort.open(
+              address,
+              loop,
+              tls,
+              security.guard("redis-cluster"),
+              budget,
+              role.orElseThrow()::acceptCluster));
+      LOG.info("the Redis port listens for cluster clients on {}", address);
+    }
+  }
+
+  /** Runs {@code then} when the running commands have their replies. On the node's loop. */
+  public void drain(Runnable then) {
+    role.ifPresentOrElse(serving -> serving.drain(then), then);
+  }
+
+  /** Stops listening. */
+  @Override
+  public void close() {
+    ports.forEach(SocketPort::close);
+    ports.clear();
+  }
+}

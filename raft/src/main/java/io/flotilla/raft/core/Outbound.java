@@ -1,6 +1,0 @@
-package io.flotilla.raft.core;
-
-import io.flotilla.raft.core.message.Message;
-
-/** A message and the number of the replica it goes to. */
-public record Outbound(int to, Message message) {}

@@ -1,0 +1,142 @@
+package io.flotilla.raft.host;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.HelloRequest;
+import io.flotilla.internal.v1.LinksResponse;
+import io.flotilla.raft.transport.LinkObserver;
+import io.flotilla.raft.transport.LinkProbe;
+import io.flotilla.raft.transport.PeerLinks;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Pings every node that shares a group with this one, reports links that are down, and replaces
+ * silent connections. Owned by the loop.
+ *
+ * <p>Raft sends nothing between two followers. Without pings their connection would be opened, or
+ * found dead, only when the leader is gone and the group depends on it.
+ *
+ * <p>A round that runs late counts once, so a node that was paused does not blame its peers.
+ */
+final class LinkMonitor implements LinkObserver {
+  private final NodeAccess node;
+  private final Seams seams;
+  private final PeerLinks links;
+  private final TreeMap<Integer, LinkHealth> watched = new TreeMap<>();
+  private final TreeSet<Integer> down = new TreeSet<>();
+
+  /** The peers behind a dead link that have answered the last call. */
+  private final TreeSet<Integer> running = new TreeSet<>();
+
+  private LinkMonitor(NodeAccess node, PeerLinks links) {
+    this.node = node;
+    this.seams = node.seams();
+    this.links = links;
+  }
+
+  /** Watches until the node's host stops. */
+  static void start(NodeAccess node, PeerLinks links) {
+    LinkMonitor watch = new LinkMonitor(node, links);
+    links.observeWith(watch);
+    new LoopServer(node.seams().loop(), node.seams().server())
+        .answer(InternalApi.Node.LINKS, request -> watch.status());
+    node.seams().loop().execute(watch::round);
+  }
+
+  @Override
+  public void onFrame(int from, boolean isOfNewLife) {
+    linkTo(from).ifPresent(link -> link.heard(isOfNewLife));
+  }
+
+  @Override
+  public void onProbe(int from, LinkProbe probe) {
+    linkTo(from).ifPresent(LinkHealth::expectAnswers);
+    if (probe == LinkProbe.PONG) {
+      linkTo(from).ifPresent(LinkHealth::answered);
+    } else {
+      links.probe(from, LinkProbe.PONG);
+    }
+  }
+
+  @Override
+  public void onUnreachable(int peer) {
+    linkTo(peer).ifPresent(LinkHealth::failed);
+  }
+
+  private Optional<LinkHealth> linkTo(int peer) {
+    return Optional.ofNullable(watched.get(peer));
+  }
+
+  private LinksResponse status() {
+    LinksResponse.Builder status = LinksResponse.newBuilder().addAllDown(down);
+    node.host()
+        .slowness()
+        .ifPresent(found -> status.setSlow(found.part().of(node.identity().node())));
+    return status.build();
+  }
+
+  private void round() {
+    if (node.host().isLatched()) {
+      return;
+    }
+    SortedSet<Integer> peers = node.host().peers();
+    watched.keySet().retainAll(peers);
+    down.retainAll(peers);
+    for (int peer : peers) {
+      LinkHealth link = watched.computeIfAbsent(peer, any -> new LinkHealth());
+      if (node.level().value() > FeatureLevel.FIRST) {
+        link.expectAnswers();
+      }
+      if (link.nextRound()) {
+        links.reconnect(peer);
+      }
+      links.probe(peer, LinkProbe.PING);
+      report(peer, link);
+    }
+    running.retainAll(down);
+    down.forEach(this::askWhetherRunning);
+    node.host().setLinksDown(down, running);
+    seams.meter().gauge("flotilla_raft_peers_unreachable", down.size());
+    seams.loop().schedule(node.config().raft().electionMaxNanos(), this::round);
+  }
+
+  /** The call also finds a detour to the peer, before a client needs one. */
+  private void askWhetherRunning(int peer) {
+    Optional<NodeAddress> found = node.find(peer);
+    if (found.isPresent()) {
+      Caller.on(seams.loop(), seams.rpc())
+          .ask(
+              found.get().client(),
+              InternalApi.Node.HELLO,
+              HelloRequest.getDefaultInstance(),
+              node.config().raft().electionMaxNanos(),
+              hello -> running.add(peer),
+              failure -> running.remove(peer));
+    }
+  }
+
+  private void report(int peer, LinkHealth link) {
+    if (link.isDown() && down.add(peer)) {
+      node.listener().linkChanged(true, nameOf(peer) + " is down: " + link.symptom());
+    } else if (!link.isDown() && down.remove(peer)) {
+      node.listener().linkChanged(false, nameOf(peer) + " is up again");
+    }
+  }
+
+  private String nameOf(int peer) {
+    String address = node.find(peer).map(NodeAddress::peer).orElse("address unknown");
+    return "the link from node "
+        + node.identity().node()
+        + " to node "
+        + peer
+        + " ("
+        + address
+        + ")";
+  }
+}

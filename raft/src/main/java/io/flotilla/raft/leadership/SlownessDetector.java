@@ -1,0 +1,166 @@
+package io.flotilla.raft.leadership;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.internal.v1.SpeedReport;
+import io.flotilla.raft.DiskState;
+import io.flotilla.raft.Slowness;
+import io.flotilla.raft.Slowness.Part;
+import io.flotilla.raft.host.LinkHealth;
+import io.flotilla.raft.host.NodeConfig;
+import io.flotilla.raft.host.RaftHost;
+import io.flotilla.raft.replica.GroupRunner;
+import io.flotilla.raft.replica.WriteDelay;
+import io.flotilla.raft.transport.PeerLinks;
+import io.flotilla.raft.transport.PeerSpeeds;
+import io.flotilla.raft.wal.Wal;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Compares this node's disk and link with those of its peers, reports the verdict to them, and
+ * hands a slow node's groups to healthier voters. Owned by the loop.
+ *
+ * <p>Each node judges only itself, so that its peers, the controller and the operator all get one
+ * verdict. Elections ignore it, because a slow node may have the only complete log.
+ */
+public final class SlownessDetector {
+  private static final long SECOND = 1_000_000_000L;
+  private static final int SLOW_LINK_MILLIS = 100;
+
+  /** A failed transfer keeps writers out for an election timeout, so the next one waits. */
+  private static final int HAND_OVER_SECONDS = 10;
+
+  private final EventLoop loop;
+  private final String zone;
+  private final RaftHost host;
+  private final Wal wal;
+  private final WriteDelay delay;
+  private final PeerLinks links;
+  private final PeerSpeeds speeds;
+  private final SlownessVerdict disk = new SlownessVerdict(Part.DISK, WriteDelay.SLOW_MILLIS);
+  private final SlownessVerdict link = new SlownessVerdict(Part.LINK, SLOW_LINK_MILLIS);
+  private long sampleNanos;
+  private long slowSeconds;
+
+  /** The average stays high for a while after the log has waited for space. */
+  private boolean isAverageFromFullDisk;
+
+  public SlownessDetector(
+      NodeConfig config,
+      EventLoop loop,
+      RaftHost host,
+      Wal wal,
+      WriteDelay delay,
+      PeerLinks links) {
+    this.loop = loop;
+    this.zone = config.zone();
+    this.host = host;
+    this.wal = wal;
+    this.delay = delay;
+    this.links = links;
+    this.speeds =
+        links.carrySpeeds(loop, LinkHealth.DOWN_ROUNDS * config.raft().electionMaxNanos());
+    this.sampleNanos = loop.nanoTime();
+    report(0, 0);
+  }
+
+  public Optional<Slowness> slowness() {
+    return disk.slowness().or(link::slowness);
+  }
+
+  public long distanceNanos() {
+    return speeds.farthestNanos();
+  }
+
+  /** A peer of an older release has no verdict, but its frames show a slow disk. */
+  public boolean isSlow(int peer) {
+    return speeds
+        .of(peer)
+        .map(report -> report.getDiskSlow() || report.getLinkSlow())
+        .orElse(links.writeDelayMillisOf(peer) >= WriteDelay.SLOW_MILLIS);
+  }
+
+  /** The zone that a peer reports; empty if it has none or is silent. */
+  public String zoneOf(int peer) {
+    return speeds.of(peer).map(SpeedReport::getZone).orElse("");
+  }
+
+  /** Takes a sample each second. A late one counts once, so that a pause makes nobody slow. */
+  public void tick(Collection<GroupRunner<?>> replicas) {
+    if (loop.nanoTime() - sampleNanos < SECOND) {
+      return;
+    }
+    sampleNanos = loop.nanoTime();
+    List<Integer> peers =
+        host.peers().stream().filter(peer -> !host.linksDown().contains(peer)).toList();
+    report(sampleDisk(peers), sampleLink(peers));
+    if (slowness().isEmpty()) {
+      slowSeconds = 0;
+    } else if (slowSeconds++ % HAND_OVER_SECONDS == 0) {
+      replicas.forEach(GroupRunner::handToHealthier);
+    }
+  }
+
+  private int sampleDisk(List<Integer> peers) {
+    int millis = diskMillis();
+    List<Integer> others = peers.stream().map(this::diskMillisOf).toList();
+    disk.sample(millis, median(others).orElse(millis));
+    // An idle disk shows nothing, so it is probed while it or the disk of a peer is in doubt.
+    boolean isInDoubt =
+        disk.slowness().isPresent()
+            || millis >= WriteDelay.SLOW_MILLIS
+            || others.stream().anyMatch(other -> other >= WriteDelay.SLOW_MILLIS);
+    if (isInDoubt && delay.isIdle() && host.space().state() == DiskState.ROOM) {
+      delay.begun(loop.nanoTime());
+      wal.probe(loop, () -> delay.ended(loop.nanoTime()));
+    }
+    return millis;
+  }
+
+  /** A full disk is another fault, which {@code DiskSpace} handles. */
+  private int diskMillis() {
+    boolean isAverageHigh = delay.millis() >= WriteDelay.SLOW_MILLIS / 2;
+    isAverageFromFullDisk = host.isDiskFull() || (isAverageFromFullDisk && isAverageHigh);
+    if (host.space().state() != DiskState.ROOM) {
+      // Without probes, the last write may be long ago.
+      return isAverageFromFullDisk ? 0 : delay.millis();
+    }
+    return Math.max(delay.lastMillis(), isAverageFromFullDisk ? 0 : delay.millis());
+  }
+
+  private int diskMillisOf(int peer) {
+    return speeds.of(peer).map(SpeedReport::getDiskMs).orElse(links.writeDelayMillisOf(peer));
+  }
+
+  /** Both ends of a slow link wait for it, but only the slow node waits for most of its peers. */
+  private int sampleLink(List<Integer> peers) {
+    int millis =
+        median(peers.stream().flatMap(peer -> speeds.lagMillis(peer).stream()).toList()).orElse(0);
+    List<SpeedReport> reports = peers.stream().flatMap(peer -> speeds.of(peer).stream()).toList();
+    // A group that fills the link of any leader must not make one node after the other slow.
+    boolean areEnoughSlow =
+        2 * reports.stream().filter(SpeedReport::getLinkSlow).count() >= reports.size();
+    if (link.slowness().isPresent() || !areEnoughSlow) {
+      link.sample(
+          millis, median(reports.stream().map(SpeedReport::getLinkMs).toList()).orElse(millis));
+    }
+    return millis;
+  }
+
+  private void report(int diskMillis, int linkMillis) {
+    speeds.report(
+        SpeedReport.newBuilder()
+            .setZone(zone)
+            .setDiskMs(diskMillis)
+            .setLinkMs(linkMillis)
+            .setDiskSlow(disk.slowness().isPresent())
+            .setLinkSlow(link.slowness().isPresent())
+            .build());
+  }
+
+  /** The lower one of two in the middle: a leader needs half of its followers. */
+  private static Optional<Integer> median(List<Integer> values) {
+    return values.stream().sorted().skip(Math.max(0, values.size() - 1) / 2).findFirst();
+  }
+}

@@ -1,0 +1,137 @@
+package io.flotilla.raft.loop;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.raft.Entry;
+import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.core.message.Message.AppendEntries;
+import io.flotilla.raft.core.ready.Outbound;
+import io.flotilla.raft.replica.GroupRunner;
+import io.flotilla.raft.replica.WriteDelay;
+import io.flotilla.raft.transport.PeerLinks;
+import io.flotilla.raft.wal.Wal;
+import io.flotilla.raft.wal.WalRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Holds back votes and acknowledgements, including a leader's own, until their turn's batch is
+ * fsynced. Owned by the loop.
+ *
+ * <p>Turns become durable in order, so the promises of a turn that wrote nothing wait for the
+ * previous write.
+ */
+public final class PendingAcks {
+  /** One replica's last entry and held-back messages of one turn. */
+  record Promise(GroupRunner<?> runner, Optional<LogPosition> last, List<Outbound> messages) {}
+
+  /** A pending write: its entry bytes, and the promises that wait for it. */
+  private record Write(long bytes, LinkedHashSet<Promise> promises) {}
+
+  private final Wal wal;
+  private final EventLoop loop;
+  private final PeerLinks links;
+  private final TurnQueue turns;
+  private final WriteDelay delay;
+
+  /**
+   * Each write keeps equal promises once. A leader retries with every heartbeat and a disk may stay
+   * full for days, so duplicates would fill the memory.
+   */
+  private final ArrayDeque<Write> inFlight = new ArrayDeque<>();
+
+  /** Durable promises, to be sent in the next turn. */
+  private final List<Promise> due = new ArrayList<>();
+
+  /** Bytes of entries that wait for the disk, of all replicas. */
+  private long waitingBytes;
+
+  public PendingAcks(Wal wal, EventLoop loop, PeerLinks links, TurnQueue turns, WriteDelay delay) {
+    this.wal = wal;
+    this.loop = loop;
+    this.links = links;
+    this.turns = turns;
+    this.delay = delay;
+  }
+
+  /**
+   * Remote leaders keep sending while this disk is full, and the log fails until a restart if its
+   * queue overflows. So entries are dropped from half that limit on; the leader resends them.
+   */
+  public boolean hasCapacityFor(Message message) {
+    return !(message instanceof AppendEntries append)
+        || append.entries().isEmpty()
+        || waitingBytes < wal.maxWaitingBytes() / 2;
+  }
+
+  /**
+   * Sends the durable promises at the start of a turn. If they were put into frames earlier, a
+   * replica could enter a higher term in between and still request votes for the old one.
+   */
+  void sendDue() {
+    due.forEach(this::send);
+    due.clear();
+  }
+
+  /** Writes {@code records} as one batch; keeps {@code promises} until it is durable. */
+  void keepAfter(List<WalRecord> records, List<Promise> promises) {
+    if (records.isEmpty()) {
+      // SAFETY promises-wait-for-fsync: a promise may depend on writes still in flight
+      if (inFlight.isEmpty()) {
+        promises.forEach(this::send);
+      } else {
+        inFlight.getLast().promises().addAll(promises);
+      }
+      return;
+    }
+    Write write = new Write(bytesOf(records), new LinkedHashSet<>(promises));
+    inFlight.add(write);
+    waitingBytes += write.bytes();
+    delay.begun(loop.nanoTime());
+    wal.append(records, loop, this::onDurable);
+  }
+
+  private void onDurable() {
+    delay.ended(loop.nanoTime());
+    Write write = inFlight.remove();
+    waitingBytes -= write.bytes();
+    for (Promise promise : write.promises()) {
+      promise.last().ifPresent(promise.runner()::persisted);
+      if (!promise.messages().isEmpty()) {
+        due.add(promise);
+        // Sending needs no turn of the replica. With many groups, that would be a third of all.
+        turns.request();
+      }
+    }
+  }
+
+  private static long bytesOf(List<WalRecord> records) {
+    long bytes = 0;
+    for (WalRecord record : records) {
+      if (record instanceof WalRecord.Entries entries) {
+        for (Entry entry : entries.entries()) {
+          bytes += entry.sizeBytes();
+        }
+      }
+    }
+    return bytes;
+  }
+
+  /**
+   * Adds the messages to this turn's frames. Messages of an earlier term are dropped: they were
+   * true, but a receiver could mistake them for current ones.
+   */
+  private void send(Promise promise) {
+    GroupRunner<?> runner = promise.runner();
+    for (Outbound out : promise.messages()) {
+      // SAFETY promises-of-this-term: messages of an earlier term are not sent
+      if (out.message().term() == runner.term()) {
+        links.send(runner.id(), runner.replica(), out.to(), out.message());
+        runner.sentAfterPersist(out.message());
+      }
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.flotilla.shardctrler.command;
+
+import io.flotilla.base.shard.LeaderZones;
+import java.util.List;
+
+/** The commands of automatic placement. They need {@code PlacementState.FEATURE_LEVEL}. */
+public sealed interface PlacementCommand {
+  /** This command as an entry of the log. */
+  default CtrlCommand entry() {
+    return new CtrlCommand.Placement(this);
+  }
+
+  /**
+   * Turns placement on and hands all groups to it.
+   *
+   * @param replicas of a group; 0 keeps the present number
+   * @param isInitial whether to do nothing in a cluster that has had a group
+   */
+  record Enable(int replicas, boolean isInitial) implements PlacementCommand {}
+
+  /** Turns placement off. Replacements in progress continue. */
+  record Disable() implements PlacementCommand {}
+
+  /** Creates planned groups and gives them their share of the shards. */
+  record AddGroups(List<CtrlCommand.NewGroup> groups) implements PlacementCommand {}
+
+  /** Starts a planned replacement, or adds a replica if {@code from} is 0. */
+  record PlaceReplica(int gid, int from, int to) implements PlacementCommand {}
+
+  /** An operator's join that replaces the groups of {@code init} and turns placement off. */
+  record TakeOver(CtrlCommand.Join join) implements PlacementCommand {}
+
+  /** Records the leader that an operator chose. */
+  record KeepLeader(int gid, int node) implements PlacementCommand {}
+
+  /** Names the zones of the leaders. It needs feature level 6, and works while placement is off. */
+  record SetLeaderZones(LeaderZones zones) implements PlacementCommand {}
+
+  /** Removes a node that holds no replica. */
+  record ForgetNode(int node) implements PlacementCommand {}
+}

@@ -1,0 +1,121 @@
+package io.flotilla.shardctrler.planner;
+
+import io.flotilla.shardctrler.planner.PlacementStep.Cause;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/** Gives each group a full set of replicas on nodes that stay and have room. */
+final class ReplicaRepair {
+  private static final int CONTROLLER_REPLICAS = 3;
+
+  private final ClusterFacts facts;
+  private final PlannedPlacement layout;
+
+  ReplicaRepair(ClusterFacts facts, PlannedPlacement layout) {
+    this.facts = facts;
+    this.layout = layout;
+  }
+
+  void planDrains() {
+    serving().forEach(this::drain);
+  }
+
+  void plan() {
+    List<GroupFacts> serving = serving();
+    if (!facts.isMassOutage()) {
+      serving.forEach(this::replaceLost);
+    }
+    serving.forEach(this::drain);
+    serving.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
+    facts.holders().stream().sorted().forEach(this::relieve);
+  }
+
+  /**
+   * A node above its quota stops the writes of all its groups. So a node at its quota gives up a
+   * replica even if that only just fits elsewhere, and even while shards move: they may be waiting
+   * for its space.
+   */
+  private void relieve(int from) {
+    if (layout.isFull() || !facts.node(from).responds() || !layout.isAtQuota(from)) {
+      return;
+    }
+    List<GroupFacts> largestFirst =
+        layout.groupsOn(from).stream()
+            .filter(group -> !group.isController() && !group.isManual() && group.isHealthy())
+            .filter(
+                group -> group.change().isEmpty() && group.nodes().equals(layout.nodesOf(group)))
+            .filter(group -> group.bytes() > 0)
+            .sorted(Comparator.comparingLong(GroupFacts::bytes).reversed())
+            .toList();
+    if (!moveOne(largestFirst, from, layout::fitsClearly) && layout.isAboveQuota(from)) {
+      moveOne(largestFirst, from, layout::fitsTightly);
+    }
+  }
+
+  private boolean moveOne(
+      List<GroupFacts> groups, int from, BiPredicate<GroupFacts, Integer> fits) {
+    for (GroupFacts group : groups) {
+      List<Integer> members = layout.nodesOf(group);
+      int overlap = layout.overlap(members, from, from);
+      Optional<Integer> to =
+          facts.dataNodes().stream()
+              .filter(node -> !members.contains(node) && fits.test(group, node))
+              .filter(node -> layout.overlap(members, from, node) <= overlap)
+              .min(layout.preference(members, from));
+      if (to.isPresent()) {
+        layout.move(Cause.AT_QUOTA, group, from, to.get());
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A change of a group without a majority would never end, and would hinder its recovery. */
+  private List<GroupFacts> serving() {
+    return facts.groups().stream().filter(GroupFacts::isServing).toList();
+  }
+
+  private void replaceLost(GroupFacts group) {
+    for (int node : group.nodes()) {
+      NodeFacts member = facts.node(node);
+      if (member.health() == NodeFacts.Health.LOST
+          && !member.isDrained()
+          && !group.live().contains(node)) {
+        place(Cause.LOST_NODE, group, node);
+      }
+    }
+  }
+
+  private void drain(GroupFacts group) {
+    layout.nodesOf(group).stream()
+        .filter(node -> facts.node(node).isDrained())
+        .sorted(Comparator.comparing(group.live()::contains))
+        .toList()
+        .forEach(node -> place(Cause.DRAIN, group, node));
+  }
+
+  private void grow(GroupFacts group) {
+    int missing =
+        (group.isController() ? CONTROLLER_REPLICAS : facts.replicas()) - group.nodes().size();
+    // A controller of two stops when either node does, so it grows only if it can reach three.
+    if (group.isController()
+        && (facts.replicas() < CONTROLLER_REPLICAS
+            || facts.processes(layout.candidates(group, 0)) < missing)) {
+      return;
+    }
+    for (int i = 0; i < missing; i++) {
+      place(Cause.FEW_REPLICAS, group, 0);
+    }
+  }
+
+  private void place(Cause cause, GroupFacts group, int from) {
+    if (!layout.isFull()) {
+      layout
+          .candidates(group, from)
+          .min(layout.preference(layout.nodesOf(group), from))
+          .ifPresent(to -> layout.move(cause, group, from, to));
+    }
+  }
+}

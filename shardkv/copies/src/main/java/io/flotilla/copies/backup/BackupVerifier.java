@@ -1,0 +1,68 @@
+package io.flotilla.copies.backup;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.ProgressCounter;
+import io.flotilla.copies.Workers;
+import io.flotilla.copies.archive.ArchiveSurvey;
+import io.flotilla.copies.storage.Place;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Reads backups and the archive as a restore would, without a cluster. */
+public record BackupVerifier(CopySeams seams) {
+  /**
+   * What a backup holds.
+   *
+   * @param bytes of keys and values
+   * @param broken the keys of its broken collections
+   */
+  public record Contents(long records, long bytes, int users, SortedSet<ByteString> broken) {}
+
+  /** Reads and checks all records of a backup. */
+  public Contents read(SavedBackup backup) throws IOException {
+    if (backup.manifest().format() < Manifest.FORMAT) {
+      // Its runs are parts of files, so reading them checks nothing.
+      backup.check(seams, "bytes");
+    }
+    ProgressCounter records = new ProgressCounter(seams, "records");
+    AtomicLong bytes = new AtomicLong();
+    List<List<BackupIndex.Run>> parts = backup.parts();
+    SortedSet<ByteString> broken = new ConcurrentSkipListSet<>(KeyOrder.UNSIGNED);
+    records.expect(parts.size());
+    Workers.forEach(
+        seams,
+        parts,
+        part -> {
+          broken.addAll(
+              backup.walk(
+                  part,
+                  record -> {
+                    bytes.addAndGet(record.key().size() + record.value().orElseThrow().size());
+                    records.add(record.keys());
+                  }));
+          records.jobDone();
+        });
+    records.end("read", records.count());
+    return new Contents(records.count(), bytes.get(), backup.users().getUsersCount(), broken);
+  }
+
+  /**
+   * Reads the archive. Each backup is the start of some restores, so it checks the older ones too.
+   */
+  public ArchiveSurvey survey(Place series) throws IOException {
+    Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
+    for (SavedBackup older : Iterables.limit(backups.values(), Math.max(0, backups.size() - 1))) {
+      older.check(seams, "bytes of " + older);
+    }
+    return ArchiveSurvey.of(
+        series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
+  }
+}

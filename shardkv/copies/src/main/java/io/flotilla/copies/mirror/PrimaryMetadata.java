@@ -1,0 +1,98 @@
+package io.flotilla.copies.mirror;
+
+import io.flotilla.base.shard.ShardEntry;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.SiteRecord;
+import io.flotilla.v1.UserList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * What the standby needs of the primary beside its keys.
+ *
+ * @param featureLevel 0 unless the mirror is an admin
+ * @param state the primary's own memo, which only an admin may read
+ */
+record PrimaryMetadata(
+    ShardMap map,
+    UserList users,
+    ReservationResponse role,
+    int featureLevel,
+    Optional<StandbyState> state,
+    List<SiteRecord> sites) {
+  /** Whether the primary follows another cluster itself. */
+  boolean isStandby() {
+    return state.filter(own -> own.getPhase() != StandbyState.Phase.PROMOTED).isPresent();
+  }
+
+  static PrimaryMetadata of(MirrorContext setting) {
+    return new Question(setting).answer();
+  }
+
+  static long highestEpoch(ShardMap map) {
+    return map.shards().stream().mapToLong(ShardEntry::epoch).max().orElse(0);
+  }
+
+  /** A cluster without TLS refuses the question, because it cannot have users. */
+  static UserList users(ClusterConnection link, CompletableFuture<UserList> call) {
+    return link.awaitUnless(failure -> failure.code() == Code.INVALID_ARGUMENT, call)
+        .orElse(UserList.getDefaultInstance());
+  }
+
+  /** The calls for the facts, which run while the mirror goes on. */
+  static final class Question {
+    private final MirrorContext setting;
+    private final CompletableFuture<ShardMap> map;
+    private final CompletableFuture<ReservationResponse> role;
+    private final CompletableFuture<ReservationResponse> first;
+    private final CompletableFuture<List<SiteRecord>> sites;
+    private final CompletableFuture<UserList> users;
+    private final CompletableFuture<UserList> ofStandby;
+
+    Question(MirrorContext setting) {
+      CompletableFuture<UserList> none =
+          CompletableFuture.completedFuture(UserList.getDefaultInstance());
+      this.setting = setting;
+      this.map = setting.primary().admin().query(-1);
+      this.role = setting.primary().reservations().role();
+      this.first = setting.primary().reservations().first();
+      this.sites = setting.primary().admin().sites();
+      this.users = setting.withUsers() ? setting.primary().admin().exportUsers() : none;
+      this.ofStandby = setting.withUsers() ? setting.standby().admin().users() : none;
+    }
+
+    boolean isAnswered() {
+      return Stream.of(map, role, first, sites, users, ofStandby)
+          .allMatch(CompletableFuture::isDone);
+    }
+
+    PrimaryMetadata answer() {
+      ClusterConnection primary = setting.source();
+      UserList ofPrimary = users(primary, users);
+      // Without users of its own, the standby would show all keys to everyone with a certificate.
+      if (ofPrimary.getUsersCount() > 0
+          && users(setting.target(), ofStandby).getUsersCount() == 0) {
+        throw new StandbyRefusal(
+            "the primary has users and the standby has none; add an admin to the standby, or give --no-users");
+      }
+      ReservationResponse none = ReservationResponse.getDefaultInstance();
+      return new PrimaryMetadata(
+          primary.await(map),
+          ofPrimary,
+          ifAllowed(role, none),
+          ifAllowed(first, none).getFeatureLevel(),
+          StandbyWriter.stateOf(ifAllowed(first, none).getMemo()),
+          ifAllowed(sites, List.of()));
+    }
+
+    /** Nodes of release 0.4.0 refuse some calls, and so do all nodes if the mirror is no admin. */
+    private <T> T ifAllowed(CompletableFuture<T> call, T none) {
+      return setting.source().awaitUnless(failure -> !failure.isTransient(), call).orElse(none);
+    }
+  }
+}

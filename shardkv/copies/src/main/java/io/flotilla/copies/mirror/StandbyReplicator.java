@@ -1,0 +1,414 @@
+package io.flotilla.copies.mirror;
+
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.View;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedChange;
+import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.line.LostLine;
+import io.flotilla.internal.v1.StandbyState;
+import io.flotilla.v1.EraMark;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.Lineage;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservedRow;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Brings a standby from one cut of its primary to the next, as one writer. */
+final class StandbyReplicator {
+  private static final long RECORD_NANOS = 10_000_000_000L;
+
+  /** An interval that takes so much longer than planned is reported, and again after this time. */
+  private static final long REPORT_NANOS = 20_000_000_000L;
+
+  private static final int ERAS_MAX = 512;
+
+  private final MirrorContext setting;
+  private final ClusterConnection primary;
+  private final StandbyWriter standby;
+  private PrimaryMetadata facts;
+  private Optional<PrimaryMetadata.Question> newerFacts = Optional.empty();
+  private long changes;
+
+  private boolean isMirror;
+
+  /** When the primary gets the next record of its standby. */
+  private long recordNanos;
+
+  private long reportedNanos;
+
+  StandbyReplicator(MirrorContext setting, StandbyWriter standby, PrimaryMetadata facts) {
+    this.setting = setting;
+    this.primary = setting.source();
+    this.standby = standby;
+    this.facts = facts;
+    this.reportedNanos = setting.seams().nanoTime() + setting.interval().toNanos();
+  }
+
+  /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
+  void run(String primaryName) {
+    isMirror = true;
+    recordNanos = setting.seams().nanoTime();
+    turnTo(primaryName);
+    if (standby.state().hasProgress()) {
+      resume(standby.state().getProgress());
+    }
+    if (isCopying()) {
+      primary.withView(this::copy);
+    }
+    while (true) {
+      ClusterConnection.gapOf(this::follow).ifPresent(this::closeGap);
+    }
+  }
+
+  /** Goes on with this cluster, if the standby has so far followed its predecessor. */
+  void turnTo(String primaryName) {
+    if (!standby.state().getPrimary().equals(primaryName)) {
+      standby.recover();
+      if (!isCopying()) {
+        primary.withView(this::changePrimary);
+      }
+    }
+  }
+
+  /** Applies all changes that the primary has acknowledged before this call, as one interval. */
+  void catchUp() {
+    commit(primary.changesSince(standby.state().getToken(), this::receive));
+  }
+
+  /** The same across a gap. It refuses if the primary has lost writes that the standby has. */
+  void catchUpOrCompare() {
+    ClusterConnection.gapOf(this::catchUp).ifPresent(this::closeGap);
+  }
+
+  /**
+   * Compares all keys, and applies the differences as one interval. Until then, the standby keeps
+   * the keys that it has.
+   *
+   * @param judge gives the line for {@code lost}, if a difference has one
+   */
+  void repair(
+      View view, LostWriteList lost, Function<KeyDiff.Difference, Optional<LostLine.Write>> judge) {
+    beginToCompare();
+    // No progress is kept, because a list of lost writes must be whole.
+    KeyDiff differences = new KeyDiff(setting, view, ByteString.EMPTY);
+    while (differences.hasMore()) {
+      List<KeyDiff.Difference> found = differences.next();
+      Instant now = setting.seams().now();
+      lost.add(
+          found.stream().filter(each -> !each.isDue(now)).map(judge).flatMap(Optional::stream));
+      stage(found.stream().map(KeyDiff.Difference::repair).toList());
+      note();
+    }
+    lost.finish(standby);
+    // The earlier eras may be of another history.
+    standby.assume(standby.state().toBuilder().clearEras().build());
+    commit(view.cut());
+  }
+
+  private void beginToCompare() {
+    setting.listener().copying(true);
+    changes = 0;
+    standby.recover();
+  }
+
+  /** Stores the differences above a key, and records how far that has come. */
+  private void transfer(View view, Cut since, ByteString after) {
+    KeyDiff differences = new KeyDiff(setting, view, after);
+    // The next batch is read while one is written.
+    CompletableFuture<?> stored = CompletableFuture.completedFuture(true);
+    while (differences.hasMore()) {
+      ByteString lastKey = differences.lastKey();
+      List<KeyDiff.Difference> found = differences.next();
+      setting.target().await(stored);
+      if (!lastKey.isEmpty()) {
+        standby.keepProgress(since.token().toString(), lastKey);
+      }
+      stored = store(found.stream().map(KeyDiff.Difference::repair).toList());
+      note();
+    }
+    setting.target().await(stored);
+  }
+
+  /** Before its first cut, the standby has nothing to keep, and the keys need no staging. */
+  private CompletableFuture<?> store(List<ReservedRow> rows) {
+    if (isCopying()) {
+      changes += rows.size();
+      standby.requireLevelFor(rows);
+      return standby.writer.write(rows);
+    }
+    stage(rows);
+    return CompletableFuture.completedFuture(true);
+  }
+
+  /**
+   * Goes on with a transfer. Its parts are of different moments, and the changes since the first
+   * make them one. They are also read first, so that nothing is read in vain if the primary lacks
+   * them.
+   */
+  private void resume(StandbyState.Progress progress) {
+    Consumer<List<FeedChange>> sink = batch -> setting.target().await(store(rows(batch)));
+    List<Cut> since = new ArrayList<>();
+    if (ClusterConnection.gapOf(() -> since.add(primary.changesSince(progress.getToken(), sink)))
+        .isPresent()) {
+      standby.recover();
+      return;
+    }
+    setting.listener().tell("continuing with the keys that have not been read yet");
+    primary.withView(view -> transfer(view, since.get(0), progress.getLastKey()));
+    // SAFETY resumed-transfers-end-with-the-changes: the keys would be of two moments
+    commit(primary.changesSince(since.get(0).token().toString(), sink));
+  }
+
+  private boolean isCopying() {
+    return standby.state().getPhase() == StandbyState.Phase.COPYING;
+  }
+
+  private void closeGap(FlotillaException gap) {
+    WatchToken reached = WatchToken.parse(standby.state().getToken());
+    // A switch-over ends the feed with a gap too, and has then fenced this writer.
+    standby.record(standby.state());
+    primary.withView(
+        view -> {
+          facts = PrimaryMetadata.of(setting);
+          newerFacts = Optional.empty();
+          setting.listener().warn(String.valueOf(gap.getMessage()));
+          boolean isUndone = gap.code() != Code.TOO_OLD || gap.isOfOtherHistory();
+          CommonHistory past =
+              CommonHistory.of(
+                  primary, reached, standby.state().getErasList(), view.cut(), isUndone);
+          if (!past.hasForked()) {
+            beginToCompare();
+            transfer(view, view.cut(), ByteString.EMPTY);
+            commit(view.cut());
+          } else if (isMirror) {
+            repair(view, listAtFork(view), found -> judge(found, past));
+          } else {
+            throw new StandbyRefusal("the primary has gone back");
+          }
+        });
+  }
+
+  /** Empty unless the standby's side of a difference may be a write that the primary has lost. */
+  private Optional<LostLine.Write> judge(KeyDiff.Difference found, CommonHistory past) {
+    // The copy of a leased key ends by itself, because the standby learns of no renewal.
+    boolean isLeaseOver = found.copy().isEmpty() && found.original().orElseThrow().getLease() != 0;
+    return past.isWhole(found.key()) || found.isOfServer() || isLeaseOver
+        ? Optional.empty()
+        : Optional.of(
+            line(
+                found,
+                past.originOf(found.key(), found.original()) == CommonHistory.Descent.SHARED));
+  }
+
+  /** The standby's state is surely the newer one if the primary has not touched the key since. */
+  private LostLine.Write line(KeyDiff.Difference found, boolean isNewer) {
+    return new LostLine.Write(
+        found.undone(),
+        Optional.of(Instant.ofEpochMilli(standby.state().getCutMs())),
+        Optional.of(new LostLine.State(found.original().map(KeyValue::getValue)))
+            .filter(any -> isNewer),
+        false,
+        !isNewer);
+  }
+
+  /** Goes on with a successor of the primary. It has all that the standby has, or may lack any. */
+  private void changePrimary(View view) {
+    StandbyState state = standby.state();
+    Cut now = view.cut();
+    Optional<String> ofSuccessor =
+        state.getRelayed().isEmpty()
+            ? facts
+                .state()
+                .filter(its -> CommonHistory.includes(its, state))
+                .map(StandbyState::getStart)
+            : Optional.of(state.getRelayed());
+    // SAFETY a-successor-must-have-it-all: the standby may have the only copy of some writes
+    boolean hasAll =
+        ofSuccessor
+            .filter(token -> !token.isEmpty())
+            .map(WatchToken::parse)
+            .filter(now.token()::hasReached)
+            .filter(
+                token ->
+                    !CommonHistory.of(primary, token, state.getErasList(), now, false).hasForked())
+            .isPresent();
+    repair(view, listAtFork(view), found -> Optional.of(line(found, false)).filter(any -> !hasAll));
+    setting.listener().tell("the standby now follows " + now.cluster());
+  }
+
+  /** Only a permission that was given after the last cut counts, because nobody expects a fork. */
+  private LostWriteList listAtFork(View view) {
+    StandbyState state = standby.state();
+    Instant cut = Instant.ofEpochMilli(state.getCutMs());
+    LostLine.Header header = new LostLine.Header(standby.site.name(), view.cut().cluster(), cut);
+    return new LostWriteList(setting, header, state.getFollowedWith(), adviceAtFork());
+  }
+
+  /** A promotion is no way out if the pair has got another primary meanwhile. */
+  private String adviceAtFork() {
+    Lineage now = facts.role().getLineage();
+    return now.getSuccessor().isEmpty()
+            && now.getPromotions() < StandbyWriter.lineageOf(standby.state()).getPromotions()
+        ? "the primary has been put back or recovered by force, and may have lost writes that the standby has; either promote the standby, or"
+        : "the primary has changed its role, and may lack writes that the standby has;";
+  }
+
+  private void copy(View view) {
+    setting.listener().copying(false);
+    standby.record(
+        at(view.cut()).toBuilder()
+            .setPhase(StandbyState.Phase.COPYING)
+            .clearToken()
+            .clearCutMs()
+            .build());
+    standby.raise(Takeover.floor(standby.state(), setting.seams()));
+    transfer(view, view.cut(), ByteString.EMPTY);
+    commit(view.cut());
+  }
+
+  private void follow() {
+    WatchToken token = WatchToken.parse(standby.state().getToken());
+    FeedSpec spec = FeedSpec.all().from(token).every(setting.interval());
+    try (Feed feed = primary.await(primary.client().feedWithLockKeys(spec))) {
+      if (!feed.isDurable()) {
+        setting
+            .listener()
+            .warn(
+                "the primary keeps no history on disk, so the mirror must read all keys after a pause or a restart; set feed.history-size");
+      }
+      while (true) {
+        take(primary.await(feed.next()));
+      }
+    }
+  }
+
+  private void take(FeedEvent event) {
+    if (event instanceof FeedEvent.Changes batch) {
+      receive(batch.changes());
+    } else if (event instanceof FeedEvent.Resolved resolved) {
+      refreshFacts();
+      commit(resolved.cut());
+    } else {
+      setting.listener().warn(ClusterConnection.PRIMARY + ((FeedEvent.Delayed) event).reason());
+      // A mirror whose primary is lost learns in this way that the standby was promoted.
+      standby.record(standby.state());
+    }
+  }
+
+  private void receive(List<FeedChange> batch) {
+    stage(rows(batch));
+    long now = setting.seams().nanoTime();
+    if (now - reportedNanos >= REPORT_NANOS) {
+      reportedNanos = now;
+      setting
+          .listener()
+          .tell(
+              "still reading the changes up to the next cut, "
+                  + changes
+                  + " so far; if the standby does not catch up, the link is too thin");
+    }
+  }
+
+  private static List<ReservedRow> rows(List<FeedChange> batch) {
+    return batch.stream().map(JsonLine.Change::of).map(JsonLine.Change::toRow).toList();
+  }
+
+  /** Adds rows to the open interval. */
+  void stage(List<ReservedRow> rows) {
+    changes += rows.size();
+    standby.stage(rows);
+  }
+
+  private void commit(Cut cut) {
+    boolean isFirst = standby.state().getCutMs() == 0;
+    standby.commit(at(cut));
+    if (isFirst) {
+      recordNanos = setting.seams().nanoTime();
+    }
+    note();
+    setting.listener().reached(cut, changes);
+    changes = 0;
+    reportedNanos = setting.seams().nanoTime() + setting.interval().toNanos();
+  }
+
+  /** Nothing waits for a record, and a lost one shows as the lag of the standby. */
+  private void note() {
+    long now = setting.seams().nanoTime();
+    if (isMirror && now - recordNanos >= 0) {
+      recordNanos = now + RECORD_NANOS;
+      var unused = SiteRegistry.recordStandby(setting, standby);
+    }
+  }
+
+  /** The feed needs no controller, so an interval does not wait for one either. */
+  private void refreshFacts() {
+    if (newerFacts.map(PrimaryMetadata.Question::isAnswered).orElse(true)) {
+      try {
+        facts = newerFacts.map(PrimaryMetadata.Question::answer).orElse(facts);
+      } catch (FlotillaException | StandbyRefusal failure) {
+        if (setting.withUsers()) {
+          setting.listener().warn("the users are not up to date: " + failure.getMessage());
+        }
+      }
+      newerFacts = Optional.of(new PrimaryMetadata.Question(setting));
+    }
+    if (facts.role().getPurpose() == Purpose.DEMOTED) {
+      setting
+          .listener()
+          .warn(
+              "the primary is demoted, so neither cluster takes writes; run ctl switch-over, or ctl promote --if-demoted at the primary");
+    }
+  }
+
+  private StandbyState at(Cut cut) {
+    StandbyState before = standby.state();
+    long highest = Arrays.stream(cut.positions()).max().orElseThrow();
+    Stream<Integer> eras =
+        Streams.concat(
+            Arrays.stream(cut.eras()).boxed(),
+            cut.entered().stream().map(EraMark::getEra),
+            before.getErasList().stream());
+    return before.toBuilder()
+        .setPrimary(cut.cluster())
+        .setPhase(StandbyState.Phase.FOLLOWING)
+        .clearEras()
+        .addAllEras(
+            eras.distinct()
+                .limit(facts.featureLevel() >= FeatureLevel.SIXTH ? ERAS_MAX : 0)
+                .toList())
+        .setRelayed(
+            facts.state().filter(any -> facts.isStandby()).map(StandbyState::getToken).orElse(""))
+        .setToken(cut.token().toString())
+        .setCutMs(cut.time().toEpochMilli())
+        .setHighestVersion(Math.max(highest, before.getHighestVersion()))
+        .setHighestEpoch(
+            Math.max(PrimaryMetadata.highestEpoch(facts.map()), before.getHighestEpoch()))
+        .setUsers(facts.users().toByteString())
+        .setLineage(Predecessors.lineage(cut.cluster(), facts, standby.site.name()).toByteString())
+        .clearEarlier()
+        .addAllEarlier(Predecessors.inherited(facts, standby.site.name()))
+        .setFollowedWith(
+            setting.lostWrites().map(LostWriteSink::name).orElse(before.getFollowedWith()))
+        .clearProgress()
+        .clearPrimaryEndpoints()
+        .addAllPrimaryEndpoints(Lineages.endpoints(facts.map()))
+        .build();
+  }
+}

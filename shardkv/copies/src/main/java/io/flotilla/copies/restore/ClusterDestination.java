@@ -1,0 +1,267 @@
+package io.flotilla.copies.restore;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.text.Plural;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.reserve.ReservationSnapshot;
+import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.client.reserve.VersionFloor;
+import io.flotilla.copies.CopyFailure;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LiveWriter;
+import io.flotilla.copies.archive.Replay;
+import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.copies.backup.SavedUsers;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.UserList;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A whole cluster. It is reserved while it loads, which keeps other writers out and raises its
+ * versions. A cluster that cannot be reserved gets ordinary puts.
+ */
+final class ClusterDestination implements Destination {
+  /** A backup's id, and what {@link #nameOf} adds to it. */
+  private static final Pattern NAME_WITH_TIME = Pattern.compile("[0-9a-f]{64}([-0-9T:.]+Z)");
+
+  private final FlotillaClient client;
+  private final CopySeams seams;
+  private final Restore.Options options;
+  private final SavedBackup backup;
+  private final LiveWriter unreserved;
+
+  /** The archived changes that follow the backup, in a restore to a moment. */
+  private final Optional<Replay> replay;
+
+  /** Marks the reservation, so that the same restore can be repeated and no other is mixed in. */
+  private final ByteString name;
+
+  private final Optional<String> whyNotReserved;
+  private Optional<ReservedWriter> writer = Optional.empty();
+  private Optional<RestoredParts> parts = Optional.empty();
+  private boolean mayBeReserved;
+  private UserList usersAtTheEnd = UserList.getDefaultInstance();
+
+  ClusterDestination(
+      FlotillaClient client,
+      CopySeams seams,
+      LiveWriter unreserved,
+      Restore.Options options,
+      SavedBackup backup,
+      Optional<Replay> replay) {
+    this.client = client;
+    this.seams = seams;
+    this.options = options;
+    this.backup = backup;
+    this.unreserved = unreserved;
+    this.replay = replay;
+    this.name =
+        ByteString.copyFromUtf8(backup.id() + replay.map(ClusterDestination::nameOf).orElse(""));
+    this.whyNotReserved = whyNotReserved();
+    look();
+  }
+
+  @Override
+  public void begin() {
+    // The check of a large backup takes minutes, in which the cluster may have changed.
+    Optional<ReservationSnapshot> standing = look();
+    whyNotReserved.ifPresent(
+        why ->
+            seams.warn(
+                why
+                    + ", so other writers are not kept out, versions and fencing tokens of the old"
+                    + " cluster may be issued again, and no users are restored"));
+    if (standing.isPresent()) {
+      if (!isServingSource(standing.get())) {
+        reserve(standing.get());
+      }
+      beginUsers();
+    }
+  }
+
+  @Override
+  public boolean isReserved() {
+    return writer.isPresent();
+  }
+
+  @Override
+  public boolean replacesLiveKeys() {
+    // Without a salt the cluster was empty at first, so its keys are from an earlier run.
+    return options.accepts(RestoreRisk.OVERWRITE) && parts.map(own -> own.salt() != 0).orElse(true);
+  }
+
+  @Override
+  public boolean keepsLeases() {
+    return !isReserved() && look().map(this::isServingSource).orElse(true);
+  }
+
+  @Override
+  public Optional<RestoredParts> parts() {
+    return parts;
+  }
+
+  @Override
+  public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
+    long salt = parts.map(RestoredParts::salt).orElse(0L);
+    return writer.isPresent()
+        ? writer.get().write(changes.stream().map(each -> each.salted(salt).toRow()).toList())
+        : unreserved.write(changes);
+  }
+
+  @Override
+  public void end() {
+    seams.await(unreserved.finish());
+    if (writer.isPresent()) {
+      seams.await(writer.get().release(0));
+      mayBeReserved = false;
+    }
+    SavedUsers.restore(client, usersAtTheEnd, seams);
+  }
+
+  @Override
+  public String unfinished() {
+    return mayBeReserved
+        ? "the cluster may be restored in part and then refuses writes, so repeat the command"
+        : "the cluster may be restored in part, so repeat the command with --overwrite";
+  }
+
+  /** Refuses an unfit cluster. The result is empty if the cluster cannot be reserved. */
+  private Optional<ReservationSnapshot> look() {
+    if (whyNotReserved.isEmpty()) {
+      ReservationSnapshot standing = seams.await(client.reservations().look());
+      requireFit(standing);
+      return Optional.of(standing);
+    }
+    if (!options.accepts(RestoreRisk.OVERWRITE)
+        && !seams.await(client.scan(ByteString.EMPTY, 1, Optional.empty())).rows().isEmpty()) {
+      throw holdsData();
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> whyNotReserved() {
+    try {
+      if (seams.await(client.admin().status()).getFeatureLevel() < FeatureLevel.FOURTH) {
+        return Optional.of("the cluster is below feature level 4");
+      }
+      seams.await(client.reservations().first());
+      return Optional.empty();
+    } catch (FlotillaException refused) {
+      if (refused.code() != FlotillaException.Code.PERMISSION_DENIED) {
+        throw refused;
+      }
+      return Optional.of("you are no admin of the cluster");
+    }
+  }
+
+  private void requireFit(ReservationSnapshot standing) {
+    if (standing.purpose().equals(Optional.of(Purpose.STANDBY))) {
+      throw CopyFailure.refused("the cluster is a standby; restore into a new one");
+    }
+    if (standing.purpose().equals(Optional.of(Purpose.DEMOTED))) {
+      throw CopyFailure.refused("the cluster is demoted; restore into a new one");
+    }
+    if (standing.rows() == 0 || options.accepts(RestoreRisk.OVERWRITE)) {
+      return;
+    }
+    if (standing.purpose().isEmpty() && RestoredParts.isNamed(standing, name)) {
+      throw CopyFailure.refused(
+          "the cluster holds data, because this restore has written all its keys before;"
+              + " --overwrite writes them again, and adds the users if they are missing");
+    }
+    if (standing.purpose().isEmpty()) {
+      throw holdsData();
+    }
+    if (!RestoredParts.isNamed(standing, name)) {
+      throw CopyFailure.refused(
+          "the cluster holds a part of another restore; repeat that one%s, use a new cluster, or"
+              + " mix the two with --overwrite",
+          timeOfEarlier(standing).map(time -> " with --to " + time).orElse(""));
+    }
+  }
+
+  /**
+   * The cut that the unfinished restore went to, which {@code --to latest} may have left behind.
+   */
+  private Optional<String> timeOfEarlier(ReservationSnapshot standing) {
+    if (RestoredParts.isNamed(standing, ByteString.copyFromUtf8(backup.id()))) {
+      return backup.cut().map(cut -> cut.time().toString());
+    }
+    Matcher earlier = NAME_WITH_TIME.matcher(standing.memo().toStringUtf8());
+    return earlier.lookingAt() ? Optional.of(earlier.group(1)) : Optional.empty();
+  }
+
+  /** The backup's own cluster continues its versions, and must not lose its writers. */
+  private boolean isServingSource(ReservationSnapshot standing) {
+    return standing.rows() > 0
+        && standing.purpose().isEmpty()
+        && seams.await(client.admin().status()).getCluster().equals(backup.cluster());
+  }
+
+  private void reserve(ReservationSnapshot seen) {
+    long now = seams.now().toEpochMilli();
+    long highest = Math.max(backup.highestVersion(), replay.map(Replay::highestVersion).orElse(0L));
+    long epoch =
+        Math.max(backup.manifest().highestEpoch(), replay.map(Replay::highestEpoch).orElse(0L));
+    long floor = VersionFloor.above(highest, epoch, now);
+    mayBeReserved = true;
+    ReservedWriter reserved =
+        seams.await(client.reservations().reserve(seen, Purpose.RESTORE, floor));
+    boolean isOvertaken =
+        seen.rows() == 0
+            && !options.accepts(RestoreRisk.OVERWRITE)
+            && seams.await(client.reservations().look()).rows() > 0;
+    if (isOvertaken) {
+      seams.await(reserved.release(0));
+      throw holdsData();
+    }
+    writer = Optional.of(reserved);
+    long moment = backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L);
+    // A live collection may have the saved id, and pages that its saved head does not name.
+    long salt = seen.rows() == 0 ? 0 : unreserved.salt();
+    RestoredParts stored = new RestoredParts(seams, reserved, name, moment, salt);
+    // A forced recovery may also have come between the look and the reservation.
+    if (seen.isWhole() && !seams.await(client.reservations().look()).isRecovered()) {
+      stored.inherit(seen);
+    }
+    stored.begin();
+    parts = Optional.of(stored);
+  }
+
+  /** The first user turns the checks on and may lock this command out, so it must come last. */
+  private void beginUsers() {
+    UserList saved = replay.flatMap(Replay::users).orElse(backup.users());
+    if (!options.withUsers() || saved.getUsersCount() == 0) {
+      return;
+    }
+    Optional<UserList> own = SavedUsers.export(client, seams);
+    if (own.isEmpty()) {
+      seams.warn(
+          "the backup's "
+              + Plural.of(saved.getUsersCount(), "user is", "users are")
+              + " not restored, because users need TLS; without it, anyone who reaches"
+              + " the cluster has full access");
+    } else if (own.get().getUsersCount() == 0) {
+      usersAtTheEnd = saved;
+    } else {
+      SavedUsers.restore(client, saved, seams);
+    }
+  }
+
+  /** Tells two restores of one backup apart. */
+  private static String nameOf(Replay replay) {
+    return replay.reached().equals(replay.base()) ? "" : replay.reached().time().toString();
+  }
+
+  private static CopyFailure holdsData() {
+    return CopyFailure.refused(
+        "the cluster holds data; name a new one with --endpoints, or see --prefix or --overwrite");
+  }
+}

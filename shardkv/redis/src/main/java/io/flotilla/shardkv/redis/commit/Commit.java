@@ -1,0 +1,206 @@
+package io.flotilla.shardkv.redis.commit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.atomically.KeyPriorities;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.script.ScriptLanes.Lane;
+import io.flotilla.shardkv.redis.store.Store;
+import io.flotilla.shardkv.redis.sweep.OrphanNotes;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Executes jobs at one instant: it reads their rows, runs their rules, and writes if no row that
+ * they depend on has changed. After a conflict, it takes priority on the keys and starts again. A
+ * pipeline on several keys is handed back instead, because its jobs need not be atomic. Owned by
+ * the loop.
+ *
+ * <pre>
+ * CommitReads ──> Draft, or ScriptRuns ──> CommitWrites ──> CommitEnd
+ *    ^  ^            │ lacks a row, page or time│ conflict
+ *    │  └────────────┘                          │
+ *    └──────────────────────────────────────────┘
+ * </pre>
+ */
+public final class Commit {
+  private final Store store;
+  private final CommitJobs jobs;
+  private final CommitListener listener;
+  private final CommitEnd end;
+  private final CommitReads reads;
+
+  private final CommitWrites writes;
+  private KeyPriorities priorities;
+
+  /** Present also once jobs without scripts have shown too much work for the loop. */
+  private Optional<ScriptRuns> scripts;
+
+  /** Those that the last draft may have left. The sweeper clears any that this fails to. */
+  private List<PageKey> notes = List.of();
+
+  /** Whether no other connection waits for this commit, so that it may use the slow lane. */
+  private boolean isAside;
+
+  public Commit(Store store, List<Job> given, CommitListener listener) {
+    this.store = store;
+    this.jobs = new CommitJobs(store, given, listener.isOfSlot());
+    this.listener = listener;
+    this.priorities = new KeyPriorities(store.client(), store.client()::groupOf, 0);
+    this.end = new CommitEnd(store, jobs, listener, this::release);
+    this.reads = new CommitReads(store, jobs, end::failAll);
+    this.scripts =
+        jobs.hasScript() ? Optional.of(new ScriptRuns(store, jobs, reads, end)) : Optional.empty();
+    this.writes = new CommitWrites(store, jobs, reads, end, this::retry);
+  }
+
+  /** The commit of a job that was set aside. */
+  static Commit alone(Store store, Job job, LongConsumer over) {
+    return new Commit(store, List.of(job), (rest, areRefused) -> over.accept(job.deadlineNanos()));
+  }
+
+  public void start() {
+    if (!jobs.all.stream().allMatch(Job::isRead)) {
+      reads.saveConfirmation();
+    }
+    if (scripts.isPresent()) {
+      read();
+      return;
+    }
+    // SAFETY redis-guests-take-no-shortcut: it would write without an offer to their origins
+    if (jobs.hasGuest()) {
+      run();
+      return;
+    }
+    // Writes that depend on no row, such as those of SET and MSET, save the read.
+    Shortcuts.start(jobs.inTime(), jobs.all)
+        .ifPresentOrElse(
+            replies -> store.when(replies, this::shortcutEnded, this::shortcutFailed), this::run);
+  }
+
+  private void shortcutEnded(List<Reply> replies) {
+    if (jobs.first().lacksRoomFor(replies.get(0))) {
+      end.waitForRoom();
+    } else {
+      end.answer(replies);
+    }
+  }
+
+  private void shortcutFailed(FlotillaException failure) {
+    if (failure.code() == Code.INVALID_ARGUMENT) {
+      run();
+    } else {
+      end.failAll(failure);
+    }
+  }
+
+  private void read() {
+    scripts.ifPresent(ScriptRuns::useFirstLane);
+    reads.begin(this::run);
+  }
+
+  private void run() {
+    scripts.ifPresentOrElse(
+        runs -> runs.draft(this::follow, () -> slowDown(runs)),
+        () -> follow(Draft.of(jobs.all, reads::rows)));
+  }
+
+  private void slowDown(ScriptRuns runs) {
+    if (!isAside) {
+      Commit alone = alone(store, jobs.first(), end.setAside());
+      alone.isAside = true;
+      alone.start();
+      return;
+    }
+    if (runs.hasExceededSlowLane()) {
+      // Other writers must not wait for a loop that is probably endless.
+      priorities.end();
+    }
+    runs.useLane(Lane.SLOW);
+    run();
+  }
+
+  private void moveToSlowLane() {
+    scripts = Optional.of(new ScriptRuns(store, jobs, reads, end));
+    if (reads.hasRows()) {
+      run();
+    } else {
+      read();
+    }
+  }
+
+  private void follow(Draft draft) {
+    if (draft.rows().needsSlowLane() && scripts.isEmpty()) {
+      moveToSlowLane();
+    } else if (draft.rows().lacksRows()) {
+      read();
+    } else if (draft.rows().lacksPages()) {
+      reads.addPages(draft.rows(), this::run, this::retry);
+    } else if (!draft.rows().lackingTime().isEmpty()) {
+      reads.addTimes(draft.rows().lackingTime(), this::run);
+    } else if (end.admits(draft)) {
+      write(draft);
+    }
+  }
+
+  /**
+   * The next script on these keys, at whichever node, must not see a time that one here has seen.
+   */
+  private void write(Draft draft) {
+    jobs.willWrite(draft);
+    notes = draft.plan().notes;
+    long leadNanos = draft.rows().trial().map(reads::leadNanos).orElse(0L);
+    if (leadNanos > 0) {
+      store.loop().schedule(leadNanos, () -> writes.apply(draft, priorities));
+    } else {
+      writes.apply(draft, priorities);
+    }
+  }
+
+  private void retry() {
+    if (jobs.isPipeline()) {
+      end.handBack();
+      return;
+    }
+    release();
+    long lostNanos = reads.forget();
+    if (jobs.isTooLate()) {
+      end.giveUp("other writers keep changing the keys");
+      return;
+    }
+    priorities =
+        new KeyPriorities(
+            jobs.inTime().client(), store.client()::groupOf, store.random().nextLong() | 1);
+    // A leader takes no more in one request. A script usually reaches its contended keys first.
+    List<ByteString> keys = jobs.keys().stream().limit(TransactionLimits.KEYS_MAX).toList();
+    store.when(
+        priorities.take(keys, lostNanos, () -> false), any -> readInTurn(), failure -> read());
+  }
+
+  /** A turn at a key that other nodes want too is dear, so all who wait for it here share it. */
+  private void readInTurn() {
+    List<Job> later = jobs.keys().size() == 1 ? listener.takeLater(jobs.all.size()) : List.of();
+    if (later.isEmpty()) {
+      read();
+      return;
+    }
+    Commit larger =
+        new Commit(store, Stream.concat(jobs.all.stream(), later.stream()).toList(), listener);
+    larger.priorities = priorities;
+    larger.read();
+  }
+
+  private void release() {
+    priorities.end();
+    jobs.held.release();
+    for (PageKey note : notes) {
+      var unused = OrphanNotes.clear(store.client(), note);
+    }
+    notes = List.of();
+  }
+}

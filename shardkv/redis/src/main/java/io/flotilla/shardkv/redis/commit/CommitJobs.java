@@ -1,0 +1,130 @@
+package io.flotilla.shardkv.redis.commit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.rows.RowWrites;
+import io.flotilla.shardkv.redis.rows.ScriptAttempt;
+import io.flotilla.shardkv.redis.store.HeldValues;
+import io.flotilla.shardkv.redis.store.Store;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The jobs that share a {@link Commit}, their keys and their memory. Owned by the loop. */
+final class CommitJobs {
+  final List<Job> all;
+  final HeldValues held;
+  private final Store store;
+  private final boolean isOfSlot;
+  private List<ByteString> keys;
+  private Optional<RowWrites> writes = Optional.empty();
+
+  /**
+   * @param all those of one queue, or those of one connection. A job with absent keys is alone.
+   * @param isOfSlot whether they come from the queue of a slot, and so stay together after a
+   *     conflict
+   */
+  CommitJobs(Store store, List<Job> all, boolean isOfSlot) {
+    this.isOfSlot = isOfSlot;
+    this.store = store;
+    this.all = all;
+    this.keys = Job.keysOf(all);
+    this.held = new HeldValues(all.get(0).memory());
+  }
+
+  /** The job with the earliest deadline. */
+  Job first() {
+    return all.get(0);
+  }
+
+  /** The keys of the jobs, and those that a script has used in its last run. */
+  List<ByteString> keys() {
+    return keys;
+  }
+
+  void learnKeys(ScriptAttempt trial) {
+    if (!trial.uses().isEmpty()) {
+      keys =
+          Stream.concat(
+                  Job.keysOf(all).stream(),
+                  trial.uses().stream().filter(use -> !use.isChannel()).map(ScriptAttempt.Use::key))
+              .distinct()
+              .toList();
+    }
+  }
+
+  /**
+   * The prefixes under which its scripts may use undeclared keys side by side. The jobs must be of
+   * one user, whose rate counts those keys, and must stay together after a conflict.
+   */
+  List<ByteString> sharedPrefixes() {
+    if (!isOfSlot || all.size() == 1) {
+      return List.of();
+    }
+    int user = first().access().number();
+    List<ByteString> prefixes = first().access().writablePrefixes();
+    for (Job job : all) {
+      // SAFETY redis-undeclared-keys-are-not-shared: they would be used with another job's rights
+      if (job.access().number() != user || !job.access().writablePrefixes().equals(prefixes)) {
+        return List.of();
+      }
+    }
+    return prefixes;
+  }
+
+  /** Names the draft that is about to be written. */
+  void willWrite(Draft draft) {
+    writes = Optional.of(new RowWrites(draft.rows()));
+  }
+
+  /** Whether these are several commands of one connection, which need not be atomic. */
+  boolean isPipeline() {
+    return !isOfSlot && all.size() > 1 && keys.size() > 1;
+  }
+
+  /** Whether one is of another node, which must agree to each write. */
+  boolean hasGuest() {
+    for (Job job : all) {
+      if (job.guest().isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean hasScript() {
+    for (Job job : all) {
+      if (job.rule().hasScript()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * The store for the calls that start now. If the quota of one writer has them refused, {@link
+   * CommitEnd} tries the jobs apart.
+   */
+  Store inTime() {
+    Store timed = store.until(first().deadlineNanos());
+    if (writes.filter(RowWrites::addsNothing).isPresent()) {
+      return timed.addingNothing();
+    }
+    Optional<Map<ByteString, Long>> moved = writes.flatMap(RowWrites::moved);
+    if (moved.isPresent()) {
+      // A move always passes the user's quota, but it may fill the disks of another group.
+      return store.disks().fits(moved.get()) ? timed.addingNothing() : timed;
+    }
+    for (Job job : all) {
+      Optional<String> reason = job.isRead() ? Optional.empty() : job.access().overQuota();
+      if (reason.isPresent()) {
+        return timed.overQuota(reason.get());
+      }
+    }
+    return timed;
+  }
+
+  boolean isTooLate() {
+    return store.isTooLateFor(first().deadlineNanos());
+  }
+}

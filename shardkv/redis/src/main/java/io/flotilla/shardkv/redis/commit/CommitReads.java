@@ -1,0 +1,226 @@
+package io.flotilla.shardkv.redis.commit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
+import io.flotilla.shardkv.redis.rows.KnownPages;
+import io.flotilla.shardkv.redis.rows.PageCache.Name;
+import io.flotilla.shardkv.redis.rows.Rows;
+import io.flotilla.shardkv.redis.rows.Rule;
+import io.flotilla.shardkv.redis.rows.ScriptAttempt;
+import io.flotilla.shardkv.redis.store.HeldValues;
+import io.flotilla.shardkv.redis.store.Store;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Purpose;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Reads the rows, the pages and the shards' clocks that the drafts of a {@link Commit} start from.
+ * Owned by the loop.
+ */
+final class CommitReads {
+  private static final int PAGES_AT_ONCE = 256;
+
+  private final Store store;
+  private final CommitJobs jobs;
+  private final Consumer<FlotillaException> failed;
+  private final NavigableMap<ByteString, GetResponse> stored = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
+  private KnownPages pages;
+  private long beganNanos;
+  private long beganMillis;
+
+  /** When the last clock was read. */
+  private long clockNanos;
+
+  private boolean isUnconfirmed;
+
+  CommitReads(Store store, CommitJobs jobs, Consumer<FlotillaException> failed) {
+    this.store = store;
+    this.jobs = jobs;
+    this.failed = failed;
+    this.pages = store.newAttempt();
+  }
+
+  /**
+   * Until a conflict, the leader does not ask whether it still leads. That saves a round of its
+   * group if the jobs write, because their transaction compares the rows anyway.
+   */
+  void saveConfirmation() {
+    isUnconfirmed = true;
+  }
+
+  /** Whether the rows may be outdated. */
+  boolean isUnconfirmed() {
+    return isUnconfirmed;
+  }
+
+  boolean hasRows() {
+    return !stored.isEmpty();
+  }
+
+  /** Reads the rows of all keys of the jobs. */
+  void begin(Runnable then) {
+    beganNanos = store.loop().nanoTime();
+    beganMillis = store.epochMillis().getAsLong();
+    clockNanos = beganNanos;
+    stored.clear();
+    read(jobs.keys(), then);
+  }
+
+  /** Reads those of the rows that it lacks. */
+  void addRows(Stream<ByteString> wanted, Runnable then) {
+    read(wanted.filter(key -> !stored.containsKey(key)).distinct().toList(), then);
+  }
+
+  private void read(List<ByteString> keys, Runnable then) {
+    boolean needsValues = jobs.all.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
+    Store inTime = jobs.inTime();
+    List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
+    for (ByteString key : keys) {
+      Operation.Builder get =
+          needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key);
+      gets.add(jobs.held.counting(inTime.call(key, get.setUnconfirmed(isUnconfirmed))));
+    }
+    store.when(
+        Futures.all(gets),
+        outcomes -> {
+          for (int i = 0; i < keys.size(); i++) {
+            stored.put(keys.get(i), outcomes.get(i).getGet());
+          }
+          then.run();
+        },
+        failed);
+  }
+
+  /**
+   * Reads the pages that a run has lacked, if there is room for all that it has used. One of
+   * another version than its head names is damaged, unless that head has changed.
+   */
+  void addPages(Rows rows, Runnable then, Runnable onConflict) {
+    if (!jobs.held.raiseTo(rows.pageBytes())) {
+      failed.accept(HeldValues.noRoom());
+      return;
+    }
+    pages.beginRound();
+    readPages(rows.lackingPages(), then, onConflict);
+  }
+
+  private void readPages(List<Name> names, Runnable then, Runnable onConflict) {
+    if (names.isEmpty()) {
+      then.run();
+      return;
+    }
+    List<Name> now = names.subList(0, Math.min(names.size(), PAGES_AT_ONCE));
+    Runnable next = () -> readPages(names.subList(now.size(), names.size()), then, onConflict);
+    Store inTime = jobs.inTime();
+    store.when(
+        Futures.all(
+            now.stream()
+                .map(name -> name.key().bytes())
+                .map(
+                    key ->
+                        jobs.held.counting(
+                            inTime.call(key, Requests.get(key, ReadLevel.LINEARIZABLE))))
+                .toList()),
+        outcomes -> {
+          Set<ByteString> heads = new LinkedHashSet<>();
+          for (int i = 0; i < now.size(); i++) {
+            if (!pages.add(now.get(i), outcomes.get(i).getGet().getValue())) {
+              heads.add(now.get(i).key().head());
+            }
+          }
+          store.when(
+              changed(List.copyOf(heads)),
+              changed -> {
+                if (changed.isEmpty()) {
+                  unlessBeingCopied(heads, next);
+                } else {
+                  onConflict.run();
+                }
+              },
+              failed);
+        },
+        failed);
+  }
+
+  /** A mirror or a restore may write a head long before its pages, which is no damage. */
+  private void unlessBeingCopied(Set<ByteString> heads, Runnable then) {
+    if (heads.isEmpty()) {
+      then.run();
+      return;
+    }
+    int slot = KeySlot.slot(heads.iterator().next());
+    store.when(
+        jobs.inTime().client().reservations().roleAt(slot),
+        role -> {
+          if (role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED) {
+            then.run();
+          } else {
+            failed.accept(
+                new FlotillaException(
+                    FlotillaException.Code.BUSY,
+                    "a mirror or a restore has written only a part of the collection so far"));
+          }
+        },
+        failed);
+  }
+
+  void addTimes(List<ByteString> keys, Runnable then) {
+    Store inTime = jobs.inTime();
+    store.when(
+        Futures.all(keys.stream().map(inTime::timeOf).toList()),
+        found -> {
+          for (int i = 0; i < keys.size(); i++) {
+            times.put(keys.get(i), found.get(i));
+          }
+          clockNanos = store.loop().nanoTime();
+          then.run();
+        },
+        failed);
+  }
+
+  /** Drops all that it has read, after a conflict. Returns how long ago the reads began. */
+  long forget() {
+    isUnconfirmed = false;
+    stored.clear();
+    times.clear();
+    pages = store.newAttempt();
+    return store.loop().nanoTime() - beganNanos;
+  }
+
+  /** The rows before the first job. */
+  Rows rows() {
+    return new Rows(stored, times, store.epochMillis().getAsLong(), pages);
+  }
+
+  /** The same for scripts, whose runs all start at one time. */
+  Rows rows(ScriptAttempt trial) {
+    return new Rows(stored, times, beganMillis, pages, trial);
+  }
+
+  /** How far the time that a script has seen is ahead of the clocks. */
+  long leadNanos(ScriptAttempt trial) {
+    return clockNanos + trial.tickedNanos() - store.loop().nanoTime();
+  }
+
+  /** Looks at the rows of these keys again, as {@link ReadValidation} describes. */
+  CompletableFuture<Set<ByteString>> changed(List<ByteString> keys) {
+    return ReadValidation.changed(jobs.inTime(), keys, stored);
+  }
+}

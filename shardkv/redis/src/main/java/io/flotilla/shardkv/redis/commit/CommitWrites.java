@@ -1,0 +1,181 @@
+package io.flotilla.shardkv.redis.commit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.TransactionResult;
+import io.flotilla.client.atomically.KeyPriorities;
+import io.flotilla.shardkv.redis.forward.InboundBatch;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.rows.RowWrites;
+import io.flotilla.shardkv.redis.scheduling.InboundJobs;
+import io.flotilla.shardkv.redis.store.Store;
+import io.flotilla.shardkv.redis.store.WatchedKeys;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.FailedCondition;
+import io.flotilla.v1.Write;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Makes a {@link Draft} take effect, in the cheapest way that proves that its rows are unchanged.
+ * Owned by the loop.
+ */
+record CommitWrites(
+    Store store, CommitJobs jobs, CommitReads reads, CommitEnd end, Runnable onConflict) {
+
+  void apply(Draft draft, KeyPriorities priorities) {
+    if (draft.rows().writtenBytes() > TransactionLimits.BYTES_MAX) {
+      // The commands may be tiny, so the transaction's own refusal would not show the cause.
+      String advice = new RowWrites(draft.rows()).adviceOnSize();
+      if (!advice.isEmpty()) {
+        String limit = "a transaction has at most " + TransactionLimits.BYTES_MAX + " bytes";
+        end.fail(
+            draft.replies().size(),
+            new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, limit + advice));
+        return;
+      }
+    }
+    if (draft.plan().stages.isEmpty()) {
+      // Only a head of this very commit can name these versions, so its outcome does not matter.
+      draft.plan().pages.forEach(store.pages()::keep);
+      publish(draft, priorities);
+      return;
+    }
+    store.when(
+        StagedWrites.start(jobs.inTime().client(), draft.plan().stages),
+        isWritten -> {
+          if (isWritten) {
+            publish(draft, priorities);
+          } else {
+            onConflict.run();
+          }
+        },
+        failure ->
+            end.fail(
+                1,
+                failure.isRetrySafe()
+                    ? failure
+                    : new FlotillaException(
+                        FlotillaException.Code.UNAVAILABLE,
+                        "the key's group did not answer in time")));
+  }
+
+  private void publish(Draft draft, KeyPriorities priorities) {
+    List<Compare> compares = draft.compares();
+    List<Write> writes = draft.writes(store.level().getAsInt());
+
+    // SAFETY redis-unconfirmed-rows-are-checked: a replaced leader would give an old value
+    if (writes.isEmpty() && reads.isUnconfirmed()) {
+      commit(compares, writes, draft.replies(), priorities);
+      return;
+    }
+    if (jobs.isPipeline() && writes.isEmpty() && compares.size() > 1) {
+      store.when(
+          reads.changed(draft.rows().keysRead()),
+          changed -> answerUpTo(changed, draft.replies()),
+          end::failAll);
+      return;
+    }
+    // SAFETY redis-only-one-get-needs-no-commit: several gets are answered at different moments
+    if (!writes.isEmpty() || compares.size() > 1) {
+      commit(compares, writes, draft.replies(), priorities);
+      return;
+    }
+    answerReads(draft.replies());
+  }
+
+  /** A first job with one key took effect when that key was read, which was before all others. */
+  private void answerUpTo(Set<ByteString> changed, List<Reply> replies) {
+    int count = jobs.first().keys().size() == 1 ? 1 : 0;
+    for (; count < replies.size(); count++) {
+      // SAFETY redis-pipelined-reads-are-steady: a later read could show an earlier moment
+      if (jobs.all.get(count).keys().stream().anyMatch(changed::contains)) {
+        break;
+      }
+    }
+    if (count == 0) {
+      end.handBack();
+    } else {
+      end.answer(replies.subList(0, count));
+    }
+  }
+
+  /** Nothing was written, so an EXEC can still fail if an absent key has come and gone. */
+  private void answerReads(List<Reply> replies) {
+    Optional<WatchedKeys> absent = jobs.first().absent();
+    if (absent.isEmpty() || replies.get(0).equals(Reply.NIL_ARRAY)) {
+      end.answer(replies);
+      return;
+    }
+    store.when(
+        absent.get().haveStayedAbsent(jobs.inTime()),
+        have -> end.answer(have ? replies : List.of(Reply.NIL_ARRAY)),
+        end::failAll);
+  }
+
+  private void commit(
+      List<Compare> compares, List<Write> writes, List<Reply> replies, KeyPriorities priorities) {
+    if (!writes.isEmpty() && !end.hasConsent(replies)) {
+      return;
+    }
+    Consumer<FlotillaException> failed = failure -> end.fail(replies.size(), failure);
+    if (jobs.isTooLate()) {
+      end.giveUp("reading the keys has taken too long");
+    } else if (jobs.hasGuest() && !writes.isEmpty()) {
+      InboundJobs.offer(
+          store,
+          jobs.all,
+          replies,
+          Transaction.when(compares).then(writes),
+          agreed -> agreed.ifPresentOrElse(it -> send(it, replies, priorities), end::startAgain));
+    } else if (compares.isEmpty() && writes.size() == 1 && !writes.get(0).getCollection()) {
+      priorities.end();
+      store.when(Shortcuts.write(jobs.inTime(), writes.get(0)), any -> end.answer(replies), failed);
+    } else {
+      send(Transaction.when(compares).then(writes), replies, priorities);
+    }
+  }
+
+  private void send(Transaction transaction, List<Reply> replies, KeyPriorities priorities) {
+    boolean writes = transaction.request().getThenCount() > 0;
+    store.when(
+        transact(priorities.pass(transaction), writes),
+        result -> {
+          if (!result.succeeded()) {
+            end.conflicted(result.failed().map(FailedCondition::getKey));
+            onConflict.run();
+          } else if (writes) {
+            end.answer(replies);
+          } else {
+            answerReads(replies);
+          }
+        },
+        failure -> {
+          if (transaction.request().hasOp()
+              && failure.code() == FlotillaException.Code.SESSION_EXPIRED) {
+            store.client().callerIds().renew();
+            jobs.all.forEach(job -> job.guest().ifPresent(InboundBatch::giveBack));
+            end.startAgain();
+          } else {
+            end.fail(replies.size(), failure);
+          }
+        });
+  }
+
+  private CompletableFuture<TransactionResult> transact(Transaction transaction, boolean writes) {
+    FlotillaClient client = jobs.inTime().client();
+    Optional<WatchedKeys> absent = jobs.first().absent().filter(any -> writes);
+    // SAFETY redis-absent-keys-are-checked-under-lock: one could come and go before the commit
+    if (absent.isPresent()) {
+      return client.transactIf(transaction, () -> absent.get().haveStayedAbsent(jobs.inTime()));
+    }
+    // Further tries would hold more and more locks for a round in each shard.
+    return jobs.isPipeline() ? client.transactOnce(transaction) : client.transactWide(transaction);
+  }
+}

@@ -1,0 +1,158 @@
+package io.flotilla.shardkv.redis.commit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.ReplyRoom;
+import io.flotilla.shardkv.redis.data.Waiter;
+import io.flotilla.shardkv.redis.forward.InboundBatch;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Blocking;
+import io.flotilla.shardkv.redis.rows.Rule;
+import io.flotilla.shardkv.redis.store.WatchedKeys;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A command, or all commands of one EXEC, on its way to the store.
+ *
+ * @param keys without repetitions
+ * @param deadlineNanos when it must have its reply
+ * @param mayOverlap whether it is an increment that follows no command of its connection on the
+ *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
+ * @param guards the watched keys of an EXEC, if it has any
+ * @param memory the room that its connection has for it
+ * @param connection tells the jobs of one connection from those of others; a {@link InboundBatch}
+ *     if that connection is at another node, and a {@link Waiter} for the attempt of a blocking
+ *     command
+ * @param access the rights for the keys that a script has not declared
+ */
+public record Job(
+    Rule rule,
+    Request request,
+    List<ByteString> keys,
+    long deadlineNanos,
+    boolean mayOverlap,
+    Optional<WatchedKeys> guards,
+    ReplyRoom memory,
+    Object connection,
+    Access access,
+    Consumer<Reply> done) {
+  /** The keys of the jobs, without repetitions. */
+  public static List<ByteString> keysOf(List<Job> jobs) {
+    if (jobs.size() == 1) {
+      return jobs.get(0).keys;
+    }
+    Set<ByteString> keys = new TreeSet<>(KeyOrder.UNSIGNED);
+    jobs.forEach(job -> keys.addAll(job.keys));
+    return List.copyOf(keys);
+  }
+
+  /**
+   * The job as it leaves the order of its connection.
+   *
+   * @param isFirstOnKey whether no earlier command of the connection can still use its first key
+   * @param onReply runs before the reply is passed on
+   */
+  public Job started(long newDeadlineNanos, boolean isFirstOnKey, Consumer<Reply> onReply) {
+    return new Job(
+        rule,
+        request,
+        keys,
+        newDeadlineNanos,
+        isFirstOnKey && Shortcuts.isIncrement(rule),
+        guards,
+        memory,
+        connection,
+        access,
+        onReply.andThen(done));
+  }
+
+  /** The job with a deadline that is at least {@code nanos}, after it has waited for its client. */
+  public Job extendedTo(long nanos) {
+    long later = deadlineNanos + Math.max(0, nanos - deadlineNanos);
+    return new Job(
+        rule, request, keys, later, mayOverlap, guards, memory, connection, access, done);
+  }
+
+  /** An attempt at this blocking command. The least of its {@code sources} is its first key. */
+  public Job attempt(
+      Waiter waiter, Request next, boolean isFirst, long nanos, List<ByteString> sources) {
+    ByteString first = Collections.min(sources, KeyOrder.UNSIGNED);
+    return new Job(
+        Blocking.Attempt.of(rule, isFirst),
+        next,
+        Stream.concat(Stream.of(first), keys.stream().filter(key -> !key.equals(first))).toList(),
+        nanos,
+        /* mayOverlap= */ false,
+        guards,
+        memory,
+        waiter,
+        access,
+        waiter::answered);
+  }
+
+  public boolean isAttempt() {
+    return rule.function() instanceof Blocking.Attempt;
+  }
+
+  /** Whether a write may be sent now, by which the job gets this reply. */
+  public boolean mayCommit(Reply reply) {
+    return !(connection instanceof Waiter waiter) || waiter.mayCommit(reply);
+  }
+
+  /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */
+  public Optional<WatchedKeys> absent() {
+    return guards.filter(WatchedKeys::hasAbsentKeys);
+  }
+
+  public Optional<InboundBatch> guest() {
+    return connection instanceof InboundBatch guest ? Optional.of(guest) : Optional.empty();
+  }
+
+  /** Whether it is a PUBLISH, or an EXEC with one. */
+  public boolean publishes() {
+    return rule.command().publishes()
+        || (rule.function() instanceof Multi.Exec exec && exec.commands().publishes());
+  }
+
+  public boolean isRead() {
+    return rule.command().kind() == Command.Kind.READ;
+  }
+
+  /** Asks for room for the reply of a read, which can wait until its client has taken others. */
+  boolean lacksRoomFor(Reply reply) {
+    return isRead() && !memory.admit(ReplyWriter.bytesMax(reply)) && memory.mayWait();
+  }
+
+  String name() {
+    return rule.command().name();
+  }
+
+  /** Answers after a failure of the store, which may have hit a write that it committed with. */
+  public void fail(FlotillaException failure) {
+    if (connection instanceof InboundBatch guest) {
+      guest.giveBack();
+      return;
+    } else if (connection instanceof Waiter waiter) {
+      waiter.failed(failure);
+      return;
+    }
+    done.accept(
+        Failures.of(
+            isRead() && !failure.isRetrySafe()
+                ? new FlotillaException(
+                    FlotillaException.Code.UNAVAILABLE, "the key's group did not answer in time")
+                : failure));
+  }
+}

@@ -1,0 +1,193 @@
+package io.flotilla.shardkv.redis.commit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Refusal;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Rows;
+import io.flotilla.shardkv.redis.rows.Rule;
+import io.flotilla.shardkv.redis.store.WatchedKeys;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** The commands between MULTI and EXEC. Pure, except for the commands that use no data. */
+public final class Multi {
+  static final Reply QUEUED = new Reply.Status("QUEUED");
+  public static final Reply NOT_ALLOWED = Reply.error("Command not allowed inside a transaction");
+
+  /**
+   * More than a transaction can write, because the pages of collections are written before it. The
+   * connection's memory holds the commands until the reply of EXEC.
+   */
+  private static final long BYTES_MAX = 8L << 20;
+
+  /** The memory of a word, apart from its bytes. */
+  private static final int WORD_BYTES = 48;
+
+  /** Stands for the reply of a command without data, such as INFO. */
+  private static final int REPLY_BYTES = 2 << 10;
+
+  private static final int STEP_WORK = 500;
+
+  private record Step(Rule rule, Request request) {}
+
+  /** The function of an EXEC, with the parts from which another node can build it too. */
+  public record Exec(Multi commands, WatchedKeys watched)
+      implements BiFunction<Request, Rows, Reply> {
+    @Override
+    public Reply apply(Request request, Rows rows) {
+      // SAFETY redis-exec-compares-watched-keys: the client has computed from their old values
+      if (!watched.areUnchangedIn(rows)) {
+        return Reply.NIL_ARRAY;
+      }
+      return rows.together(() -> commands.run(rows));
+    }
+  }
+
+  private final List<Step> steps = new ArrayList<>();
+  private final Map<Integer, Supplier<Reply>> withoutData = new TreeMap<>();
+  private final Set<ByteString> keys = new TreeSet<>(KeyOrder.UNSIGNED);
+  private final Set<ByteString> sources = new LinkedHashSet<>();
+  private final int keysMax;
+  private long bytes;
+  private boolean isSpoiled;
+
+  public Multi(Set<ByteString> watched, int keysMax) {
+    this.keysMax = keysMax;
+    keys.addAll(watched);
+  }
+
+  public static Reply tooManyKeys(int keysMax) {
+    String until =
+        keysMax < TransactionLimits.KEYS_MAX
+            ? " below feature level 5; " + FeatureLevel.ADVICE
+            : "";
+    return Refusal.KEYS.error(
+        "an atomic command or a transaction has at most " + keysMax + " keys" + until);
+  }
+
+  public Reply add(Rule rule, Request request) {
+    Reply reply = admit(request, rule.command().keys(request));
+    if (!isSpoiled) {
+      steps.add(new Step(rule, request));
+    }
+    return reply;
+  }
+
+  public Reply add(Request request, Supplier<Reply> command) {
+    bytes += isSpoiled ? 0 : REPLY_BYTES;
+    Reply reply = admit(request, List.of());
+    if (!isSpoiled) {
+      withoutData.put(steps.size() + withoutData.size(), command);
+    }
+    return reply;
+  }
+
+  private Reply admit(Request request, List<ByteString> used) {
+    if (isSpoiled) {
+      return QUEUED;
+    }
+    keys.addAll(used);
+    request.words().forEach(word -> bytes += WORD_BYTES + word.size());
+    // All calls of a loaded script share one copy of its source.
+    if (request.keyword(0).startsWith("evalsha") && !sources.add(request.word(1))) {
+      bytes -= request.word(1).size();
+    }
+    if (keys.size() > keysMax) {
+      spoil();
+      return tooManyKeys(keysMax);
+    }
+    if (bytes > BYTES_MAX) {
+      spoil();
+      return Refusal.BYTES.error(
+          "the commands of a transaction have at most " + BYTES_MAX + " bytes");
+    }
+    return QUEUED;
+  }
+
+  public long heldBytes() {
+    return bytes;
+  }
+
+  public void spoil() {
+    isSpoiled = true;
+    keys.clear();
+    steps.clear();
+  }
+
+  /** Why EXEC must not run. The caller's rights may have changed since a command was queued. */
+  public Optional<Reply> refusal(Access access) {
+    if (isSpoiled) {
+      return Optional.of(
+          new Reply.Failure("EXECABORT Transaction discarded because of previous errors."));
+    }
+    return steps.stream()
+        .flatMap(step -> step.rule().command().check(step.request(), access).stream())
+        .findFirst()
+        .map(Failures::of);
+  }
+
+  /** The keys of the commands, and the watched ones. */
+  public List<ByteString> keys() {
+    return List.copyOf(keys);
+  }
+
+  boolean publishes() {
+    return steps.stream().anyMatch(step -> step.rule().command().publishes());
+  }
+
+  /** The commands that use data. */
+  public List<Request> requests() {
+    return steps.stream().map(Step::request).toList();
+  }
+
+  /** All commands as one, which does nothing if a watched key has changed. */
+  public Rule rule(WatchedKeys watched) {
+    boolean writes =
+        steps.stream().anyMatch(step -> step.rule().command().kind() == Command.Kind.WRITE);
+    return new Rule(
+        Command.keyless("exec", 1, writes ? Command.Kind.WRITE : Command.Kind.READ),
+        steps.stream()
+            .map(step -> step.rule().needs())
+            .max(Comparator.naturalOrder())
+            .orElse(Rule.Needs.HEAD),
+        steps.stream().anyMatch(step -> step.rule().hasScript()),
+        new Exec(this, watched));
+  }
+
+  private Reply run(Rows rows) {
+    List<Reply> replies = new ArrayList<>(steps.size());
+    for (Step step : steps) {
+      Reply reply = step.rule().applyAsStep(step.request(), rows);
+      rows.charge(STEP_WORK + ReplyWriter.bytesMax(reply));
+      replies.add(reply);
+    }
+    return new Reply.Array(replies);
+  }
+
+  /** If the rule has committed, runs the commands that use no data and adds their replies. */
+  public Reply complete(Reply ofRule) {
+    if (!(ofRule instanceof Reply.Array array) || withoutData.isEmpty()) {
+      return ofRule;
+    }
+    List<Reply> replies = new ArrayList<>(array.items());
+    withoutData.forEach((position, command) -> replies.add(position, command.get()));
+    return new Reply.Array(replies);
+  }
+}

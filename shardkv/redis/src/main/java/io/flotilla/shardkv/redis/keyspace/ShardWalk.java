@@ -1,0 +1,161 @@
+package io.flotilla.shardkv.redis.keyspace;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.call.Backoff;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.shardkv.redis.store.Store;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Reads the keys of some shards, one shard after the other and each in the order of its keys. Such
+ * a position means the same at any leader and in any group. Owned by the loop.
+ */
+final class ShardWalk {
+  /** While shards fit in one page each, up to this many are read ahead. */
+  private static final int SHARDS_AT_ONCE_MAX = 16;
+
+  /** Takes the pages. */
+  interface Visitor {
+    /** Returns whether the walk goes on. */
+    boolean visit(int shard, ScanResponse page);
+  }
+
+  private final Store store;
+  private final int shardCount;
+  private final ScanRequest scan;
+  private final Consumer<FlotillaException> failed;
+
+  /**
+   * @param scan the prefix and the limit of each page
+   */
+  ShardWalk(
+      Store store, int shardCount, ScanRequest.Builder scan, Consumer<FlotillaException> failed) {
+    this.store = store;
+    this.shardCount = shardCount;
+    this.scan = scan.setValueBytes(0).build();
+    this.failed = failed;
+  }
+
+  private static boolean isUsable(ScanResponse page) {
+    return page.getCoveredCount() > 0 && (page.getRowsCount() > 0 || !page.getMore());
+  }
+
+  static ByteString lastKey(ScanResponse page) {
+    return page.getRows(page.getRowsCount() - 1).getKey();
+  }
+
+  /**
+   * @param after the walk begins after this key of the first shard
+   * @param ended runs when the visitor has stopped, or has seen all pages
+   */
+  void start(List<Integer> shards, ByteString after, Visitor visitor, Runnable ended) {
+    new Walk(shards, after, visitor, ended).next(1);
+  }
+
+  /** The scan for {@link #count}. */
+  static ScanRequest.Builder counting(ByteString prefix) {
+    return ScanRequest.newBuilder()
+        .setPrefix(prefix)
+        .setCountOnly(true)
+        .setLimit(KeyLimits.SCAN_ROWS_MAX);
+  }
+
+  /** Passes on the number of keys that the scan finds in the shards. */
+  void count(List<Integer> shards, LongConsumer then) {
+    long[] keys = {0};
+    start(
+        shards,
+        ByteString.EMPTY,
+        (shard, page) -> {
+          keys[0] += page.getSkipped() + (long) page.getRowsCount();
+          return true;
+        },
+        () -> then.accept(keys[0]));
+  }
+
+  private final class Walk {
+    private final ArrayDeque<Integer> shards;
+    private final Visitor visitor;
+    private final Runnable ended;
+    private ByteString after;
+    private long deadlineNanos = store.newDeadlineNanos();
+    private int misses;
+
+    Walk(List<Integer> shards, ByteString after, Visitor visitor, Runnable ended) {
+      this.shards = new ArrayDeque<>(shards);
+      this.after = after;
+      this.visitor = visitor;
+      this.ended = ended;
+    }
+
+    void next(int width) {
+      if (shards.isEmpty()) {
+        ended.run();
+        return;
+      }
+      List<CompletableFuture<Outcome>> pages = new ArrayList<>();
+      for (int shard : shards.stream().limit(width).toList()) {
+        ScanRequest.Builder page =
+            scan.toBuilder().addShards(shard).setAfter(pages.isEmpty() ? after : ByteString.EMPTY);
+        pages.add(store.call(keyOf(shard), Operation.newBuilder().setScan(page)));
+      }
+      store.when(Futures.all(pages), this::take, failed);
+    }
+
+    private void take(List<Outcome> pages) {
+      for (Outcome outcome : pages) {
+        ScanResponse page = outcome.getScan();
+        // SAFETY redis-pages-cover-their-shard: the group that a shard has left finds no keys
+        if (!isUsable(page)) {
+          findOwner();
+          return;
+        }
+        deadlineNanos = store.newDeadlineNanos();
+        misses = 0;
+        if (!visitor.visit(shards.element(), page)) {
+          ended.run();
+          return;
+        }
+        if (page.getMore()) {
+          after = lastKey(page);
+          next(1);
+          return;
+        }
+        shards.remove();
+        after = ByteString.EMPTY;
+      }
+      next(Math.min(2 * pages.size(), SHARDS_AT_ONCE_MAX));
+    }
+
+    /** Unlike a scan, a get waits for a move, and teaches the client where the shard is now. */
+    private void findOwner() {
+      if (store.isTooLateFor(deadlineNanos)) {
+        failed.accept(
+            new FlotillaException(
+                FlotillaException.Code.UNAVAILABLE, "no group serves shard " + shards.element()));
+        return;
+      }
+      long pauseNanos = new Backoff(store.random()).nanosAfter(misses++);
+      store.when(
+          store.client().exists(keyOf(shards.element())),
+          any -> store.loop().schedule(pauseNanos, () -> next(1)),
+          failed);
+    }
+
+    private ByteString keyOf(int shard) {
+      return KeySlot.keyIn(shard * (KeySlot.SLOTS / shardCount));
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.flotilla.shardkv.redis.rows;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.pages.Page;
+import io.flotilla.shardkv.redis.pages.PageFault;
+import io.flotilla.shardkv.redis.pages.PageRef;
+import io.flotilla.shardkv.redis.pages.PageSource;
+import io.flotilla.shardkv.redis.resp.Refusal;
+import io.flotilla.shardkv.redis.rows.PageCache.Name;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** The pages that one run over {@link Rows} has used, and those that it lacks. Pure. */
+final class PageUse {
+
+  /** After so many pages no further job joins a commit, because few more fit a transaction. */
+  private static final int SHARED_PAGES_MAX = 128;
+
+  private final KnownPages known;
+  private final Rows rows;
+  private final Set<Name> used = new LinkedHashSet<>();
+  private final Set<Name> lacking = new LinkedHashSet<>();
+  private long bytes;
+  private boolean hasGuessed;
+  private boolean lackedBeforeCommand;
+
+  PageUse(KnownPages known, Rows rows) {
+    this.known = known;
+    this.rows = rows;
+  }
+
+  void beginCommand() {
+    lackedBeforeCommand = !lacking.isEmpty();
+  }
+
+  /** With any, the run means nothing. */
+  Set<Name> lacking() {
+    return lacking;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  boolean hasUsedEnough() {
+    return used.size() > SHARED_PAGES_MAX;
+  }
+
+  PageSource sourceOf(ByteString head, long id) {
+    return new Source(head, id);
+  }
+
+  private static PageFault tooMuch() {
+    return PageFault.of(
+        Refusal.WORK,
+        "a command or transaction may read about 32 MiB or 250,000 elements of collections, and"
+            + " change about 25,000; work in parts, such as ranges or scans");
+  }
+
+  private final class Source implements PageSource {
+    private final ByteString head;
+    private final long id;
+
+    Source(ByteString head, long id) {
+      this.head = head;
+      this.id = id;
+    }
+
+    @Override
+    public Optional<Page> find(PageRef ref) {
+      Name name = new Name(head, id, ref);
+      if (known.isDamaged(name)) {
+        throw PageFault.damaged();
+      }
+      if (!used.contains(name)) {
+        if (!rows.allows(bytes + ref.pageBytes())) {
+          // The refusal needs none of the pages that this command has asked for.
+          if (!lackedBeforeCommand) {
+            lacking.clear();
+          }
+          throw tooMuch();
+        }
+        bytes += ref.pageBytes();
+        used.add(name);
+      }
+      Optional<Page> page = known.find(name);
+      if (page.isEmpty()) {
+        lacking.add(name);
+      }
+      return page;
+    }
+
+    @Override
+    public void guess(PageRef ref) {
+      Name name = new Name(head, id, ref);
+      if (ref.pageBytes() <= 2 * pageBytes() && known.find(name).isEmpty()) {
+        lacking.add(name);
+      }
+    }
+
+    @Override
+    public int takeGuesses() {
+      int guesses = hasGuessed ? 0 : known.guesses();
+      hasGuessed = true;
+      return guesses;
+    }
+
+    @Override
+    public void charge(long units) {
+      if (!rows.allows(rows.work() + units)) {
+        throw tooMuch();
+      }
+      rows.charge(units);
+    }
+
+    @Override
+    public int pageBytes() {
+      return known.cache.pageBytes();
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.flotilla.shardkv.service.gate;
+
+import io.flotilla.raft.RaftGroup;
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+
+/**
+ * Knows which groups lack disk space, and whether this node's files keep up. On the loop.
+ *
+ * @param forData names the disk that keeps a group from taking more data, if there is one
+ * @param forLog names the disk that keeps a group from logging anything, if there is one
+ * @param pressure how near this node is to stalling its writers, from 0 to 1
+ */
+public record Shortages(
+    Function<RaftGroup<?>, Optional<String>> forData,
+    Function<RaftGroup<?>, Optional<String>> forLog,
+    DoubleSupplier pressure) {
+  public Optional<String> of(RaftGroup<?> group) {
+    return forData.apply(group);
+  }
+
+  Optional<String> ofLog(RaftGroup<?> group) {
+    return forLog.apply(group);
+  }
+}

@@ -1,0 +1,88 @@
+package io.flotilla.shardkv.service.lock;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.shardkv.rules.LockIndex;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The uses of keys for which a call waits in {@link LockQueues}. A lease counts as one more key:
+ * puts under it share that key, and its revoke needs it alone.
+ */
+final class AwaitedKeys {
+  private AwaitedKeys() {}
+
+  static List<Part.Claim> of(KvCommand command, LockIndex locks) {
+    if (command instanceof KvCommand.Mutate mutate) {
+      return List.of(write(mutate.shard(), mutate.key()));
+    }
+    if (command instanceof KvCommand.DeleteRange step) {
+      return List.of(step.claim());
+    }
+    if (command instanceof KvCommand.Prepare prepare && locks.get(prepare.lock()).isEmpty()) {
+      return ofPrepare(prepare);
+    }
+    return command instanceof KvCommand.Decide decide && decide.mayWait()
+        ? decide.part().claims()
+        : List.of();
+  }
+
+  static List<Part.Claim> ofPrepare(KvCommand.Prepare prepare) {
+    List<Part.Claim> claims = new ArrayList<>(prepare.part().claims());
+    for (Branch branch : Branch.values()) {
+      for (Part.Write write : prepare.part().writes(branch)) {
+        if (write.lease() != 0) {
+          claims.add(ofLease(prepare.shard(), write.lease(), false));
+        }
+      }
+    }
+    return claims;
+  }
+
+  static List<Part.Claim> ofRevoke(OpenGroup group, int shard, long lease) throws StoreDamage {
+    List<Part.Claim> claims = new ArrayList<>(List.of(ofLease(shard, lease, true)));
+    group.machine().reads().leasedKeys(shard, lease).forEach(key -> claims.add(write(shard, key)));
+    return claims;
+  }
+
+  /**
+   * The keys and prefixes on which a get asks this group for priority.
+   *
+   * @param isList whether its list of keys counts
+   */
+  static List<Part.Claim> ofPriority(OpenGroup group, Operation get, boolean isList) {
+    if (!isList) {
+      return List.of(ofPriority(get, get.getGet().getKey(), get.getPriorityOnPrefix()));
+    }
+    return get.getPriorityKeysList().stream()
+        .map(each -> ofPriority(get, each.getKey(), each.getIsPrefix()))
+        .filter(claim -> group.machine().shard(claim.key().shard()).phase().serves())
+        .toList();
+  }
+
+  private static Part.Claim ofPriority(Operation get, ByteString key, boolean isPrefix) {
+    int shard = KeySlot.shard(key, get.getShardCount());
+    return isPrefix && KeySlot.hasTag(key)
+        ? new Part.Claim(new Part.Key(shard, key), true, Optional.of(KeyRange.ofPrefix(key)))
+        : write(shard, key);
+  }
+
+  private static Part.Claim write(int shard, ByteString key) {
+    return new Part.Claim(new Part.Key(shard, key), true);
+  }
+
+  /** A real key with these bytes would only share the lease's place in a queue. */
+  private static Part.Claim ofLease(int shard, long lease, boolean isWrite) {
+    ByteString name = ByteString.copyFromUtf8("\0lease " + shard + " " + lease);
+    return new Part.Claim(new Part.Key(shard, name), isWrite);
+  }
+}

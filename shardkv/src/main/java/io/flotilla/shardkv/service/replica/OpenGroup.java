@@ -1,0 +1,35 @@
+package io.flotilla.shardkv.service.replica;
+
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.service.queue.WaitingRoom;
+
+/**
+ * A group of shards with a replica here. Owned by the loop.
+ *
+ * @param raft its consensus
+ * @param machine its state
+ * @param log shares out the room in its log
+ */
+public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
+  /** Wraps a replica, so that a cut can pause its proposals. */
+  public OpenGroup(
+      RaftGroup<KvResult> raft,
+      KvMachine machine,
+      EraOpener opener,
+      WaitingRoom room,
+      long logBytesMax) {
+    this(new PausableGroup(raft, opener, room), machine, new LogGate(room, logBytesMax));
+  }
+
+  /** Whether the local replica considers itself the leader. */
+  public boolean isLedHere() {
+    return raft.isLeader();
+  }
+
+  /** Whether the replica is open and leads, so that a call has a reason to wait for it. */
+  public boolean takesCalls() {
+    return machine.isOpen() && isLedHere();
+  }
+}

@@ -1,0 +1,298 @@
+package io.flotilla.shardkv.store;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.shardkv.store.checkpoint.Checkpoint;
+import io.flotilla.shardkv.store.checkpoint.CheckpointDirectory;
+import io.flotilla.shardkv.store.checkpoint.Layer;
+import io.flotilla.shardkv.store.checkpoint.Manifest;
+import io.flotilla.shardkv.store.compaction.CheckpointWriter;
+import io.flotilla.shardkv.store.compaction.CheckpointWriter.Heading;
+import io.flotilla.shardkv.store.compaction.LayerWriter;
+import io.flotilla.shardkv.store.compaction.MergeRules;
+import io.flotilla.shardkv.store.compaction.Sweeper;
+import io.flotilla.shardkv.store.compaction.ValueRules;
+import io.flotilla.shardkv.store.memory.Overlay;
+import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.TableFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Starts the work that replaces a store's checkpoint: a new checkpoint, and beside it merges of
+ * different layers, or one sweep. On the group's loop.
+ */
+final class CompactionScheduler {
+  private final StoreSeams seams;
+  private final CheckpointDirectory directory;
+  private final OnDiskRows files;
+  private long restores;
+
+  private final List<Merge> merges = new ArrayList<>();
+
+  /** The number of oldest layers that a running sweep has reserved. */
+  private int swept;
+
+  /** The {@link MergeRules#waste} of reads since the store last had one layer. */
+  private long waste;
+
+  CompactionScheduler(StoreSeams seams, CheckpointDirectory directory, OnDiskRows files) {
+    this.seams = seams;
+    this.directory = directory;
+    this.files = files;
+  }
+
+  /** Writes a checkpoint of the changes, merged with the smallest layers. */
+  void checkpoint(Heading heading, Overlay changes, Consumer<Optional<DiskException>> ended) {
+    Checkpoint base = files.newest();
+    long bytes = changes.liveBytes() + seams.sizes().smallBytes();
+    int absorbed =
+        changes.namespaces().isEmpty()
+            ? 0
+            : MergeRules.absorbed(base.manifest().layers(), bytes, free(), seams.sizes());
+    LayerWriter.Sources sources = sources(changes, base.layers().subList(0, absorbed));
+    MergeRules.Step all =
+        new MergeRules.Step(
+            Optional.empty(), List.copyOf(sources.namespaces()), Optional.empty(), bytes);
+    CheckpointWriter.begin(
+        directory,
+        seams,
+        new CheckpointWriter.Plan(
+            Optional.of(heading), base, sources, all, changes.liveBytes(), restores),
+        new Writing("flotilla_store_checkpoint", ended));
+  }
+
+  /**
+   * Starts a merge if one is due, and calls {@code then} after it. Concurrent checkpoints add their
+   * layers on top, and those can be merged meanwhile. A failed merge is retried after the next
+   * checkpoint. No checkpoint may be running.
+   */
+  void maybeMerge(Consumer<Optional<DiskException>> then) {
+    Manifest manifest = files.newest().manifest();
+    int free = free();
+    if (swept > 0 || !MergeRules.mayReserve(manifest.layers().size())) {
+      return;
+    }
+    boolean hasOldTables =
+        format() != TableFormat.PAIRS
+            && !manifest.tables().stream().allMatch(TableEntry::hasBlocks);
+    boolean takesAll = merges.isEmpty() && (hasOldTables || (free > 1 && isWorn()));
+    if (takesAll) {
+      seams.meter().count("flotilla_store_read_merges_total", hasOldTables ? 0 : 1);
+      waste = 0;
+    }
+    Optional<MergeRules.Run> due =
+        takesAll
+            ? Optional.of(new MergeRules.Run(0, free))
+            : MergeRules.due(manifest.layers(), free, seams.sizes());
+    due.ifPresent(
+        run -> {
+          Merge merge = new Merge(files.newest().layers().subList(run.from(), run.to()), then);
+          merges.add(merge);
+          merge.step(Optional.empty());
+        });
+  }
+
+  /** Counts the {@link MergeRules#waste} of a read. */
+  void wasted(long more) {
+    waste += more;
+  }
+
+  /** Whether reads have paid for a merge of all layers, and none is running. */
+  boolean isWorn() {
+    return !isMerging() && MergeRules.isWorthOneLayer(waste, files.newest().size(), seams.sizes());
+  }
+
+  /** Starts a {@link Sweeper}. No checkpoint, merge or sweep may be running. */
+  void sweep(Consumer<Optional<DiskException>> ended) {
+    List<Layer> layers = files.newest().layers();
+    if (!MergeRules.mayReserve(layers.size())) {
+      ended.accept(Optional.of(new DiskException.Full("no space to merge the newest layers")));
+      return;
+    }
+    swept = layers.size();
+    long begunAfter = restores;
+    Writing writing =
+        new Writing(
+            "flotilla_store_sweep",
+            failure -> {
+              swept = restores == begunAfter ? 0 : swept;
+              ended.accept(failure);
+            });
+    seams
+        .fileLoop()
+        .execute(new Sweeper(seams, directory, layers, format(), restores, writing)::run);
+  }
+
+  /** Whether a merge or sweep is running. */
+  boolean isMerging() {
+    return swept > 0 || !merges.isEmpty();
+  }
+
+  /** A snapshot has replaced the checkpoint, which cancels all running work. */
+  void restored() {
+    restores++;
+    swept = 0;
+    merges.clear();
+  }
+
+  /** The number of newest layers above all that are reserved. */
+  private int free() {
+    List<Layer> layers = files.newest().layers();
+    return merges.stream()
+        .mapToInt(merge -> layers.indexOf(merge.inputs.get(0)))
+        .min()
+        .orElse(Math.max(0, layers.size() - swept));
+  }
+
+  /** A node learns the level only some time after its start, but its tables may prove it. */
+  private TableFormat format() {
+    boolean isAtLevel = seams.level().getAsInt() >= FeatureLevel.FOURTH;
+    // SAFETY blocks-need-their-level: an older node could not read a snapshot of these tables
+    if (!isAtLevel && !files.newest().manifest().needsFourthLevel()) {
+      return TableFormat.PAIRS;
+    }
+    return seams.sizes().format();
+  }
+
+  private LayerWriter.Sources sources(Overlay changes, List<Layer> inputs) {
+    List<Layer> all = files.newest().layers();
+    boolean isOldest = all.isEmpty() || inputs.contains(all.get(all.size() - 1));
+    return new LayerWriter.Sources(
+        changes,
+        inputs,
+        isOldest,
+        seams.sizes().fileBytes(),
+        format(),
+        ValueRules.stayingInMerge(files.newest().manifest(), seams.sizes()));
+  }
+
+  /**
+   * A merge that commits a few namespaces at a time, so that it needs spare space only for those.
+   * Every step leaves a valid checkpoint, so nothing must resume it after a crash.
+   */
+  private final class Merge extends Writing {
+    private List<Layer> inputs;
+    private Optional<Namespace> next = Optional.empty();
+
+    Merge(List<Layer> inputs, Consumer<Optional<DiskException>> ended) {
+      super("flotilla_store_merge", ended);
+      this.inputs = inputs;
+    }
+
+    void step(Optional<Namespace> first) {
+      LayerWriter.Sources sources = sources(new Overlay(seams.memory()), inputs);
+      // The old manifest cannot say that a part of a table is gone.
+      long tableBytes =
+          sources.format() == TableFormat.PAIRS ? Long.MAX_VALUE : sources.tableBytesMax();
+      MergeRules.Step step =
+          MergeRules.step(inputs.stream().map(Layer::entry).toList(), first, tableBytes);
+      next = step.next();
+      CheckpointWriter.begin(
+          directory,
+          seams,
+          new CheckpointWriter.Plan(Optional.empty(), files.newest(), sources, step, 0, restores),
+          this);
+    }
+
+    @Override
+    void adopted(List<Layer> layers) {
+      if (next.isPresent() && merges.contains(this) && !files.isClosed()) {
+        inputs = layers;
+        step(next);
+      } else {
+        end(Optional.empty());
+      }
+    }
+
+    @Override
+    void end(Optional<DiskException> failure) {
+      merges.remove(this);
+      super.end(failure);
+    }
+  }
+
+  /** Adopts a written checkpoint, unless a restore superseded it, and reports the result. */
+  private class Writing implements CheckpointWriter.Listener, Sweeper.Listener {
+    private final long startNanos = seams.loop().nanoTime();
+    private final long begunAfter = restores;
+    private final String metric;
+    private final Consumer<Optional<DiskException>> ended;
+
+    Writing(String metric, Consumer<Optional<DiskException>> ended) {
+      this.metric = metric;
+      this.ended = ended;
+    }
+
+    @Override
+    public void written(Checkpoint checkpoint, List<Layer> layers) {
+      seams
+          .loop()
+          .execute(
+              () -> {
+                adopt(checkpoint);
+                adopted(layers);
+              });
+    }
+
+    /** The store now has {@code layers} in place of the inputs. */
+    void adopted(List<Layer> layers) {
+      end(Optional.empty());
+    }
+
+    @Override
+    public void committed(Checkpoint checkpoint, Runnable next) {
+      seams
+          .loop()
+          .execute(
+              () -> {
+                adopt(checkpoint);
+                // The next table may need the space of the one that was just replaced.
+                files.afterReads(next);
+              });
+    }
+
+    @Override
+    public void failed(DiskException failure) {
+      ended(Optional.of(failure));
+    }
+
+    @Override
+    public void ended(Optional<DiskException> failure) {
+      seams.loop().execute(() -> end(failure));
+    }
+
+    @Override
+    public void damaged(StoreDamage damage) {
+      failed(new DiskException.Broken(damage.file() + " is damaged", damage));
+      seams.loop().execute(() -> files.damaged(damage));
+    }
+
+    private void adopt(Checkpoint checkpoint) {
+      if (restores == begunAfter) {
+        files.takeOver(checkpoint);
+      } else {
+        files.release(checkpoint);
+      }
+    }
+
+    void end(Optional<DiskException> failure) {
+      if (files.newest().layers().size() <= 1) {
+        waste = 0;
+      }
+      if (failure.isPresent()) {
+        seams.meter().count(metric + "_failures_total", 1);
+      } else {
+        seams.meter().observe(metric + "_seconds", (seams.loop().nanoTime() - startNanos) / 1e9);
+      }
+      if (!files.isClosed()) {
+        ended.accept(failure);
+      }
+    }
+  }
+}

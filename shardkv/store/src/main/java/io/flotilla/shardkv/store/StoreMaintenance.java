@@ -1,0 +1,223 @@
+package io.flotilla.shardkv.store;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.raft.StateMachine.CheckpointDone;
+import io.flotilla.raft.StateMachine.Thrift;
+import io.flotilla.shardkv.store.KvStore.LiveRows;
+import io.flotilla.shardkv.store.checkpoint.Layer;
+import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.compaction.CheckpointWriter.Heading;
+import io.flotilla.shardkv.store.compaction.MergeRules;
+import io.flotilla.shardkv.store.memory.RecentRows;
+import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKind;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Knows when a store needs a checkpoint or a sweep, and puts its checkpoints, merges and sweeps in
+ * order. On the group's loop.
+ */
+final class StoreMaintenance {
+  private final StoreSeams seams;
+  private final RecentRows recent;
+  private final OnDiskRows files;
+  private final KeyGaps gaps;
+
+  /** The checkpoints that have begun, oldest first. Their rows are frozen. */
+  private final ArrayDeque<Begun> begun = new ArrayDeque<>();
+
+  private boolean isCheckpointing;
+  private long restores;
+
+  /** File bytes of dropped namespaces, if they are enough to trigger a merge; otherwise 0. */
+  private long goneBytes;
+
+  /** The session rows that were removed since the last checkpoint began. */
+  private long removedSessions;
+
+  /** Whether any row was removed since then. */
+  private boolean hasRemovals;
+
+  /** Starts the sweep that waits for the end of a checkpoint or merge. */
+  private Optional<Runnable> wantedSweep = Optional.empty();
+
+  private record Begun(Heading heading, long restores, CheckpointDone done) {}
+
+  StoreMaintenance(StoreSeams seams, RecentRows recent, OnDiskRows files) {
+    this.seams = seams;
+    this.recent = recent;
+    this.files = files;
+    this.gaps = new KeyGaps(recent, files, seams.meter(), this);
+  }
+
+  KeyGaps gaps() {
+    return gaps;
+  }
+
+  /** A row was removed. */
+  void removed(RowKind kind) {
+    hasRemovals = true;
+    removedSessions += kind == RowKind.SESSION ? 1 : 0;
+  }
+
+  /** A scan begins a walk of each namespace in each layer. */
+  void scanned(List<Namespace> namespaces) {
+    wasted(namespaces.stream().mapToLong(files.newest()::extraWalks).sum(), 0);
+  }
+
+  /** A read has passed entries that show no row. Some belong to keys that are removed. */
+  void skipped(long entries, long ofRemovedKeys) {
+    seams.meter().count("flotilla_store_skipped_rows_total", entries);
+    // A key that has a row costs one entry of each layer at most, as the start of a walk does.
+    wasted(0, ofRemovedKeys);
+  }
+
+  private void wasted(long extraWalks, long passedEntries) {
+    files.rewrites().wasted(MergeRules.waste(extraWalks, passedEntries));
+    if (!isCheckpointing
+        && !files.isClosed()
+        && files.newest().layers().size() > 1
+        && files.rewrites().isWorn()) {
+      files.rewrites().maybeMerge(this::merged);
+    }
+  }
+
+  /** A namespace was dropped. */
+  void dropped() {
+    goneBytes = muchGoneBytes();
+  }
+
+  /** A snapshot has replaced the checkpoint. */
+  void restored() {
+    restores++;
+    // SAFETY snapshots-end-gaps: the new files may have rows in them
+    gaps.forget();
+    goneBytes = 0;
+  }
+
+  int checkpointsBegun() {
+    return begun.size();
+  }
+
+  /**
+   * Also requests a checkpoint just to free space, because a group whose shards have moved away may
+   * never write again. A busy group waits until a whole file can be freed; otherwise each small
+   * departing shard would cause all others to be rewritten. A quiet group also writes the removals
+   * that slow its reads, because a merge can drop only those in files.
+   */
+  boolean wantsCheckpoint(boolean isQuiet) {
+    long worthIt = isQuiet ? 1 : seams.sizes().fileBytes();
+    return !isCheckpointing
+        && (goneBytes >= worthIt
+            || (isQuiet && hasRemovals && files.rewrites().isWorn())
+            || seams.memory().isCheckpointDue(recent.activeBytes()));
+  }
+
+  /** What is in the files and is neither live data nor known overhead counts as dead. */
+  boolean wastesSpace(Thrift thrift, LiveRows live) {
+    if (files.newest().layers().isEmpty()) {
+      return false;
+    }
+    long filedBytes = MergeRules.size(removedSessions, files.newest().wastedValueBytes());
+    TreeSet<Namespace> namespaces = new TreeSet<>();
+    for (Layer layer : files.newest().layers()) {
+      filedBytes += layer.entry().size() - layer.overheadBytes();
+      layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
+    }
+    long liveBytes = 0;
+    for (Namespace namespace : namespaces) {
+      liveBytes += MergeRules.size(live.rows(namespace), live.bytes(namespace));
+    }
+    return !namespaces.isEmpty()
+        && MergeRules.isWasteful(filedBytes - liveBytes, liveBytes, thrift, seams.sizes());
+  }
+
+  void freeSpace(Thrift thrift, LiveRows live, CheckpointDone done) {
+    Consumer<Optional<DiskException>> ended =
+        failure -> failure.ifPresentOrElse(done::failed, done::durable);
+    wantedSweep =
+        Optional.of(
+            () -> {
+              // The checkpoint or merge before may have done the work.
+              if (wastesSpace(thrift, live)) {
+                files.rewrites().sweep(ended);
+              } else {
+                files.afterReads(() -> seams.loop().execute(done::durable));
+              }
+            });
+    maybeSweep();
+  }
+
+  void checkpoint(Heading heading, CheckpointDone done) {
+    Check.that(!files.isClosed(), "a checkpoint after close");
+    removedSessions = 0;
+    hasRemovals = false;
+    recent.freeze();
+    begun.add(new Begun(heading, restores, done));
+    writeNext();
+  }
+
+  private long muchGoneBytes() {
+    long bytes = 0;
+    long gone = 0;
+    for (NamespaceEntry entry : files.namespaces()) {
+      bytes += entry.bytes();
+      gone += recent.hidesFiles(entry.namespace()) ? entry.bytes() : 0;
+    }
+    return MergeRules.isMuch(gone, bytes - gone) ? gone : 0;
+  }
+
+  /** The merge's layer may complete a run of the next size. */
+  private void merged(Optional<DiskException> failure) {
+    maybeSweep();
+    if (failure.isEmpty() && !isCheckpointing) {
+      files.rewrites().maybeMerge(this::merged);
+    }
+  }
+
+  private void maybeSweep() {
+    // SAFETY swept-layers-are-not-merged: two writers would replace the same layer
+    if (!isCheckpointing && !files.rewrites().isMerging()) {
+      Optional<Runnable> sweep = wantedSweep;
+      wantedSweep = Optional.empty();
+      sweep.ifPresent(Runnable::run);
+    }
+  }
+
+  private void writeNext() {
+    if (isCheckpointing || files.isClosed() || begun.isEmpty()) {
+      return;
+    }
+    isCheckpointing = true;
+    Begun next = begun.element();
+    // SAFETY restore-ends-waiting-checkpoints: an old header would label the restored rows
+    if (next.restores != restores) {
+      ended(Optional.of(new DiskException.Full("a restored checkpoint took its place")));
+      return;
+    }
+    files.rewrites().checkpoint(next.heading, recent.oldestFrozen(), this::ended);
+  }
+
+  private void ended(Optional<DiskException> failure) {
+    CheckpointDone done = begun.remove().done;
+    isCheckpointing = false;
+    if (failure.isPresent()) {
+      recent.notWritten();
+    } else {
+      // SAFETY checkpoints-shorten-gaps: walks would jump over the rows that leave memory
+      gaps.written();
+      recent.written();
+      files.rewrites().maybeMerge(this::merged);
+    }
+    goneBytes = muchGoneBytes();
+    maybeSweep();
+    failure.ifPresentOrElse(done::failed, done::durable);
+    writeNext();
+  }
+}

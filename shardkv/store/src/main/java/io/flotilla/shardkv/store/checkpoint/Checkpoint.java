@@ -1,0 +1,259 @@
+package io.flotilla.shardkv.store.checkpoint;
+
+import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
+import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.compaction.ValueRules;
+import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyPrefixes;
+import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.FileEntry;
+import io.flotilla.shardkv.store.table.KeyFilter;
+import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableKey;
+import io.flotilla.shardkv.store.walk.GapWalk;
+import io.flotilla.shardkv.store.walk.LayerWalk;
+import io.flotilla.shardkv.store.walk.MergedWalk;
+import io.flotilla.shardkv.store.walk.StoredRow;
+import io.flotilla.shardkv.store.walk.WalkCursor;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * An immutable checkpoint: layers of memory-mapped sorted tables. The newest layer with a key wins.
+ * Usable on any loop while it is retained.
+ */
+public final class Checkpoint {
+  /** The checkpoint of a new store. */
+  public static final Checkpoint NONE =
+      new Checkpoint(SnapshotHeader.NONE, ByteString.EMPTY, List.of());
+
+  private static final KeyRange PAGES = KeyRange.ofPrefix(PageKey.MARK);
+
+  private final Manifest manifest;
+  private final List<Layer> layers;
+  private final List<FileEntry> files;
+  private final long wastedValueBytes;
+  private final long size;
+  private final long entries;
+
+  /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
+  private final Set<Namespace> namespaces = new LinkedHashSet<>();
+
+  /** {@code layers} are ordered newest first. */
+  public Checkpoint(SnapshotHeader header, ByteString meta, List<Layer> layers) {
+    this.manifest = new Manifest(header, meta, layers.stream().map(Layer::entry).toList());
+    this.layers = List.copyOf(layers);
+    this.files = manifest.files();
+    this.wastedValueBytes = ValueRules.wastedBytes(manifest.tables());
+    this.size = manifest.layers().stream().mapToLong(LayerEntry::size).sum();
+    this.entries = manifest.layers().stream().mapToLong(LayerEntry::entries).sum();
+    for (Layer layer : layers) {
+      layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
+    }
+  }
+
+  public Manifest manifest() {
+    return manifest;
+  }
+
+  /** Newest first. */
+  public List<Layer> layers() {
+    return layers;
+  }
+
+  /** The {@link Manifest#files}. */
+  public List<FileEntry> files() {
+    return files;
+  }
+
+  /** See {@link ValueRules#wastedBytes}. */
+  public long wastedValueBytes() {
+    return wastedValueBytes;
+  }
+
+  /** The {@code MergeRules.size} of the entries of all layers. */
+  public long size() {
+    return size;
+  }
+
+  /** The mean {@link #size} of an entry. */
+  public long entryBytes() {
+    return size / Math.max(1, entries);
+  }
+
+  /** How many walks of a namespace a checkpoint of one layer would spare. */
+  public int extraWalks(Namespace namespace) {
+    int walks = 0;
+    for (Layer layer : layers) {
+      walks += layer.covers(namespace) ? 1 : 0;
+    }
+    return Math.max(0, walks - 1);
+  }
+
+  public List<TableFile> tables() {
+    return layers.stream().flatMap(layer -> layer.tables().stream()).toList();
+  }
+
+  public Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage {
+    Optional<StoredRow> row = find(namespace, kind, key);
+    return row.isPresent() ? Optional.of(row.get().whole()) : Optional.empty();
+  }
+
+  public Optional<RowHead> head(RowKey row) throws StoreDamage {
+    return find(row.namespace(), row.kind(), row.key()).flatMap(StoredRow::head);
+  }
+
+  /** Reads no large value. */
+  public Optional<StoredRow> find(Namespace namespace, RowKind kind, ByteString key)
+      throws StoreDamage {
+    if (!namespaces.contains(namespace)) {
+      return Optional.empty();
+    }
+    byte[] tableKey = TableKey.of(namespace, kind, key);
+    long fingerprint = KeyFilter.fingerprint(tableKey);
+    for (Layer layer : layers) {
+      Optional<TableFile.Found> found =
+          layer.find(tableKey, fingerprint, layer == layers.get(layers.size() - 1));
+      if (found.isPresent()) {
+        return found.get().row;
+      }
+      if (layer.hidesBelow(namespace)) {
+        break;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** False if the in-memory filters rule the key out. May return false positives. */
+  public boolean mayContain(Namespace namespace, RowKind kind, ByteString key) {
+    if (!namespaces.contains(namespace)) {
+      return false;
+    }
+    byte[] tableKey = TableKey.of(namespace, kind, key);
+    long fingerprint = KeyFilter.fingerprint(tableKey);
+    for (Layer layer : layers) {
+      if (layer.mayContain(tableKey, fingerprint)) {
+        return true;
+      }
+      if (layer.hidesBelow(namespace)) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  /** Whether the filters in memory show that the namespace's entries lack a prefix of data keys. */
+  public boolean rulesOut(Namespace namespace, ByteString prefix) {
+    if (prefix.isEmpty() || !namespaces.contains(namespace)) {
+      return false;
+    }
+    byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);
+    for (Layer layer : layers) {
+      if (layer.covers(namespace) && layer.mayHavePrefix(tableKey)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * The layers that a walk of a range of data keys needs. It brings their filters into memory, and
+   * leaves out those that rule out the range's prefix.
+   */
+  private List<Layer> layersFor(Namespace namespace, KeyRange range) throws StoreDamage {
+    ByteString prefix = KeyPrefixes.of(range);
+    if (prefix.isEmpty()) {
+      return layers;
+    }
+    byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);
+    List<Layer> needed = new ArrayList<>();
+    for (Layer layer : layers) {
+      layer.loadFilter(tableKey, layer == layers.get(layers.size() - 1));
+      if (layer.mayHavePrefix(tableKey)) {
+        needed.add(layer);
+      }
+      if (layer.hidesBelow(namespace)) {
+        break;
+      }
+    }
+    return needed;
+  }
+
+  /** The layers with {@code merged} replaced by {@code by}, which go on top if none were merged. */
+  public List<Layer> replaced(List<Layer> merged, List<Layer> by) {
+    List<Layer> result = new ArrayList<>(layers);
+    int at = merged.isEmpty() ? 0 : result.indexOf(merged.get(0));
+    result.subList(at, at + merged.size()).clear();
+    result.addAll(at, by);
+    return result;
+  }
+
+  /** Walks the rows of a namespace and kind from a key on. */
+  public RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive) {
+    return new WalkCursor(walk(namespace, kind, fromInclusive));
+  }
+
+  /** Walks the entries of a namespace and kind, including removals. */
+  LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
+    return new MergedWalk(walks(layers, namespace, kind, fromInclusive, Direction.FORWARD));
+  }
+
+  /** The same with jumps over {@code KeyGaps}. */
+  public LayerWalk walk(RangeSet<RowKey> gaps, RowKey from) {
+    return new GapWalk(
+        gaps, from, Direction.FORWARD, key -> walk(from.namespace(), from.kind(), key));
+  }
+
+  /** Walks the data entries of a range. After those, it may show only some of the others. */
+  public LayerWalk walk(
+      RangeSet<RowKey> gaps, Namespace namespace, KeyRange range, Direction direction)
+      throws StoreDamage {
+    List<Layer> needed = layersFor(namespace, range);
+    RowKey start = new RowKey(namespace, RowKind.DATA, direction.start(range));
+    Function<ByteString, LayerWalk> merged =
+        key -> new MergedWalk(walks(needed, namespace, RowKind.DATA, key, direction), direction);
+    if (!range.omitsPages() || !range.overlaps(PAGES)) {
+      return new GapWalk(gaps, start, direction, merged);
+    }
+    // One collection may have a million pages, so they are one more gap for this walk.
+    return new GapWalk(
+        ImmutableRangeSet.of(Range.closedOpen(start.at(PAGES.from()), start.at(PAGES.to()))),
+        start,
+        direction,
+        key -> new GapWalk(gaps, start.at(key), direction, merged));
+  }
+
+  /** One walk for each layer that is visible for the namespace, starting at a key. */
+  public static List<LayerWalk> walks(
+      List<Layer> newestFirst,
+      Namespace namespace,
+      RowKind kind,
+      ByteString start,
+      Direction direction) {
+    List<LayerWalk> walks = new ArrayList<>();
+    for (Layer layer : newestFirst) {
+      if (layer.covers(namespace)) {
+        walks.add(layer.walk(namespace, kind, start, direction));
+      }
+      if (layer.hidesBelow(namespace)) {
+        break;
+      }
+    }
+    return walks;
+  }
+}

@@ -1,0 +1,28 @@
+package io.flotilla.shardkv.store.resources;
+
+import io.flotilla.base.runtime.Disk;
+import io.flotilla.base.runtime.DiskException;
+
+/**
+ * Shares a disk's free space among the checkpoints and merges of a node. Each needs room for a
+ * second copy of the layers that it rewrites, and together they must leave some to the log. On the
+ * file loop.
+ */
+public final class MergeSpace {
+  private final Disk disk;
+  private long promised;
+
+  MergeSpace(Disk disk) {
+    this.disk = disk;
+  }
+
+  /** What a new writer may take: three quarters of the free space, less what others will take. */
+  public long room() throws DiskException {
+    return disk.freeSpace() / 4 * 3 - promised;
+  }
+
+  /** Accounts for a writer that starts, or with a negative amount for one that has ended. */
+  public void promise(long bytes) {
+    promised += bytes;
+  }
+}

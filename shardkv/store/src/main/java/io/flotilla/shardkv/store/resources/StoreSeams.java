@@ -1,0 +1,70 @@
+package io.flotilla.shardkv.store.resources;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.Disk;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.store.memory.TableMemory;
+import io.flotilla.shardkv.store.table.TableCache;
+import java.util.function.IntSupplier;
+
+/**
+ * The resources that a node's stores share.
+ *
+ * @param disk holds their files
+ * @param loop owns the stores
+ * @param fileLoop opens and writes files
+ * @param readLoop reads rows from files, so that reads do not wait for writes
+ * @param sizes memory and file sizes
+ * @param memory the budget for in-memory tables
+ * @param backlog bounds the rows between the read loop and {@code loop}
+ * @param space shares the disk's free space among merges
+ * @param mapped deletes files
+ * @param cache bounds the memory of filters, and knows whether the files are in memory
+ * @param turns shares the file loop among merges
+ * @param level the cluster's feature level; on {@code loop}
+ * @param meter receives metrics
+ */
+public record StoreSeams(
+    Disk disk,
+    EventLoop loop,
+    EventLoop fileLoop,
+    EventLoop readLoop,
+    StoreSizes sizes,
+    TableMemory memory,
+    ReadBacklog backlog,
+    MergeSpace space,
+    MappedFiles mapped,
+    TableCache cache,
+    MergeTurns turns,
+    IntSupplier level,
+    Meter meter) {
+  /** Creates the memory budgets from {@code sizes}. */
+  public StoreSeams(
+      Disk disk,
+      EventLoop loop,
+      EventLoop fileLoop,
+      EventLoop readLoop,
+      StoreSizes sizes,
+      IntSupplier level,
+      Meter meter) {
+    this(
+        disk,
+        loop,
+        fileLoop,
+        readLoop,
+        sizes,
+        new TableMemory(sizes.memoryBytes()),
+        new ReadBacklog(loop),
+        new MergeSpace(disk),
+        new MappedFiles(disk),
+        new TableCache(sizes.filterBytes(), sizes.coldLookups()),
+        new MergeTurns(fileLoop),
+        level,
+        meter);
+  }
+
+  /** How near checkpoints and merges are to stalling the writers, from 0 to 1. On {@code loop}. */
+  public double pressure() {
+    return Math.max(memory.pressure(), turns.pressure());
+  }
+}
