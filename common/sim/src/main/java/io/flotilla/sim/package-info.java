@@ -25,10 +25,12 @@
  * │ ├ ProcessRun, SimCrash             one run of the process; its death within a task
  * │ ├ SimClock, SimEventLoop           its clock and loops
  * │ └ SimDisk, DiskImage               its disk; a copy of all files
- * │   ├ SimNamespace, SimFile, SimInode    names, open files, synced and unsynced bytes
+ * │   ├ SimNamespace                   the names of its files
+ * │   ├ SimFile, SimInode              open files; synced and unsynced bytes
  * │   ├ SimMappings                    mapped files, whose reads can fail
  * │   ├ DiskOutage, DiskCall           calls that keep failing, and why
- * │   └ DiskFaultInjector, DiskTiming, IoKind  duration and failures of disk calls
+ * │   └ DiskFaultInjector              delays and fails disk calls
+ * │     └ DiskTiming, IoKind           their durations; their kinds
  * └ SimNetwork                         delays, drops, doubles and reorders
  *   ├ SimLinks, NetworkTiming          partitions and delays
  *   ├ SimZones                         the distances between zones

@@ -1,14 +1,18 @@
 /**
- * What backups, the archive and restores share. They are blocking code, which reaches threads,
- * clocks and the user only through {@link io.flotilla.copies.CopySeams}, so that the simulator can
- * run it. It ends with a {@link io.flotilla.copies.CopyFailure} if it cannot do its work. {@link
- * io.flotilla.copies.WriteVersions} tells them and the mirror when a key was last written. {@link
- * io.flotilla.copies.LiveWriter} puts saved records into a cluster that serves, and {@link
- * io.flotilla.copies.collections.CollectionLevel} knows whether a cluster can take collections.
- * {@code ClusterClock} says whether a record has expired.
+ * Copies of a cluster's data. They are blocking code in a client, which reaches threads, clocks and
+ * the user only through {@link io.flotilla.copies.CopySeams}, so that the simulator can run it.
  *
- * <p>{@code PageWalk} finds broken collections for everything that checks, copies or brings one in.
- * {@code PageLinks} reads their rows, {@code LiveCollections} gives it those of a cluster, and
- * {@code BrokenCollections} words the result.
+ * <p>{@code restore} uses {@code backup}, which uses {@code archive}, and all three keep their
+ * files in {@code storage}. {@code mirror} keeps a standby. They share {@code line}, {@code
+ * collections} and this package.
+ *
+ * <pre>
+ * CopyFailure               ends a copy that cannot do its work
+ * LiveWriter                puts saved records into a cluster that serves
+ * ClusterClock              says whether a record has expired
+ * WriteVersions             says when a key was last written
+ * ResumeCheck               says whether a cluster can continue from a stored position
+ * Workers, ProgressCounter  work on several shards at once; count their progress
+ * </pre>
  */
 package io.flotilla.copies;

@@ -87,9 +87,9 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
   private boolean take(String cluster, BackupWriter writer, long pieces, Home home)
       throws IOException {
     try (writer) {
-      ProgressCounter tally =
+      ProgressCounter progress =
           new ProgressCounter(seams, writer.isIncremental() ? "changes" : "records");
-      Manifest.Coverage coverage = new ShardCopier(client, writer, seams, tally, timeout).copy();
+      Manifest.Coverage coverage = new ShardCopier(client, writer, seams, progress, timeout).copy();
       // A new cluster may reach the level that exports users only while the cut waits for it.
       UserList users = SavedUsers.read(client, seams, origin(coverage));
       // The map is read after the cut, so that its epochs bound those of the copied versions.
@@ -97,7 +97,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       writer.mergeRuns();
       boolean isGood = coverage.cut().isPresent();
       writer.seal(home.of(isGood), cluster, map, coverage, users, pieces);
-      tally.end("saved", writer.keys());
+      progress.end("saved", writer.keys());
       return isGood;
     }
   }

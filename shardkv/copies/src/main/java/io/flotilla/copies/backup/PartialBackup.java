@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class PartialBackup implements Closeable {
   private final Place place;
   private final BackupWriter writer;
-  private final ProgressCounter tally;
+  private final ProgressCounter progress;
 
   /** The records of one shard. */
   public interface Records {
@@ -27,8 +27,8 @@ public final class PartialBackup implements Closeable {
   public PartialBackup(Place place, int shards, CopySeams seams) {
     this.place = place;
     this.writer = new BackupWriter(place, BackupWriter.PREFIX, Optional.empty(), seams);
-    this.tally = new ProgressCounter(seams, "records");
-    tally.expect(shards);
+    this.progress = new ProgressCounter(seams, "records");
+    progress.expect(shards);
   }
 
   /** Whether a backup at {@code place} has been completed. */
@@ -42,10 +42,10 @@ public final class PartialBackup implements Closeable {
         shard,
         BackupIndex.Shard.EMPTY,
         run -> {
-          records.writeTo(tally.counting(run));
+          records.writeTo(progress.counting(run));
           return version;
         });
-    tally.jobDone();
+    progress.jobDone();
   }
 
   /** Completes the backup, which lacks the shards {@code without} or some of their records. */
@@ -53,7 +53,7 @@ public final class PartialBackup implements Closeable {
     Manifest.Coverage coverage =
         new Manifest.Coverage(Optional.empty(), Optional.empty(), without, List.of());
     writer.seal(place, cluster, map, coverage, UserList.getDefaultInstance(), /* pieces= */ 0);
-    tally.end("saved", tally.count());
+    progress.end("saved", progress.count());
   }
 
   @Override

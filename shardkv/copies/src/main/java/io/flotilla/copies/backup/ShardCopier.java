@@ -46,19 +46,19 @@ final class ShardCopier {
   private final FlotillaClient client;
   private final BackupWriter writer;
   private final CopySeams seams;
-  private final ProgressCounter tally;
+  private final ProgressCounter progress;
   private final Duration timeout;
 
   ShardCopier(
       FlotillaClient client,
       BackupWriter writer,
       CopySeams seams,
-      ProgressCounter tally,
+      ProgressCounter progress,
       Duration timeout) {
     this.client = client;
     this.writer = writer;
     this.seams = seams;
-    this.tally = tally;
+    this.progress = progress;
     this.timeout = timeout;
   }
 
@@ -116,7 +116,7 @@ final class ShardCopier {
     // A copy from a lost view is of an earlier moment, so no shard is left out.
     List<Integer> shards = new ArrayList<>(Workers.shuffled(sources.keySet()));
     shards.sort(Comparator.comparing(writer::has));
-    tally.expect(shards.size());
+    progress.expect(shards.size());
     IntFunction<ShardDiff.Pages> pages =
         shard -> pagesOf(shard, Objects.requireNonNull(sources.get(shard)));
     PagePrefetcher first =
@@ -145,7 +145,7 @@ final class ShardCopier {
       seams.say("%s; copying all of shard %d", Reasons.of(damage), shard);
       copy(shard, BackupIndex.Shard.EMPTY, pages);
     }
-    tally.jobDone();
+    progress.jobDone();
   }
 
   private void copy(int shard, BackupIndex.Shard before, ShardDiff.Pages pages) throws IOException {
@@ -155,7 +155,7 @@ final class ShardCopier {
           shard,
           before,
           run -> {
-            ShardDiff changes = new ShardDiff(seams, pages, saved, tally.counting(run));
+            ShardDiff changes = new ShardDiff(seams, pages, saved, progress.counting(run));
             long version = changes.copy(before.version());
             broken.addAll(changes.broken());
             return version;
@@ -173,7 +173,7 @@ final class ShardCopier {
     Set<Integer> unresolved = new TreeSet<>();
     Set<Integer> down = new TreeSet<>();
     ShardMap map = seams.await(client.admin().query(-1));
-    tally.expect(missing(map).size());
+    progress.expect(missing(map).size());
     long gainedNanos = seams.nanoTime();
     while (seams.nanoTime() - gainedNanos < timeout.toNanos()) {
       int before = missing(map).size();

@@ -38,12 +38,12 @@ final class Failback {
   private static final int KEY_OVERHEAD_BYTES = 96;
   private static final int GETS_AT_ONCE = 64;
 
-  private final MirrorContext setting;
+  private final MirrorContext context;
   private final Site successor;
   private final Site old;
   private final StandbyWriter standby;
-  private final Optional<DivergencePoint> parting;
-  private final StandbyReplicator following;
+  private final Optional<DivergencePoint> divergence;
+  private final StandbyReplicator replicator;
   private final LostWriteConflicts conflicts;
   private final StandbyState known;
   private final PrimaryMetadata facts;
@@ -52,58 +52,61 @@ final class Failback {
 
   private long changedBytes;
 
-  private Failback(MirrorContext setting, Site successor, StandbyWriter standby) {
-    this.setting = setting;
+  private Failback(MirrorContext context, Site successor, StandbyWriter standby) {
+    this.context = context;
     this.successor = successor;
     this.old = standby.site;
     this.standby = standby;
-    this.parting = DivergencePoint.of(old, successor);
-    this.facts = PrimaryMetadata.of(setting);
-    this.following = new StandbyReplicator(setting, standby, facts);
+    this.divergence = DivergencePoint.of(old, successor);
+    this.facts = PrimaryMetadata.of(context);
+    this.replicator = new StandbyReplicator(context, standby, facts);
     // It is demoted, so it has taken all its writes before now.
     this.conflicts =
         new LostWriteConflicts(
-            successor.link(), parting.flatMap(DivergencePoint::ofSuccessor), setting.seams().now());
+            successor.link(),
+            divergence.flatMap(DivergencePoint::ofSuccessor),
+            context.seams().now());
     this.known = successor.state().or(old::state).orElse(StandbyState.getDefaultInstance());
   }
 
   /** Demotes {@code old}, and leaves it at a cut of {@code successor}, the setting's primary. */
-  static StandbyWriter run(MirrorContext setting, Site successor, Site old, ReservedWriter writer) {
+  static StandbyWriter run(MirrorContext context, Site successor, Site old, ReservedWriter writer) {
     Demotion.inFavourOf(successor, old, writer);
     StandbyWriter standby = new StandbyWriter(writer, old.again());
     if (old.role() == ClusterRole.PRIMARY) {
-      setting.listener().tell("the old primary " + old.name() + " is demoted");
+      context.listener().tell("the old primary " + old.name() + " is demoted");
     }
     SiteRegistry.turnRound(old, successor);
     // An earlier writer may have recorded its interval since the look.
     if (standby.site.role() == ClusterRole.STANDBY) {
       standby.recover();
     } else {
-      new Failback(setting, successor, standby).begin();
+      new Failback(context, successor, standby).begin();
     }
-    setting.seams().await(SiteRegistry.recordStandby(setting, standby));
+    context.seams().await(SiteRegistry.recordStandby(context, standby));
     return standby;
   }
 
   private void begin() {
-    if (parting.filter(DivergencePoint::isFenced).isEmpty()) {
+    if (divergence.filter(DivergencePoint::isFenced).isEmpty()) {
       SharedUsers.warnOfDifferences(
           old.link().client(),
-          setting.seams(),
+          context.seams(),
           known.getSharedUsersList(),
           facts.users(),
-          setting.listener()::warn);
+          context.listener()::warn);
     }
     standby.assume(
         StandbyState.newBuilder()
             .setPrimary(successor.name())
-            .setToken(parting.flatMap(DivergencePoint::ofSuccessor).orElse(""))
+            .setToken(divergence.flatMap(DivergencePoint::ofSuccessor).orElse(""))
             .setFollowedWith(known.getFollowedWith())
             .setUndoneWith(known.getUndoneWith())
             .addAllSharedUsers(known.getSharedUsersList())
             .build());
     standby.recover();
-    parting.ifPresentOrElse(this::rewind, () -> compare(found -> Optional.of(line(found, true))));
+    divergence.ifPresentOrElse(
+        this::rewind, () -> compare(found -> Optional.of(line(found, true))));
   }
 
   private void rewind(DivergencePoint fork) {
@@ -163,12 +166,12 @@ final class Failback {
   private void copyChanged() {
     for (List<ByteString> keys : Iterables.partition(changed, GETS_AT_ONCE)) {
       List<Optional<KeyValue>> rows = read(keys);
-      following.stage(
+      replicator.stage(
           IntStream.range(0, keys.size())
               .mapToObj(at -> new Difference(keys.get(at), rows.get(at), Optional.empty()).repair())
               .toList());
     }
-    following.catchUp();
+    replicator.catchUp();
   }
 
   /** The successor's rows of some keys. */
@@ -181,7 +184,7 @@ final class Failback {
   }
 
   private CompletableFuture<Optional<KeyValue>> read(ByteString key) {
-    return setting
+    return context
         .primary()
         .getResponse(key, ReadLevel.LINEARIZABLE)
         .thenApply(
@@ -211,14 +214,14 @@ final class Failback {
   private void repair(
       View view, LostWriteList lost, Function<Difference, Optional<LostLine.Write>> judge) {
     Optional<CommonHistory> kept =
-        parting
+        divergence
             .flatMap(DivergencePoint::ofSuccessor)
             .map(WatchToken::parse)
             .map(
                 start ->
                     CommonHistory.of(
                         successor.link(), start, known.getErasList(), view.cut(), false));
-    following.repair(
+    replicator.repair(
         view,
         lost,
         found -> judge.apply(found).or(() -> kept.flatMap(past -> lostBySuccessor(found, past))));
@@ -229,7 +232,11 @@ final class Failback {
     if (found.copy().isPresent() && !found.isOfServer() && !kept.isWhole(found.key())) {
       return Optional.of(
           new LostLine.Write(
-              found.undone(), parting.map(DivergencePoint::time), Optional.empty(), false, true));
+              found.undone(),
+              divergence.map(DivergencePoint::time),
+              Optional.empty(),
+              false,
+              true));
     }
     return Optional.empty();
   }
@@ -270,9 +277,9 @@ final class Failback {
   }
 
   private LostWriteList newList(String has) {
-    Instant since = parting.map(DivergencePoint::time).orElse(Instant.EPOCH);
+    Instant since = divergence.map(DivergencePoint::time).orElse(Instant.EPOCH);
     return new LostWriteList(
-        setting,
+        context,
         new LostLine.Header(old.name(), successor.name(), since),
         standby.state().getUndoneWith(),
         "the old primary "

@@ -102,7 +102,7 @@ final class FinalCatchUp {
   private void copy(StandbyWriter standby, boolean demotes) {
     listener.tell("copying the last writes of the primary " + primary.name());
     boolean withUsers = !standby.state().getUsers().isEmpty();
-    MirrorContext setting =
+    MirrorContext context =
         new MirrorContext(
             primary.link().client(),
             standby.site.link().client(),
@@ -112,10 +112,10 @@ final class FinalCatchUp {
             Optional.empty(),
             listener);
     standby.recover();
-    StandbyReplicator following =
-        new StandbyReplicator(setting, standby, PrimaryMetadata.of(setting));
-    following.turnTo(primary.name());
-    following.catchUpOrCompare();
+    StandbyReplicator replicator =
+        new StandbyReplicator(context, standby, PrimaryMetadata.of(context));
+    replicator.turnTo(primary.name());
+    replicator.catchUpOrCompare();
     if (!acceptsLoss) {
       // The copy may have used up the standby's room.
       standby.site.requireSpace();
@@ -130,7 +130,7 @@ final class FinalCatchUp {
       ReservedWriter writer = now.nextWriter(true);
       demoter = Optional.of(writer).filter(any -> now.role() == ClusterRole.PRIMARY);
       Demotion.inFavourOf(standby.site, now, writer);
-      new StandbyReplicator(setting, standby, PrimaryMetadata.of(setting)).catchUpOrCompare();
+      new StandbyReplicator(context, standby, PrimaryMetadata.of(context)).catchUpOrCompare();
     }
   }
 }

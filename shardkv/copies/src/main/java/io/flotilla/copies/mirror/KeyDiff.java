@@ -74,12 +74,12 @@ final class KeyDiff {
   private ByteString lastKey;
 
   /** Begins above the key {@code after}, which is empty for all keys. */
-  KeyDiff(MirrorContext setting, View primary, ByteString after) {
-    this.seams = setting.seams();
+  KeyDiff(MirrorContext context, View primary, ByteString after) {
+    this.seams = context.seams();
     this.lastKey = after;
-    this.progress = setting.seams().progress("keys");
-    this.originals = new Side(setting.source(), primary::scan);
-    this.copies = new Side(setting.target(), setting.standby()::scan);
+    this.progress = context.seams().progress("keys");
+    this.originals = new Side(context.source(), primary::scan);
+    this.copies = new Side(context.target(), context.standby()::scan);
     if (!after.isEmpty()) {
       originals.next.setAfter(after);
       copies.next.setAfter(after);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** One list of lost writes. Without the permission to undo them, it stops the mirror instead. */
 final class LostWriteList {
-  private final MirrorContext setting;
+  private final MirrorContext context;
   private final LostLine.Header header;
 
   private final String spent;
@@ -34,9 +34,9 @@ final class LostWriteList {
    * @param spent the name of a permission that does not count
    * @param advice begins the refusal
    */
-  LostWriteList(MirrorContext setting, LostLine.Header header, String spent, String advice) {
+  LostWriteList(MirrorContext context, LostLine.Header header, String spent, String advice) {
 
-    this.setting = setting;
+    this.context = context;
     this.header = header;
 
     this.spent = spent;
@@ -84,7 +84,7 @@ final class LostWriteList {
             .setLimit(KeyLimits.SCAN_ROWS_MAX);
     ScanResponse found;
     do {
-      found = setting.target().await(setting.standby().scan(scan.build()));
+      found = context.target().await(context.standby().scan(scan.build()));
       for (KeyValue row : found.getRowsList()) {
         permission()
             .add(
@@ -97,7 +97,7 @@ final class LostWriteList {
 
   private LostWriteSink permission() {
     LostWriteSink place =
-        setting
+        context
             .lostWrites()
             .orElseThrow(
                 () ->

@@ -25,7 +25,7 @@ public final class Mirror {
    */
   private static final long COMMAND_IDLE_NANOS = 30_000_000_000L;
 
-  private MirrorContext setting;
+  private MirrorContext context;
 
   /** The newest writer that this mirror has tried to be in its direction; 0 before its first. */
   private long writer;
@@ -38,8 +38,8 @@ public final class Mirror {
   private ReservationResponse commandsState = ReservationResponse.getDefaultInstance();
   private long commandsStateNanos;
 
-  public Mirror(MirrorContext setting) {
-    this.setting = setting;
+  public Mirror(MirrorContext context) {
+    this.context = context;
   }
 
   /**
@@ -50,18 +50,18 @@ public final class Mirror {
     while (true) {
       Optional<Site> target = Optional.empty();
       try {
-        target = Optional.of(setting.target().look());
+        target = Optional.of(context.target().look());
         attempt(target.get());
       } catch (FlotillaException failure) {
         outlast(failure, target);
-        setting.seams().pause(RETRY);
+        context.seams().pause(RETRY);
       }
     }
   }
 
   private void attempt(Site target) {
     if (isHeldByCommand(target)) {
-      setting.seams().pause(RETRY);
+      context.seams().pause(RETRY);
       return;
     }
     switch (target.role()) {
@@ -84,16 +84,16 @@ public final class Mirror {
         ReservationResponse.newBuilder().setWriter(seen.writer()).setMemo(seen.memo()).build();
     if (!state.equals(commandsState)) {
       commandsState = state;
-      commandsStateNanos = setting.seams().nanoTime();
+      commandsStateNanos = context.seams().nanoTime();
     }
-    return setting.seams().nanoTime() - commandsStateNanos < COMMAND_IDLE_NANOS;
+    return context.seams().nanoTime() - commandsStateNanos < COMMAND_IDLE_NANOS;
   }
 
   /** A login that is no admin of the primary is enough to begin a standby, but for nothing else. */
   private void findDirection(Site target) {
     Site source;
     try {
-      source = setting.source().look();
+      source = context.source().look();
     } catch (FlotillaException failure) {
       if (failure.code() != Code.PERMISSION_DENIED) {
         throw failure;
@@ -108,11 +108,11 @@ public final class Mirror {
         source.role() == ClusterRole.PROMOTING
             && source.state().orElseThrow().getPrimary().equals(target.name());
     if (source.succeeds(target)) {
-      Failback.run(setting, source, target, becomeWriter(target));
+      Failback.run(context, source, target, becomeWriter(target));
     } else if (target.succeeds(source) || source.isStandbyOf(target) || isTakingOver) {
-      setting = setting.turned();
+      context = context.turned();
       writer = 0;
-      setting.listener().tell("the mirror now runs from " + target.name() + " to " + source.name());
+      context.listener().tell("the mirror now runs from " + target.name() + " to " + source.name());
     } else {
       // The two looks were not at one moment, and the first may be long ago.
       Site now = target.again();
@@ -124,12 +124,12 @@ public final class Mirror {
 
   private void follow(Site target) {
     checkStandby(target);
-    ClusterConnection primary = setting.source();
+    ClusterConnection primary = context.source();
     String name = primary.await(primary.client().cut()).cluster();
     // The backup right allows a cut, but not the copy that would follow.
     primary.await(primary.client().scan(Range.all().keysOnly().pageSize(1)));
     requireTwo(name, target);
-    PrimaryMetadata facts = PrimaryMetadata.of(setting);
+    PrimaryMetadata facts = PrimaryMetadata.of(context);
     checkPair(target, name, facts.role());
     if (!hasStarted) {
       warnUnlessAdmin(primary);
@@ -139,7 +139,7 @@ public final class Mirror {
     if (standby.site.role() == ClusterRole.STANDBY) {
       checkPair(standby.site, name, facts.role());
       begin(standby, name, target.standing().writer());
-      new StandbyReplicator(setting, standby, facts).run(name);
+      new StandbyReplicator(context, standby, facts).run(name);
     }
   }
 
@@ -150,7 +150,7 @@ public final class Mirror {
       if (!failure.isDenial()) {
         throw failure;
       }
-      setting
+      context
           .listener()
           .warn(
               "the mirror is no admin of the primary, so it can neither demote it after a promotion nor turn round");
@@ -228,12 +228,12 @@ public final class Mirror {
       throw failure;
     }
     if (!hasStarted && !hasSeenSuccessor) {
-      hasSeenSuccessor = isSuccessor(target.isPresent() ? setting.target() : setting.source());
+      hasSeenSuccessor = isSuccessor(target.isPresent() ? context.target() : context.source());
       if (!hasSeenSuccessor) {
         throw failure;
       }
     }
-    setting.listener().warn(String.valueOf(failure.getMessage()));
+    context.listener().warn(String.valueOf(failure.getMessage()));
   }
 
   private static boolean isSuccessor(ClusterConnection other) {

@@ -29,7 +29,7 @@ public record MirrorContext(
     return new ClusterConnection(standby, seams, ClusterConnection.STANDBY);
   }
 
-  /** The setting for the other direction. */
+  /** The context for the other direction. */
   MirrorContext turned() {
     return new MirrorContext(
         /* primary= */ standby,

@@ -30,8 +30,8 @@ record PrimaryMetadata(
     return state.filter(own -> own.getPhase() != StandbyState.Phase.PROMOTED).isPresent();
   }
 
-  static PrimaryMetadata of(MirrorContext setting) {
-    return new Question(setting).answer();
+  static PrimaryMetadata of(MirrorContext context) {
+    return new Question(context).answer();
   }
 
   static long highestEpoch(ShardMap map) {
@@ -46,7 +46,7 @@ record PrimaryMetadata(
 
   /** The calls for the facts, which run while the mirror goes on. */
   static final class Question {
-    private final MirrorContext setting;
+    private final MirrorContext context;
     private final CompletableFuture<ShardMap> map;
     private final CompletableFuture<ReservationResponse> role;
     private final CompletableFuture<ReservationResponse> first;
@@ -54,16 +54,16 @@ record PrimaryMetadata(
     private final CompletableFuture<UserList> users;
     private final CompletableFuture<UserList> ofStandby;
 
-    Question(MirrorContext setting) {
+    Question(MirrorContext context) {
       CompletableFuture<UserList> none =
           CompletableFuture.completedFuture(UserList.getDefaultInstance());
-      this.setting = setting;
-      this.map = setting.primary().admin().query(-1);
-      this.role = setting.primary().reservations().role();
-      this.first = setting.primary().reservations().first();
-      this.sites = setting.primary().admin().sites();
-      this.users = setting.withUsers() ? setting.primary().admin().exportUsers() : none;
-      this.ofStandby = setting.withUsers() ? setting.standby().admin().users() : none;
+      this.context = context;
+      this.map = context.primary().admin().query(-1);
+      this.role = context.primary().reservations().role();
+      this.first = context.primary().reservations().first();
+      this.sites = context.primary().admin().sites();
+      this.users = context.withUsers() ? context.primary().admin().exportUsers() : none;
+      this.ofStandby = context.withUsers() ? context.standby().admin().users() : none;
     }
 
     boolean isAnswered() {
@@ -72,11 +72,11 @@ record PrimaryMetadata(
     }
 
     PrimaryMetadata answer() {
-      ClusterConnection primary = setting.source();
+      ClusterConnection primary = context.source();
       UserList ofPrimary = users(primary, users);
       // Without users of its own, the standby would show all keys to everyone with a certificate.
       if (ofPrimary.getUsersCount() > 0
-          && users(setting.target(), ofStandby).getUsersCount() == 0) {
+          && users(context.target(), ofStandby).getUsersCount() == 0) {
         throw new StandbyRefusal(
             "the primary has users and the standby has none; add an admin to the standby, or give --no-users");
       }
@@ -92,7 +92,7 @@ record PrimaryMetadata(
 
     /** Nodes of release 0.4.0 refuse some calls, and so do all nodes if the mirror is no admin. */
     private <T> T ifAllowed(CompletableFuture<T> call, T none) {
-      return setting.source().awaitUnless(failure -> !failure.isTransient(), call).orElse(none);
+      return context.source().awaitUnless(failure -> !failure.isTransient(), call).orElse(none);
     }
   }
 }

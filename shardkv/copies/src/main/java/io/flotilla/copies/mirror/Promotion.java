@@ -68,11 +68,11 @@ public record Promotion(
     if (detach) {
       return "the standby would keep its present keys, and the primary would lose no write";
     }
-    PromotionPlan outlook = PromotionPlan.of(site, others);
-    return lastCopy(outlook)
+    PromotionPlan plan = PromotionPlan.of(site, others);
+    return finalCatchUp(plan)
         .flatMap(copy -> copy.check(site))
         .map(PromotionPlan::blocked)
-        .orElse(outlook)
+        .orElse(plan)
         .preview(site.state().orElse(StandbyState.getDefaultInstance()), seams.now(), acceptsLoss);
   }
 
@@ -145,9 +145,9 @@ public record Promotion(
     }
     // A refusal comes before the reservation, so that it leaves the mirror running.
     check(site);
-    PromotionPlan outlook = survey.get();
-    Optional<FinalCatchUp> lastCopy = lastCopy(outlook);
-    lastCopy.flatMap(copy -> copy.check(site)).ifPresent(listener::warn);
+    PromotionPlan plan = survey.get();
+    Optional<FinalCatchUp> finalCatchUp = finalCatchUp(plan);
+    finalCatchUp.flatMap(copy -> copy.check(site)).ifPresent(listener::warn);
     // The survey may take long, and a mirror that starts anew meanwhile is a newer writer.
     Site seen = site.again();
     if (isPromoted(seen)) {
@@ -162,9 +162,9 @@ public record Promotion(
     check(standby.site);
     boolean isMoment = finishInterval(standby) && seen.standing().isWhole();
     Optional<String> failure =
-        lastCopy
+        finalCatchUp
             .filter(any -> isMoment)
-            .flatMap(copy -> copy.run(standby, outlook.obstacle().isEmpty()));
+            .flatMap(copy -> copy.run(standby, plan.obstacle().isEmpty()));
     if (failure.isPresent()) {
       // A call that has failed may still take effect, so another writer goes on.
       promote(standby.site.again(), () -> PromotionPlan.blocked(failure.get()));
@@ -174,21 +174,21 @@ public record Promotion(
         standby,
         isMoment,
         isMoment || detach
-            ? outlook
+            ? plan
             : PromotionPlan.blocked("the keys of the standby are no moment of the primary"));
   }
 
-  private Optional<FinalCatchUp> lastCopy(PromotionPlan outlook) {
-    return outlook.primary().map(primary -> new FinalCatchUp(primary, acceptsLoss, listener));
+  private Optional<FinalCatchUp> finalCatchUp(PromotionPlan plan) {
+    return plan.primary().map(primary -> new FinalCatchUp(primary, acceptsLoss, listener));
   }
 
-  private void open(StandbyWriter standby, boolean isMoment, PromotionPlan outlook) {
+  private void open(StandbyWriter standby, boolean isMoment, PromotionPlan plan) {
     StandbyState state = standby.state();
     StandbyState.Builder last =
         state.toBuilder()
             .clearStaged()
             .clearProgress()
-            .setPrimaryFenced(!detach && outlook.obstacle().isEmpty());
+            .setPrimaryFenced(!detach && plan.obstacle().isEmpty());
     if (detach) {
       last.clearEarlier()
           .setLineage(
@@ -200,7 +200,7 @@ public record Promotion(
     if (!isMoment) {
       last.clearToken().clearCutMs();
     }
-    outlook.loss(last.build(), seams.now()).ifPresent(listener::losing);
+    plan.loss(last.build(), seams.now()).ifPresent(listener::losing);
     standby.raise(Takeover.floor(state, seams));
     Takeover.open(standby, last.build(), listener);
   }

@@ -10,9 +10,9 @@ final class SiteRegistry {
   private SiteRegistry() {}
 
   /** Notes a standby at its primary. The answer is whether that has worked, and never a failure. */
-  static CompletableFuture<Boolean> recordStandby(MirrorContext setting, StandbyWriter standby) {
+  static CompletableFuture<Boolean> recordStandby(MirrorContext context, StandbyWriter standby) {
     return note(
-        setting.primary(),
+        context.primary(),
         standby.site,
         SiteRecord.newBuilder().setMomentMs(standby.state().getCutMs()));
   }

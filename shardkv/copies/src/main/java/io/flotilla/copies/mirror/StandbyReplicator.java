@@ -39,7 +39,7 @@ final class StandbyReplicator {
 
   private static final int ERAS_MAX = 512;
 
-  private final MirrorContext setting;
+  private final MirrorContext context;
   private final ClusterConnection primary;
   private final StandbyWriter standby;
   private PrimaryMetadata facts;
@@ -53,18 +53,18 @@ final class StandbyReplicator {
 
   private long reportedNanos;
 
-  StandbyReplicator(MirrorContext setting, StandbyWriter standby, PrimaryMetadata facts) {
-    this.setting = setting;
-    this.primary = setting.source();
+  StandbyReplicator(MirrorContext context, StandbyWriter standby, PrimaryMetadata facts) {
+    this.context = context;
+    this.primary = context.source();
     this.standby = standby;
     this.facts = facts;
-    this.reportedNanos = setting.seams().nanoTime() + setting.interval().toNanos();
+    this.reportedNanos = context.seams().nanoTime() + context.interval().toNanos();
   }
 
   /** Makes the first copy if need be, and then follows the feed. Ends only with a failure. */
   void run(String primaryName) {
     isMirror = true;
-    recordNanos = setting.seams().nanoTime();
+    recordNanos = context.seams().nanoTime();
     turnTo(primaryName);
     if (standby.state().hasProgress()) {
       resume(standby.state().getProgress());
@@ -107,10 +107,10 @@ final class StandbyReplicator {
       View view, LostWriteList lost, Function<KeyDiff.Difference, Optional<LostLine.Write>> judge) {
     beginToCompare();
     // No progress is kept, because a list of lost writes must be whole.
-    KeyDiff differences = new KeyDiff(setting, view, ByteString.EMPTY);
+    KeyDiff differences = new KeyDiff(context, view, ByteString.EMPTY);
     while (differences.hasMore()) {
       List<KeyDiff.Difference> found = differences.next();
-      Instant now = setting.seams().now();
+      Instant now = context.seams().now();
       lost.add(
           found.stream().filter(each -> !each.isDue(now)).map(judge).flatMap(Optional::stream));
       stage(found.stream().map(KeyDiff.Difference::repair).toList());
@@ -123,27 +123,27 @@ final class StandbyReplicator {
   }
 
   private void beginToCompare() {
-    setting.listener().copying(true);
+    context.listener().copying(true);
     changes = 0;
     standby.recover();
   }
 
   /** Stores the differences above a key, and records how far that has come. */
   private void transfer(View view, Cut since, ByteString after) {
-    KeyDiff differences = new KeyDiff(setting, view, after);
+    KeyDiff differences = new KeyDiff(context, view, after);
     // The next batch is read while one is written.
     CompletableFuture<?> stored = CompletableFuture.completedFuture(true);
     while (differences.hasMore()) {
       ByteString lastKey = differences.lastKey();
       List<KeyDiff.Difference> found = differences.next();
-      setting.target().await(stored);
+      context.target().await(stored);
       if (!lastKey.isEmpty()) {
         standby.keepProgress(since.token().toString(), lastKey);
       }
       stored = store(found.stream().map(KeyDiff.Difference::repair).toList());
       note();
     }
-    setting.target().await(stored);
+    context.target().await(stored);
   }
 
   /** Before its first cut, the standby has nothing to keep, and the keys need no staging. */
@@ -163,14 +163,14 @@ final class StandbyReplicator {
    * them.
    */
   private void resume(StandbyState.Progress progress) {
-    Consumer<List<FeedChange>> sink = batch -> setting.target().await(store(rows(batch)));
+    Consumer<List<FeedChange>> sink = batch -> context.target().await(store(rows(batch)));
     List<Cut> since = new ArrayList<>();
     if (ClusterConnection.gapOf(() -> since.add(primary.changesSince(progress.getToken(), sink)))
         .isPresent()) {
       standby.recover();
       return;
     }
-    setting.listener().tell("continuing with the keys that have not been read yet");
+    context.listener().tell("continuing with the keys that have not been read yet");
     primary.withView(view -> transfer(view, since.get(0), progress.getLastKey()));
     // SAFETY resumed-transfers-end-with-the-changes: the keys would be of two moments
     commit(primary.changesSince(since.get(0).token().toString(), sink));
@@ -186,9 +186,9 @@ final class StandbyReplicator {
     standby.record(standby.state());
     primary.withView(
         view -> {
-          facts = PrimaryMetadata.of(setting);
+          facts = PrimaryMetadata.of(context);
           newerFacts = Optional.empty();
-          setting.listener().warn(String.valueOf(gap.getMessage()));
+          context.listener().warn(String.valueOf(gap.getMessage()));
           boolean isUndone = gap.code() != Code.TOO_OLD || gap.isOfOtherHistory();
           CommonHistory past =
               CommonHistory.of(
@@ -250,7 +250,7 @@ final class StandbyReplicator {
                     !CommonHistory.of(primary, token, state.getErasList(), now, false).hasForked())
             .isPresent();
     repair(view, listAtFork(view), found -> Optional.of(line(found, false)).filter(any -> !hasAll));
-    setting.listener().tell("the standby now follows " + now.cluster());
+    context.listener().tell("the standby now follows " + now.cluster());
   }
 
   /** Only a permission that was given after the last cut counts, because nobody expects a fork. */
@@ -258,7 +258,7 @@ final class StandbyReplicator {
     StandbyState state = standby.state();
     Instant cut = Instant.ofEpochMilli(state.getCutMs());
     LostLine.Header header = new LostLine.Header(standby.site.name(), view.cut().cluster(), cut);
-    return new LostWriteList(setting, header, state.getFollowedWith(), adviceAtFork());
+    return new LostWriteList(context, header, state.getFollowedWith(), adviceAtFork());
   }
 
   /** A promotion is no way out if the pair has got another primary meanwhile. */
@@ -271,24 +271,24 @@ final class StandbyReplicator {
   }
 
   private void copy(View view) {
-    setting.listener().copying(false);
+    context.listener().copying(false);
     standby.record(
         at(view.cut()).toBuilder()
             .setPhase(StandbyState.Phase.COPYING)
             .clearToken()
             .clearCutMs()
             .build());
-    standby.raise(Takeover.floor(standby.state(), setting.seams()));
+    standby.raise(Takeover.floor(standby.state(), context.seams()));
     transfer(view, view.cut(), ByteString.EMPTY);
     commit(view.cut());
   }
 
   private void follow() {
     WatchToken token = WatchToken.parse(standby.state().getToken());
-    FeedSpec spec = FeedSpec.all().from(token).every(setting.interval());
+    FeedSpec spec = FeedSpec.all().from(token).every(context.interval());
     try (Feed feed = primary.await(primary.client().feedWithLockKeys(spec))) {
       if (!feed.isDurable()) {
-        setting
+        context
             .listener()
             .warn(
                 "the primary keeps no history on disk, so the mirror must read all keys after a pause or a restart; set feed.history-size");
@@ -306,7 +306,7 @@ final class StandbyReplicator {
       refreshFacts();
       commit(resolved.cut());
     } else {
-      setting.listener().warn(ClusterConnection.PRIMARY + ((FeedEvent.Delayed) event).reason());
+      context.listener().warn(ClusterConnection.PRIMARY + ((FeedEvent.Delayed) event).reason());
       // A mirror whose primary is lost learns in this way that the standby was promoted.
       standby.record(standby.state());
     }
@@ -314,10 +314,10 @@ final class StandbyReplicator {
 
   private void receive(List<FeedChange> batch) {
     stage(rows(batch));
-    long now = setting.seams().nanoTime();
+    long now = context.seams().nanoTime();
     if (now - reportedNanos >= REPORT_NANOS) {
       reportedNanos = now;
-      setting
+      context
           .listener()
           .tell(
               "still reading the changes up to the next cut, "
@@ -340,20 +340,20 @@ final class StandbyReplicator {
     boolean isFirst = standby.state().getCutMs() == 0;
     standby.commit(at(cut));
     if (isFirst) {
-      recordNanos = setting.seams().nanoTime();
+      recordNanos = context.seams().nanoTime();
     }
     note();
-    setting.listener().reached(cut, changes);
+    context.listener().reached(cut, changes);
     changes = 0;
-    reportedNanos = setting.seams().nanoTime() + setting.interval().toNanos();
+    reportedNanos = context.seams().nanoTime() + context.interval().toNanos();
   }
 
   /** Nothing waits for a record, and a lost one shows as the lag of the standby. */
   private void note() {
-    long now = setting.seams().nanoTime();
+    long now = context.seams().nanoTime();
     if (isMirror && now - recordNanos >= 0) {
       recordNanos = now + RECORD_NANOS;
-      var unused = SiteRegistry.recordStandby(setting, standby);
+      var unused = SiteRegistry.recordStandby(context, standby);
     }
   }
 
@@ -363,14 +363,14 @@ final class StandbyReplicator {
       try {
         facts = newerFacts.map(PrimaryMetadata.Question::answer).orElse(facts);
       } catch (FlotillaException | StandbyRefusal failure) {
-        if (setting.withUsers()) {
-          setting.listener().warn("the users are not up to date: " + failure.getMessage());
+        if (context.withUsers()) {
+          context.listener().warn("the users are not up to date: " + failure.getMessage());
         }
       }
-      newerFacts = Optional.of(new PrimaryMetadata.Question(setting));
+      newerFacts = Optional.of(new PrimaryMetadata.Question(context));
     }
     if (facts.role().getPurpose() == Purpose.DEMOTED) {
-      setting
+      context
           .listener()
           .warn(
               "the primary is demoted, so neither cluster takes writes; run ctl switch-over, or ctl promote --if-demoted at the primary");
@@ -405,7 +405,7 @@ final class StandbyReplicator {
         .clearEarlier()
         .addAllEarlier(Predecessors.inherited(facts, standby.site.name()))
         .setFollowedWith(
-            setting.lostWrites().map(LostWriteSink::name).orElse(before.getFollowedWith()))
+            context.lostWrites().map(LostWriteSink::name).orElse(before.getFollowedWith()))
         .clearProgress()
         .clearPrimaryEndpoints()
         .addAllPrimaryEndpoints(Lineages.endpoints(facts.map()))

@@ -23,13 +23,13 @@ public final class SwitchOver {
 
   private static final long ROUND_NANOS_MAX = 10_000_000_000L;
 
-  private final MirrorContext setting;
+  private final MirrorContext context;
 
   /** What a failure at this point leaves behind. */
   private String advice = "";
 
-  public SwitchOver(MirrorContext setting) {
-    this.setting = setting;
+  public SwitchOver(MirrorContext context) {
+    this.context = context;
   }
 
   /**
@@ -38,10 +38,10 @@ public final class SwitchOver {
    */
   public boolean run() {
     try {
-      Site from = setting.source().look();
-      Site to = setting.target().look();
+      Site from = context.source().look();
+      Site to = context.target().look();
       if (to.succeeds(from) && from.isStandbyOf(to)) {
-        setting
+        context
             .listener()
             .warn(
                 to.name()
@@ -52,7 +52,7 @@ public final class SwitchOver {
       }
       promote(from, to);
       advice = "; the new primary takes writes, but the old one is not its standby yet";
-      MirrorContext back = setting.turned();
+      MirrorContext back = context.turned();
       turn(back, back.target().look(), back.source().look());
       return true;
     } catch (FlotillaException failure) {
@@ -74,7 +74,7 @@ public final class SwitchOver {
     }
     if (from.succeeds(to) && to.role() == ClusterRole.DEMOTED) {
       // No mirror has turned round since the promotion that this switch undoes.
-      Failback.run(setting, from, to, to.nextWriter(true)).handToMirror();
+      Failback.run(context, from, to, to.nextWriter(true)).handToMirror();
       promote(from.again(), to.again());
       return;
     }
@@ -123,9 +123,9 @@ public final class SwitchOver {
     boolean gains = true;
     while (gains && nanos > ROUND_NANOS_GOAL) {
       long before = nanos;
-      long began = setting.seams().nanoTime();
+      long began = context.seams().nanoTime();
       catchUp(standby);
-      nanos = setting.seams().nanoTime() - began;
+      nanos = context.seams().nanoTime() - began;
       gains = nanos < before - before / 10;
     }
     if (nanos > ROUND_NANOS_MAX) {
@@ -135,7 +135,7 @@ public final class SwitchOver {
 
   private void catchUp(StandbyWriter standby) {
     if (ClusterConnection.gapOf(
-            new StandbyReplicator(setting, standby, PrimaryMetadata.of(setting))::catchUp)
+            new StandbyReplicator(context, standby, PrimaryMetadata.of(context))::catchUp)
         .isPresent()) {
       throw farBehind();
     }
@@ -146,38 +146,38 @@ public final class SwitchOver {
     // If the standby is still ours after the look, no newer switch-over is fenced at the primary.
     standby.record(standby.state());
     ReservedWriter writer = from.nextWriter(true);
-    long began = setting.seams().nanoTime();
+    long began = context.seams().nanoTime();
     try {
       Demotion.inFavourOf(standby.site, from, writer);
       catchUp(standby);
       Takeover.open(
-          standby, standby.state().toBuilder().setPrimaryFenced(true).build(), setting.listener());
+          standby, standby.state().toBuilder().setPrimaryFenced(true).build(), context.listener());
     } catch (FlotillaException | StandbyRefusal failure) {
       boolean isFenced =
           failure instanceof FlotillaException known && known.code() == Code.RESERVED;
       advice =
-          Demotion.undoOwn(from, writer, setting.target(), isFenced)
+          Demotion.undoOwn(from, writer, context.target(), isFenced)
               ? Demotion.UNDONE
               : Demotion.NOT_UNDONE;
       throw failure;
     }
-    double seconds = (setting.seams().nanoTime() - began) / 1e9;
+    double seconds = (context.seams().nanoTime() - began) / 1e9;
     String pause =
         from.role() == ClusterRole.PRIMARY
             ? String.format(Locale.ROOT, "writes paused for %.1f s", seconds)
             : "writes were paused since an earlier demotion";
-    setting.listener().tell(standby.site.name() + " is the primary; " + pause);
+    context.listener().tell(standby.site.name() + " is the primary; " + pause);
   }
 
-  private static void turn(MirrorContext setting, Site old, Site successor) {
+  private static void turn(MirrorContext context, Site old, Site successor) {
     if (old.isStandbyOf(successor)) {
       return;
     }
     if (!successor.succeeds(old)) {
       throw new StandbyRefusal("another command has changed the roles of the clusters meanwhile");
     }
-    Failback.run(setting, successor, old, old.nextWriter(true)).handToMirror();
-    setting.listener().tell(old.name() + " is its standby");
+    Failback.run(context, successor, old, old.nextWriter(true)).handToMirror();
+    context.listener().tell(old.name() + " is its standby");
   }
 
   private static StandbyRefusal farBehind() {

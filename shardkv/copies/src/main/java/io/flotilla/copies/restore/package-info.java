@@ -1,0 +1,21 @@
+/**
+ * Loads a backup, and the archived changes after it, into a cluster or a prefix.
+ *
+ * <pre>
+ * Restore, RestoreRisk      checks a backup and loads it; what needs a flag of its own
+ * ├ LatestChanges           the last archived change of each key
+ * ├ RemainingKeySearch      whether any key is left, if those changes do not fit in memory
+ * ├ LostHistoryCheck        notices that the archive ends in a lost history
+ * ├ BrokenCollectionFilter  keeps broken collections away from live keys
+ * ├ LiveDeadlines           what the keys with a sliding TTL keep
+ * └ BatchSender             sends the records to a destination
+ * Destination               where the records go
+ * ├ ClusterDestination      a whole cluster, which it reserves
+ * │ └ RestoredParts         what a repeated restore can leave out
+ * ├ PrefixDestination       a prefix whose other keys it deletes
+ * ├ AddingDestination       a new prefix, or the missing keys
+ * │ └ KeptCollections       what a restore of missing keys must warn of
+ * └ RestorePreview          a dry run, which only compares
+ * </pre>
+ */
+package io.flotilla.copies.restore;
