@@ -51,9 +51,9 @@ public final class MoveDriver {
   private final EventLoop loop;
   private final GroupCalls calls;
   private final Supplier<ControllerState> state;
-  private final CommandProposer decisions;
+  private final CommandProposer proposer;
   private final Supplier<MoveLimits> limits;
-  private final TreeMap<Long, MoveTracker> tracks = new TreeMap<>();
+  private final TreeMap<Long, MoveTracker> trackers = new TreeMap<>();
   private final ShardBackoff shardBackoff = new ShardBackoff();
 
   /**
@@ -75,12 +75,12 @@ public final class MoveDriver {
       Scope loop,
       Rpc rpc,
       Supplier<ControllerState> state,
-      CommandProposer decisions,
+      CommandProposer proposer,
       Supplier<MoveLimits> limits) {
     this.loop = loop;
     this.calls = new GroupCalls(loop, rpc, 500_000_000L);
     this.state = state;
-    this.decisions = decisions;
+    this.proposer = proposer;
     this.limits = limits;
     this.pass = new Alarm(loop, this::pump);
     this.proposeNanos = loop.nanoTime();
@@ -93,10 +93,10 @@ public final class MoveDriver {
 
   /** Handles a group's unsolicited report about a shard. */
   public void onReport(ShardStatus status) {
-    MoveTracker track = tracks.get(status.getStamp().getMove());
-    if (track != null) {
-      StepOutcome outcome = MoveSteps.readReport(track.move(), status);
-      track.hear(outcome, Step.BEGIN_IMPORT, status, loop.nanoTime());
+    MoveTracker tracker = trackers.get(status.getStamp().getMove());
+    if (tracker != null) {
+      StepOutcome outcome = MoveSteps.readReport(tracker.move(), status);
+      tracker.hear(outcome, Step.BEGIN_IMPORT, status, loop.nanoTime());
       pumpSoon();
     }
   }
@@ -104,9 +104,9 @@ public final class MoveDriver {
   /** The progress of a move's copy, as last reported to this leader. */
   public Optional<MoveProgress> progress(long move) {
     long now = loop.nanoTime();
-    return Optional.ofNullable(tracks.get(move))
-        .filter(track -> track.move().phase() == Move.Phase.COPY)
-        .map(track -> track.progress(now));
+    return Optional.ofNullable(trackers.get(move))
+        .filter(tracker -> tracker.move().phase() == Move.Phase.COPY)
+        .map(tracker -> tracker.progress(now));
   }
 
   private void pumpSoon() {
@@ -114,7 +114,7 @@ public final class MoveDriver {
   }
 
   private long passDelayNanos() {
-    return Math.max(0, tracks.size() - PROMPT_MOVES_MAX) * DELAY_NANOS_PER_MOVE;
+    return Math.max(0, trackers.size() - PROMPT_MOVES_MAX) * DELAY_NANOS_PER_MOVE;
   }
 
   private void pump() {
@@ -127,42 +127,42 @@ public final class MoveDriver {
     arm(now);
   }
 
-  /** Updates the tracks from the applied state. */
+  /** Updates the trackers from the applied state. */
   private void follow(long now) {
-    for (MoveTracker track : List.copyOf(tracks.values())) {
-      Move before = track.move();
+    for (MoveTracker tracker : List.copyOf(trackers.values())) {
+      Move before = tracker.move();
       if (state.get().move(before.id()).isEmpty()) {
-        tracks.remove(before.id());
+        trackers.remove(before.id());
         if (before.phase() == Move.Phase.COMMITTED) {
           shardBackoff.succeeded(before.shard());
         }
       }
     }
     for (Move move : state.get().moves()) {
-      MoveTracker track = tracks.computeIfAbsent(move.id(), id -> new MoveTracker(move, now));
-      if (track.move().phase() == Move.Phase.COPY && move.phase() == Move.Phase.ABORTED) {
+      MoveTracker tracker = trackers.computeIfAbsent(move.id(), id -> new MoveTracker(move, now));
+      if (tracker.move().phase() == Move.Phase.COPY && move.phase() == Move.Phase.ABORTED) {
         shardBackoff.failed(move.shard(), now);
       }
-      track.follow(move, now);
+      tracker.follow(move, now);
     }
   }
 
   private void tell(long now) {
     Map<GroupId, List<Move>> imports = new TreeMap<>();
     Map<GroupId, List<Move>> activations = new TreeMap<>();
-    for (MoveTracker track : List.copyOf(tracks.values())) {
-      for (Step step : track.due()) {
-        CommandRetry retry = track.retry(step, now);
+    for (MoveTracker tracker : List.copyOf(trackers.values())) {
+      for (Step step : tracker.due()) {
+        CommandRetry retry = tracker.retry(step, now);
         if (!retry.isDue(now)) {
           continue;
         }
         retry.sent();
-        if (GroupCommands.isShared(step, track.move())) {
+        if (GroupCommands.isShared(step, tracker.move())) {
           (step == Step.ACTIVATE ? activations : imports)
-              .computeIfAbsent(GroupCommands.group(step, track.move()), id -> new ArrayList<>())
-              .add(track.move());
+              .computeIfAbsent(GroupCommands.group(step, tracker.move()), id -> new ArrayList<>())
+              .add(tracker.move());
         } else {
-          send(step, List.of(track.move()));
+          send(step, List.of(tracker.move()));
         }
       }
     }
@@ -188,7 +188,7 @@ public final class MoveDriver {
   private void unanswered(Step step, List<Move> moves) {
     long now = loop.nanoTime();
     for (Move move : moves) {
-      trackInPhase(move).ifPresent(track -> track.retry(step, now).unanswered(now, BACKOFF));
+      trackInPhase(move).ifPresent(tracker -> tracker.retry(step, now).unanswered(now, BACKOFF));
     }
     pumpSoon();
   }
@@ -199,25 +199,25 @@ public final class MoveDriver {
     statuses.forEach(status -> byShard.put(status.getStamp().getShard(), status));
     for (Move move : moves) {
       ShardStatus status = byShard.getOrDefault(move.shard(), ShardStatus.getDefaultInstance());
-      trackInPhase(move).ifPresent(track -> heard(step, track, status, now));
+      trackInPhase(move).ifPresent(tracker -> heard(step, tracker, status, now));
     }
     pumpSoon();
   }
 
-  private static void heard(Step step, MoveTracker track, ShardStatus status, long now) {
-    StepOutcome outcome = MoveSteps.read(track.move(), step, status);
-    track.hear(outcome, step, status, now);
+  private static void heard(Step step, MoveTracker tracker, ShardStatus status, long now) {
+    StepOutcome outcome = MoveSteps.read(tracker.move(), step, status);
+    tracker.hear(outcome, step, status, now);
     if (outcome == StepOutcome.NOTHING) {
-      track.retry(step, now).failed(now, BACKOFF);
+      tracker.retry(step, now).failed(now, BACKOFF);
     } else {
-      track.retry(step, now).heard(now + POLL_NANOS);
+      tracker.retry(step, now).heard(now + POLL_NANOS);
     }
   }
 
-  /** The track of {@code move}, unless its phase has changed since the command was sent. */
+  /** The tracker of {@code move}, unless its phase has changed since the command was sent. */
   private Optional<MoveTracker> trackInPhase(Move move) {
-    return Optional.ofNullable(tracks.get(move.id()))
-        .filter(track -> track.move().phase() == move.phase());
+    return Optional.ofNullable(trackers.get(move.id()))
+        .filter(tracker -> tracker.move().phase() == move.phase());
   }
 
   private void decide(long now) {
@@ -225,16 +225,16 @@ public final class MoveDriver {
     List<Ready> ready = new ArrayList<>();
     List<MoveTracker> acknowledging = new ArrayList<>();
     List<Ack> acks = new ArrayList<>();
-    for (MoveTracker track : List.copyOf(tracks.values())) {
-      Move move = track.move();
-      if (!track.abortReason().isEmpty()) {
-        propose(new CtrlCommand.AbortMove(move.id(), track.abortReason()), List.of(track));
-      } else if (track.ready().isPresent()) {
-        ready.add(new Ready(move.id(), move.toIncarnation(), track.ready().get()));
-        committing.add(track);
-      } else if (!track.acks().isEmpty()) {
-        acks.addAll(track.acks());
-        acknowledging.add(track);
+    for (MoveTracker tracker : List.copyOf(trackers.values())) {
+      Move move = tracker.move();
+      if (!tracker.abortReason().isEmpty()) {
+        propose(new CtrlCommand.AbortMove(move.id(), tracker.abortReason()), List.of(tracker));
+      } else if (tracker.ready().isPresent()) {
+        ready.add(new Ready(move.id(), move.toIncarnation(), tracker.ready().get()));
+        committing.add(tracker);
+      } else if (!tracker.acks().isEmpty()) {
+        acks.addAll(tracker.acks());
+        acknowledging.add(tracker);
       }
     }
     if (!ready.isEmpty()) {
@@ -248,7 +248,7 @@ public final class MoveDriver {
 
   private void start(long now) {
     List<ActiveMove> live =
-        tracks.values().stream().map(track -> track.route(now, STALL_NANOS)).toList();
+        trackers.values().stream().map(tracker -> tracker.route(now, STALL_NANOS)).toList();
     List<Integer> shards =
         MovePlanner.plan(
             state.get().map(),
@@ -265,10 +265,10 @@ public final class MoveDriver {
   private void propose(CtrlCommand command, List<MoveTracker> about) {
     about.forEach(MoveTracker::propose);
     boolean isStart = command instanceof CtrlCommand.StartMoves;
-    decisions.propose(
+    proposer.propose(
         command,
         isApplied -> {
-          about.forEach(track -> track.proposed(isApplied));
+          about.forEach(tracker -> tracker.proposed(isApplied));
           isStarting &= !isStart;
           if (!isApplied) {
             proposeNanos = loop.nanoTime() + RETRY_NANOS;
@@ -278,14 +278,15 @@ public final class MoveDriver {
   }
 
   private void arm(long now) {
-    boolean isIdle = tracks.isEmpty() && shardBackoff.now(now).isEmpty() && now - proposeNanos >= 0;
+    boolean isIdle =
+        trackers.isEmpty() && shardBackoff.now(now).isEmpty() && now - proposeNanos >= 0;
     if (isIdle) {
       return;
     }
     long delay = WAKE_NANOS_MAX;
-    for (MoveTracker track : tracks.values()) {
-      for (Step step : track.due()) {
-        delay = Math.min(delay, track.retry(step, now).remaining(now));
+    for (MoveTracker tracker : trackers.values()) {
+      for (Step step : tracker.due()) {
+        delay = Math.min(delay, tracker.retry(step, now).remaining(now));
       }
     }
     if (now - proposeNanos < 0) {

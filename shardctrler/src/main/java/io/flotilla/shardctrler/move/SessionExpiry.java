@@ -28,7 +28,7 @@ public final class SessionExpiry {
   private final Scope loop;
   private final GroupCalls calls;
   private final Supplier<ControllerState> state;
-  private final CommandProposer decisions;
+  private final CommandProposer proposer;
   private final long lifeNanos;
   private final TreeMap<GroupId, Long> told = new TreeMap<>();
   private final TreeMap<GroupId, CommandRetry> retries = new TreeMap<>();
@@ -43,12 +43,12 @@ public final class SessionExpiry {
       Scope loop,
       Rpc rpc,
       Supplier<ControllerState> state,
-      CommandProposer decisions,
+      CommandProposer proposer,
       long lifeNanos) {
     this.loop = loop;
     this.calls = new GroupCalls(loop, rpc, 1_000_000_000L);
     this.state = state;
-    this.decisions = decisions;
+    this.proposer = proposer;
     this.lifeNanos = lifeNanos;
     this.stampNanos = loop.nanoTime();
   }
@@ -71,7 +71,7 @@ public final class SessionExpiry {
     long now = loop.nanoTime();
     if (!isAdvancing && now - stampNanos >= lifeNanos / STEPS && state.get().hasLiveBlocks()) {
       isAdvancing = true;
-      decisions.propose(
+      proposer.propose(
           new CtrlCommand.AdvanceTime(stamp(), lifeNanos + lifeNanos / 4),
           isApplied -> {
             isAdvancing = false;

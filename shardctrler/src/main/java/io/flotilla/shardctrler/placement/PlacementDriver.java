@@ -35,7 +35,7 @@ public final class PlacementDriver {
   private final NodeAccess node;
   private final Scope loop;
   private final Supplier<ControllerState> state;
-  private final CommandProposer decisions;
+  private final CommandProposer proposer;
   private final Cluster cluster;
   private final long groupBytes;
   private final NodeObservations nodes;
@@ -57,13 +57,13 @@ public final class PlacementDriver {
       NodeAccess node,
       PlacementConfig config,
       Supplier<ControllerState> state,
-      CommandProposer decisions,
+      CommandProposer proposer,
       Cluster cluster) {
     this.node = node;
     this.loop = new Scope(node.seams().loop());
     this.idle = new Alarm(loop, this::round);
     this.state = state;
-    this.decisions = decisions;
+    this.proposer = proposer;
     this.cluster = cluster;
     this.groupBytes = config.groupBytes();
     this.nodes = new NodeObservations(config.replaceAfterNanos(), loop.nanoTime());
@@ -207,6 +207,6 @@ public final class PlacementDriver {
   }
 
   private void propose(PlacementCommand command, Runnable ended) {
-    decisions.propose(command.entry(), isApplied -> ended.run());
+    proposer.propose(command.entry(), isApplied -> ended.run());
   }
 }

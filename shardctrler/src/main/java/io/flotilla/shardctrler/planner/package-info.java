@@ -4,7 +4,7 @@
  * <ul>
  *   <li>Input: {@code ClusterFacts}, with {@code NodeFacts} and {@code GroupFacts}.
  *   <li>{@code Planner} applies the rules to a {@code PlannedPlacement} in this order: {@code
- *       Repairs}, {@code NewGroups}, {@code ReplicaBalance}, {@code LeaderBalance}. {@code
+ *       ReplicaRepair}, {@code NewGroups}, {@code ReplicaBalance}, {@code LeaderBalance}. {@code
  *       ByteBalance} weighs the replicas.
  *   <li>Output: a {@code Plan} of {@code PlacementStep}s. {@code Pacing} selects the steps that
  *       start now, {@code WarmUp} spaces those that give a node leaderships, and {@code Warnings}

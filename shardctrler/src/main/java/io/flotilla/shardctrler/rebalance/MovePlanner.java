@@ -30,9 +30,9 @@ public final class MovePlanner {
       MoveLimits limits) {
     Capacity capacity = new Capacity(limits);
     TreeSet<Integer> busy = new TreeSet<>(resting);
-    for (ActiveMove route : live) {
-      busy.add(route.shard());
-      capacity.take(route);
+    for (ActiveMove move : live) {
+      busy.add(move.shard());
+      capacity.take(move);
     }
     List<Integer> starts = new ArrayList<>();
     for (int shard = 0; shard < map.shardCount(); shard++) {
@@ -44,9 +44,9 @@ public final class MovePlanner {
           || busy.contains(shard)) {
         continue;
       }
-      ActiveMove route = new ActiveMove(shard, entry.owner(), to, Awaited.NOTHING);
-      if (capacity.fits(route)) {
-        capacity.take(route);
+      ActiveMove move = new ActiveMove(shard, entry.owner(), to, Awaited.NOTHING);
+      if (capacity.fits(move)) {
+        capacity.take(move);
         starts.add(shard);
       }
     }
@@ -72,13 +72,13 @@ public final class MovePlanner {
       this.limits = limits;
     }
 
-    boolean fits(ActiveMove route) {
-      return route.from() == 0
+    boolean fits(ActiveMove move) {
+      return move.from() == 0
           || (moves < limits.moves()
               && stalled < limits.stalled()
-              && hasCapacity(route.from())
-              && hasCapacity(route.to())
-              && stuck.getOrDefault(way(route), 0) < limits.perGroup());
+              && hasCapacity(move.from())
+              && hasCapacity(move.to())
+              && stuck.getOrDefault(way(move), 0) < limits.perGroup());
     }
 
     /** A move with an unresponsive group would waste the other group's slot. */
@@ -86,24 +86,24 @@ public final class MovePlanner {
       return !silent.contains(gid) && perGroup.getOrDefault(gid, 0) < limits.perGroup();
     }
 
-    private static long way(ActiveMove route) {
-      return ((long) route.from() << Integer.SIZE) | route.to();
+    private static long way(ActiveMove move) {
+      return ((long) move.from() << Integer.SIZE) | move.to();
     }
 
-    void take(ActiveMove route) {
-      if (route.from() == 0) {
+    void take(ActiveMove move) {
+      if (move.from() == 0) {
         return;
       }
-      switch (route.awaited()) {
+      switch (move.awaited()) {
         case NOTHING -> {
           moves++;
-          perGroup.merge(route.from(), 1, Integer::sum);
-          perGroup.merge(route.to(), 1, Integer::sum);
+          perGroup.merge(move.from(), 1, Integer::sum);
+          perGroup.merge(move.to(), 1, Integer::sum);
           return;
         }
-        case SOURCE -> silent.add(route.from());
-        case TARGET -> silent.add(route.to());
-        case PROGRESS -> stuck.merge(way(route), 1, Integer::sum);
+        case SOURCE -> silent.add(move.from());
+        case TARGET -> silent.add(move.to());
+        case PROGRESS -> stuck.merge(way(move), 1, Integer::sum);
       }
       stalled++;
     }

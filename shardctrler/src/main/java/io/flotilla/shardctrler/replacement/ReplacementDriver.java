@@ -39,7 +39,7 @@ public final class ReplacementDriver {
   private final GroupCalls calls;
   private final Function<GroupMembersRequest, GroupMembersResponse> own;
   private final Supplier<ControllerState> state;
-  private final CommandProposer decisions;
+  private final CommandProposer proposer;
   private final TreeMap<Long, Track> tracks = new TreeMap<>();
   private boolean isPolling;
   private long turns;
@@ -71,12 +71,12 @@ public final class ReplacementDriver {
       Rpc rpc,
       Function<GroupMembersRequest, GroupMembersResponse> own,
       Supplier<ControllerState> state,
-      CommandProposer decisions) {
+      CommandProposer proposer) {
     this.loop = loop;
     this.own = own;
     this.calls = new GroupCalls(loop, rpc, ASK_NANOS);
     this.state = state;
-    this.decisions = decisions;
+    this.proposer = proposer;
   }
 
   /** Called at the start, and after entries were applied. */
@@ -158,7 +158,7 @@ public final class ReplacementDriver {
 
   private void propose(Track track, CtrlCommand command) {
     track.isBusy = true;
-    decisions.propose(command, isApplied -> track.isBusy = false);
+    proposer.propose(command, isApplied -> track.isBusy = false);
   }
 
   private List<Replacement> live() {

@@ -10,11 +10,11 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.internal.v1.ControllerCall;
-import io.flotilla.shardctrler.service.ControllerService;
 import io.flotilla.shardctrler.survey.Survey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,16 +28,23 @@ public final class ControllerForwarder {
   private final EventLoop loop;
   private final Caller caller;
   private final Supplier<List<String>> controllers;
+  private final Predicate<String> changesNothing;
   private final TreeSet<String> silent = new TreeSet<>();
   private String leader = "";
 
   /**
    * @param controllers client addresses of the nodes that hold the controller, as known now
+   * @param changesNothing whether a method is a query, which may be sent again
    */
-  public ControllerForwarder(EventLoop loop, Rpc rpc, Supplier<List<String>> controllers) {
+  public ControllerForwarder(
+      EventLoop loop,
+      Rpc rpc,
+      Supplier<List<String>> controllers,
+      Predicate<String> changesNothing) {
     this.loop = loop;
     this.caller = Caller.on(loop, rpc);
     this.controllers = controllers;
+    this.changesNothing = changesNothing;
   }
 
   /**
@@ -83,7 +90,7 @@ public final class ControllerForwarder {
       this.triesLeft = 2 * untried.size() + 2;
       this.wrapped =
           ControllerCall.newBuilder().setMethod(call.method()).setRequest(call.request()).build();
-      this.isQuery = ControllerService.isQuery(call.method());
+      this.isQuery = changesNothing.test(call.method());
       if (!silent.contains(first)) {
         prefer(first);
       }

@@ -11,7 +11,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.internal.v1.ControllerCall;
-import io.flotilla.shardctrler.service.ControllerService;
+import java.util.Set;
 
 /**
  * Routes controller calls on every node: served locally on the controller's leader, otherwise
@@ -31,9 +31,9 @@ public final class ControllerRouter {
     this.relay = new WatchRelay(loop, forwarder);
   }
 
-  /** Binds everything, before the port opens, and begins to follow the map. */
-  public void bind(RpcServer server) {
-    for (String method : ControllerService.methods()) {
+  /** Binds the leader's methods, before the port opens, and begins to follow the map. */
+  public void bind(RpcServer server, Set<String> methods) {
+    for (String method : methods) {
       server.bind(method, (call, reply) -> loop.execute(() -> route(call, reply)));
     }
     new LoopServer(loop, server).bind(InternalApi.Forward.CONTROLLER, this::serveForwarded);

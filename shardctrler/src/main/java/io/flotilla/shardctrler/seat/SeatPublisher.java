@@ -31,7 +31,7 @@ public final class SeatPublisher {
   private final Caller caller;
   private final String cluster;
   private final Supplier<ControllerState> state;
-  private final CommandProposer decisions;
+  private final CommandProposer proposer;
   private final Supplier<CtrlCommand.Found> founders;
   private final TreeMap<Integer, Update> updates = new TreeMap<>();
   private boolean isFounding;
@@ -50,13 +50,13 @@ public final class SeatPublisher {
       Rpc rpc,
       String cluster,
       Supplier<ControllerState> state,
-      CommandProposer decisions,
+      CommandProposer proposer,
       Supplier<CtrlCommand.Found> founders) {
     this.loop = loop;
     this.caller = Caller.on(loop, rpc);
     this.cluster = cluster;
     this.state = state;
-    this.decisions = decisions;
+    this.proposer = proposer;
     this.founders = founders;
   }
 
@@ -68,7 +68,7 @@ public final class SeatPublisher {
   private void found() {
     if (!isFounding) {
       isFounding = true;
-      decisions.propose(founders.get(), isApplied -> loop.schedule(RETRY_NANOS, this::founded));
+      proposer.propose(founders.get(), isApplied -> loop.schedule(RETRY_NANOS, this::founded));
     }
   }
 

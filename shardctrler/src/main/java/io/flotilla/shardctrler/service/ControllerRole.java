@@ -70,17 +70,18 @@ public final class ControllerRole implements NodeRole {
             this::knownUsers,
             () -> registration.ifPresent(Registration::repeat));
     ControllerForwarder forwarder =
-        new ControllerForwarder(seams.loop(), seams.rpc(), place::controllers);
-    ControllerRouter front = new ControllerRouter(seams.loop(), controller, forwarder);
-    front.bind(seams.server());
+        new ControllerForwarder(
+            seams.loop(), seams.rpc(), place::controllers, ControllerService::isQuery);
+    ControllerRouter router = new ControllerRouter(seams.loop(), controller, forwarder);
+    router.bind(seams.server(), ControllerService.methods());
     Registration registered =
-        new Registration(node, scope, front.caller(), config.placement().host());
+        new Registration(node, scope, router.caller(), config.placement().host());
     held = Optional.of(controller);
     seat = Optional.of(place);
     registration = Optional.of(registered);
     registered.start();
     place.start();
-    sync = users.map(local -> new UserSync(node, scope, front.caller(), local));
+    sync = users.map(local -> new UserSync(node, scope, router.caller(), local));
     sync.ifPresent(UserSync::start);
     new SeatReportService(node, place, this::knownUsers, this::state).bind();
     new ProfileService(node, config.placement()).bind();

@@ -70,7 +70,7 @@ import java.util.function.Supplier;
  * Serves controller calls on the leader. Reads use a read index and are linearizable. Owned by the
  * loop.
  */
-public final class ControllerService implements ControllerBackend {
+final class ControllerService implements ControllerBackend {
   /** All calls that the controller's leader answers. The other nodes forward them. */
   private static final SortedMap<String, Row<?, ?>> TABLE =
       byName(
@@ -161,7 +161,7 @@ public final class ControllerService implements ControllerBackend {
     this.watchers = new MapWatchers(loop, new MapFeed(cluster, state().map()));
   }
 
-  public static Set<String> methods() {
+  static Set<String> methods() {
     return TABLE.keySet();
   }
 
@@ -169,7 +169,7 @@ public final class ControllerService implements ControllerBackend {
    * Whether the method changes nothing. Only then may a node that forwards it try another node
    * after a silence, and report a lost answer as a call without effect.
    */
-  public static boolean isQuery(String method) {
+  static boolean isQuery(String method) {
     return TABLE.containsKey(method) && TABLE.get(method).isQuery();
   }
 

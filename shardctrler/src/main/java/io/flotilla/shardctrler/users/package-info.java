@@ -6,7 +6,7 @@
  *       RemovedNames} keeps old certificates out.
  *   <li>Distribution: {@code UserSync} polls the controller's leader and keeps a node's {@code
  *       LocalUsers} current. Without the controller, a {@code UserQuorumRound} asks the {@code
- *       Witnesses}.
+ *       UserQuorum}.
  *   <li>Checks: {@code Authenticator} turns credentials into a {@code Login}. {@code
  *       PasswordChecks} slows wrong passwords, and {@code RequestRates} limits requests.
  *   <li>Quotas: {@code UserQuotaRules} says what one covers. Each node's {@code LocalQuotas}

@@ -14,27 +14,27 @@ final class MoveTrackerTest {
   private static final Move COMMITTED =
       new Move(1, 0, 1, 1, 2, 1, 5, Move.Phase.COMMITTED, false, false, "", MoveStats.NONE);
 
-  private final MoveTracker track = new MoveTracker(COMMITTED, 0);
+  private final MoveTracker tracker = new MoveTracker(COMMITTED, 0);
 
   @Test
   void ackReceivedDuringAProposalIsProposedNext() {
     acknowledge(Step.ACTIVATE);
-    track.propose();
+    tracker.propose();
     acknowledge(Step.RELEASE);
 
-    track.proposed(true);
+    tracker.proposed(true);
 
-    assertThat(track.acks()).singleElement().matches(ack -> !ack.isTarget());
+    assertThat(tracker.acks()).singleElement().matches(ack -> !ack.isTarget());
   }
 
   @Test
   void ackWithoutEffectIsNotProposedAgainUntilResent() {
     acknowledge(Step.ACTIVATE);
-    track.propose();
+    tracker.propose();
 
-    track.proposed(true);
+    tracker.proposed(true);
 
-    assertThat(track.acks()).isEmpty();
+    assertThat(tracker.acks()).isEmpty();
   }
 
   @Test
@@ -59,6 +59,6 @@ final class MoveTrackerTest {
   }
 
   private void acknowledge(Step step) {
-    track.hear(StepOutcome.ACKNOWLEDGED, step, ShardStatus.getDefaultInstance(), 0);
+    tracker.hear(StepOutcome.ACKNOWLEDGED, step, ShardStatus.getDefaultInstance(), 0);
   }
 }

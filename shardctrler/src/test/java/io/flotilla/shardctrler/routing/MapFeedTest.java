@@ -106,7 +106,7 @@ final class MapFeedTest {
         new WatchRelay(
             loop,
             new ControllerForwarder(
-                loop, simulation.network().rpc(node), () -> List.of("leader:1")));
+                loop, simulation.network().rpc(node), () -> List.of("leader:1"), method -> true));
     relay.start();
     ShardMap third = undo();
     relay.take(

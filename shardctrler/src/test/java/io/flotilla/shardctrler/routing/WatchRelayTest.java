@@ -30,7 +30,8 @@ final class WatchRelayTest {
   private final EventLoop loop = simulation.node("n").loop("main");
   private final Leader leader = new Leader();
   private final WatchRelay relay =
-      new WatchRelay(loop, new ControllerForwarder(loop, leader, () -> List.of("leader:1")));
+      new WatchRelay(
+          loop, new ControllerForwarder(loop, leader, () -> List.of("leader:1"), method -> true));
   private final List<ByteString> answers = new ArrayList<>();
   private final List<Code> failures = new ArrayList<>();
 

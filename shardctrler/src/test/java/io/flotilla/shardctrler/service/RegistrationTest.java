@@ -29,11 +29,13 @@ final class RegistrationTest {
   void register() {
     NodeAccess node = cluster.groups.nodes.get(4);
     ControllerForwarder none =
-        new ControllerForwarder(node.seams().loop(), node.seams().rpc(), List::of);
-    ControllerRouter front = new ControllerRouter(node.seams().loop(), new Controller(), none);
+        new ControllerForwarder(
+            node.seams().loop(), node.seams().rpc(), List::of, ControllerService::isQuery);
+    ControllerRouter router = new ControllerRouter(node.seams().loop(), new Controller(), none);
     node.seams()
         .loop()
-        .execute(new Registration(node, new Scope(node.seams().loop()), front.caller(), "")::start);
+        .execute(
+            new Registration(node, new Scope(node.seams().loop()), router.caller(), "")::start);
   }
 
   @Test

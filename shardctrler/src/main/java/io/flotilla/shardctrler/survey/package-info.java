@@ -1,0 +1,5 @@
+/**
+ * Asks the nodes for what the controller's log does not hold. A {@code Survey} sends the requests.
+ * {@code ShardLoads}, {@code DownLinks} and {@code DuplicateNodeCheck} interpret the answers.
+ */
+package io.flotilla.shardctrler.survey;
