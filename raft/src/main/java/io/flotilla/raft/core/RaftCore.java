@@ -37,14 +37,14 @@ public final class RaftCore {
   private final Replica replica;
   private final RaftLog log;
   private final TermCheck termCheck;
-  private final ReportedState host;
+  private final ReportedState reported;
 
   /** A replica as it was found on disk; it waits as a follower for its first tick. */
   public RaftCore(CoreConfig config, int self, RandomGenerator random, CoreStart start) {
     this.replica = new Replica(config, self, random, start);
     this.log = replica.log();
     this.termCheck = new TermCheck(replica);
-    this.host = new ReportedState(replica, start.hardState());
+    this.reported = new ReportedState(replica, start.hardState());
   }
 
   /**
@@ -240,7 +240,7 @@ public final class RaftCore {
     return !replica.out().isEmpty()
         || log.hasToPersist()
         || log.hasToApply()
-        || host.isOutdated()
+        || reported.isOutdated()
         || replica.lostLog().isRecovered(log)
         || (replica.role() instanceof Leader leader && leader.hasWork());
   }
@@ -251,9 +251,9 @@ public final class RaftCore {
     if (replica.role() instanceof Leader leader) {
       leader.emit();
     }
-    boolean isStatusNew = host.updateStatus();
+    boolean isStatusNew = reported.updateStatus();
     List<Entry> entries = log.takeToPersist();
-    Optional<HardState> hardState = host.updateHardState(!entries.isEmpty());
+    Optional<HardState> hardState = reported.updateHardState(!entries.isEmpty());
     List<Entry> committed = log.takeToApply(replica.config().maxCommittedBytes());
     return replica.out().drain(hardState, entries, committed, isStatusNew);
   }

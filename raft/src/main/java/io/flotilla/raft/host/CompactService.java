@@ -18,20 +18,20 @@ public final class CompactService {
 
   private static final int PENDING_MAX = 64;
 
-  private final SpaceReclaimer keeper;
+  private final SpaceReclaimer reclaimer;
   private final long life;
   private int pending;
   private String failure = "";
 
-  private CompactService(SpaceReclaimer keeper, long life) {
-    this.keeper = keeper;
+  private CompactService(SpaceReclaimer reclaimer, long life) {
+    this.reclaimer = reclaimer;
     this.life = life;
   }
 
   /** {@code life} must differ after each start of the node. */
-  static void bind(Seams seams, SpaceReclaimer keeper, long life) {
+  static void bind(Seams seams, SpaceReclaimer reclaimer, long life) {
     new LoopServer(seams.loop(), seams.server())
-        .bind(InternalApi.Node.COMPACT, new CompactService(keeper, life)::serve);
+        .bind(InternalApi.Node.COMPACT, new CompactService(reclaimer, life)::serve);
   }
 
   private void serve(CompactRequest request, Reply<CompactResponse> reply) {
@@ -41,7 +41,7 @@ public final class CompactService {
         return;
       }
       pending++;
-      keeper.request(
+      reclaimer.request(
           result -> {
             pending--;
             failure = result.map(cause -> String.valueOf(cause.getMessage())).orElse("");

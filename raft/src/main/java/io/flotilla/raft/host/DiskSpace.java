@@ -46,7 +46,7 @@ public final class DiskSpace {
   private final int node;
   private final Seams seams;
   private final Optional<DiskQuota> quota;
-  private final DiskWatermarks rules;
+  private final DiskWatermarks watermarks;
   private final PeerLinks links;
   private final LogBudget budget;
   private final IntPredicate isReachable;
@@ -78,7 +78,7 @@ public final class DiskSpace {
     this.node = config.node();
     this.seams = seams;
     this.quota = config.quota();
-    this.rules =
+    this.watermarks =
         new DiskWatermarks(
             config.wal().spareBytes() + config.wal().aheadBytes(),
             quota.map(DiskQuota::marginBytes).orElse(0L));
@@ -105,12 +105,12 @@ public final class DiskSpace {
 
   /** The distance to the quota; negative above it. */
   public long headroomBytes() {
-    return rules.headroom(usage());
+    return watermarks.headroom(usage());
   }
 
   /** The free space that this node needs to stay below its quota. */
   public long neededBytes() {
-    return rules.neededBytes(usage());
+    return watermarks.neededBytes(usage());
   }
 
   /** Files of this size count as free space, because they stay within {@link #spareBytes}. */
@@ -120,7 +120,9 @@ public final class DiskSpace {
 
   /** The space for files that are deleted before the node refuses writes. */
   public long spareBytes() {
-    return state == DiskState.ROOM ? Math.max(0, headroomBytes() - 2 * rules.marginBytes()) : 0;
+    return state == DiskState.ROOM
+        ? Math.max(0, headroomBytes() - 2 * watermarks.marginBytes())
+        : 0;
   }
 
   /** Says that this node's disk is low on space or full; empty if it has room. */
@@ -174,7 +176,7 @@ public final class DiskSpace {
 
   /** Whether dead data should go at once, before it makes the node refuse writes. */
   boolean isShort() {
-    return state != DiskState.ROOM || headroomBytes() < rules.marginBytes();
+    return state != DiskState.ROOM || headroomBytes() < watermarks.marginBytes();
   }
 
   GroupDisks disksOf(Membership members) {
@@ -191,9 +193,9 @@ public final class DiskSpace {
     long now = seams.loop().nanoTime();
     if (quota.isPresent()) {
       survey(now);
-      budget.allow(rules.logAllowance(usage()));
+      budget.allow(watermarks.logAllowance(usage()));
     }
-    DiskState next = rules.next(state, now - changedNanos, usage());
+    DiskState next = watermarks.next(state, now - changedNanos, usage());
     DiskReport report =
         new DiskReport(next, quota.map(DiskQuota::directory).orElse(""), budget.isDiskFull());
     boolean hasChanged =
@@ -222,11 +224,11 @@ public final class DiskSpace {
     if (isDue) {
       surveyNanos = now + SECOND;
       workBytes =
-          rules.workBytes(
+          watermarks.workBytes(
               replicas.values().stream().mapToLong(GroupRunner::storedBytes).summaryStatistics());
     }
     if (!isMeasuring
-        && (isDue || headroomBytes() - lentBytes < MARGINS_NEAR * rules.marginBytes())) {
+        && (isDue || headroomBytes() - lentBytes < MARGINS_NEAR * watermarks.marginBytes())) {
       isMeasuring = true;
       long lentBefore = lentBytes;
       seams.readLoop().executeUnordered(() -> measure(lentBefore));

@@ -1,9 +1,9 @@
 package io.flotilla.raft.host;
 
 /** What a node knows of its link to one peer. Pure; time is counted in rounds of pings. */
-public final class LinkHealth {
+final class LinkHealth {
   /** Rounds without an answer after which the link counts as down. */
-  public static final int DOWN_ROUNDS = 6;
+  static final int DOWN_ROUNDS = 6;
 
   /** Rounds without an answer after which a connection that has worked is replaced. */
   private static final int SILENT_ROUNDS = 4;

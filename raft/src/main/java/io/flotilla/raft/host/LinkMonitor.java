@@ -42,11 +42,11 @@ final class LinkMonitor implements LinkObserver {
 
   /** Watches until the node's host stops. */
   static void start(NodeAccess node, PeerLinks links) {
-    LinkMonitor watch = new LinkMonitor(node, links);
-    links.observeWith(watch);
+    LinkMonitor monitor = new LinkMonitor(node, links);
+    links.observeWith(monitor);
     new LoopServer(node.seams().loop(), node.seams().server())
-        .answer(InternalApi.Node.LINKS, request -> watch.status());
-    node.seams().loop().execute(watch::round);
+        .answer(InternalApi.Node.LINKS, request -> monitor.status());
+    node.seams().loop().execute(monitor::round);
   }
 
   @Override

@@ -194,7 +194,7 @@ public final class Node {
         .execute(
             () -> {
               try {
-                Wal.create(homeOf(identity), config.wal());
+                Wal.create(locationOf(identity), config.wal());
                 seams.fileLoop().execute(() -> writeIdentity(identity, written));
               } catch (DiskException failure) {
                 fail(failure);
@@ -236,10 +236,10 @@ public final class Node {
 
   private WalRecovery.Result openLog(Identity identity) throws DiskException, WalDamage {
     return Wal.open(
-        homeOf(identity), config.wal(), seams.logLoop(), seams.meter(), new LogEvents());
+        locationOf(identity), config.wal(), seams.logLoop(), seams.meter(), new LogEvents());
   }
 
-  private WalLocation homeOf(Identity identity) {
+  private WalLocation locationOf(Identity identity) {
     return new WalLocation(seams.disk(), WAL, identity.store(), this::groupsOnDisk);
   }
 
@@ -294,7 +294,7 @@ public final class Node {
             new ClusterLevel(),
             introduction,
             listener);
-    CompactService.bind(seams, started.keeper(), boot);
+    CompactService.bind(seams, started.reclaimer(), boot);
     if (config.featureLevel() > FeatureLevel.FIRST) {
       LinkMonitor.start(access, links);
     }

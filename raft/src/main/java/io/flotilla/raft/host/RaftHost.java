@@ -53,14 +53,14 @@ public final class RaftHost {
   private final Wal wal;
   private final PeerLinks links;
   private final PeerNotes notes;
-  private final PendingAcks promises;
+  private final PendingAcks acks;
   private final LoopTurn turn;
   private final TurnQueue turns;
   private final Ticker ticks;
   private final WriteDelay delay = new WriteDelay();
   private final LogBudget budget;
   private final DiskSpace space;
-  private final SpaceReclaimer keeper;
+  private final SpaceReclaimer reclaimer;
   private final SlownessDetector slow;
   private final ZoneWatch zones;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
@@ -96,19 +96,21 @@ public final class RaftHost {
     this.notes = links.carryNotes(seams.loop());
     this.closed = new ClosedReplicas(recovered);
     this.turns = new TurnQueue(seams.loop(), this::run);
-    this.promises = new PendingAcks(wal, seams.loop(), links, turns, delay);
+    this.acks = new PendingAcks(wal, seams.loop(), links, turns, delay);
     this.turn =
         new LoopTurn(
             seams.loop(),
             config.heartbeatNanos(),
             links,
-            promises,
+            acks,
             (group, fetch, onRead) -> wal.read(group, fetch, seams.loop(), onRead));
     this.budget = new LogBudget(config.checkpointLogBytes());
     this.space =
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
-    this.keeper = new SpaceReclaimer(seams.loop(), wal, runners.values());
-    this.slow = new SlownessDetector(settings, seams.loop(), this, wal, delay, links);
+    this.reclaimer = new SpaceReclaimer(seams.loop(), wal, runners.values());
+    long freshNanos = LinkHealth.DOWN_ROUNDS * config.electionMaxNanos();
+    this.slow =
+        new SlownessDetector(node, settings.zone(), freshNanos, seams.loop(), wal, delay, links);
     this.zones = new ZoneWatch(seams.loop(), settings.zone(), slow::zoneOf);
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
@@ -246,7 +248,7 @@ public final class RaftHost {
   public void forget(GroupId id, Runnable then) {
     Check.that(!runners.containsKey(id), "group %s is open", id);
     closed.take(id);
-    keeper.wake();
+    reclaimer.wake();
     wal.append(List.of(new WalRecord.Removed(id)), seams.loop(), then);
   }
 
@@ -291,8 +293,8 @@ public final class RaftHost {
     return space;
   }
 
-  SpaceReclaimer keeper() {
-    return keeper;
+  SpaceReclaimer reclaimer() {
+    return reclaimer;
   }
 
   /** How long writes wait for the log, averaged over a few seconds. */
@@ -452,7 +454,7 @@ public final class RaftHost {
       // A message for an earlier replica on this node must not reach the current one.
       if (runner == null || runner.replica() != to) {
         missing.calledFor(group, to);
-      } else if (promises.hasCapacityFor(message)) {
+      } else if (acks.hasCapacityFor(message)) {
         runner.step(from, message);
       }
     }
@@ -464,7 +466,9 @@ public final class RaftHost {
     if (space.tick()) {
       peers().forEach(links::pulse);
     }
-    slow.tick(runners.values());
+    slow.tick(
+        runners.values(),
+        () -> peers().stream().filter(peer -> !linksDown.contains(peer)).toList());
     zones.tick(runners.values());
     quiescent.tick(nowNanos);
     seams.meter().gauge("flotilla_raft_groups_asleep", quiescent.count());
@@ -472,7 +476,7 @@ public final class RaftHost {
       links.flush();
     }
     budget.tick(runners.values());
-    keeper.tick(space.isShort());
+    reclaimer.tick(space.isShort());
     seams.meter().gauge("flotilla_raft_log_bytes", (double) budget.bytes());
   }
 
@@ -480,7 +484,7 @@ public final class RaftHost {
     if (!isLatched) {
       now.removeIf(GroupRunner::isClosed);
       turn.run(now);
-      keeper.wake();
+      reclaimer.wake();
       now.removeIf(GroupRunner::isClosed);
       now.forEach(this::turned);
     }

@@ -5,9 +5,6 @@ import io.flotilla.internal.v1.SpeedReport;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.Slowness.Part;
-import io.flotilla.raft.host.LinkHealth;
-import io.flotilla.raft.host.NodeConfig;
-import io.flotilla.raft.host.RaftHost;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.transport.PeerLinks;
@@ -16,6 +13,7 @@ import io.flotilla.raft.wal.Wal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Compares this node's disk and link with those of its peers, reports the verdict to them, and
@@ -33,7 +31,7 @@ public final class SlownessDetector {
 
   private final EventLoop loop;
   private final String zone;
-  private final RaftHost host;
+  private final int node;
   private final Wal wal;
   private final WriteDelay delay;
   private final PeerLinks links;
@@ -46,21 +44,22 @@ public final class SlownessDetector {
   /** The average stays high for a while after the log has waited for space. */
   private boolean isAverageFromFullDisk;
 
+  /** The report of a peer counts for {@code freshNanos}. */
   public SlownessDetector(
-      NodeConfig config,
+      int node,
+      String zone,
+      long freshNanos,
       EventLoop loop,
-      RaftHost host,
       Wal wal,
       WriteDelay delay,
       PeerLinks links) {
     this.loop = loop;
-    this.zone = config.zone();
-    this.host = host;
+    this.zone = zone;
+    this.node = node;
     this.wal = wal;
     this.delay = delay;
     this.links = links;
-    this.speeds =
-        links.carrySpeeds(loop, LinkHealth.DOWN_ROUNDS * config.raft().electionMaxNanos());
+    this.speeds = links.carrySpeeds(loop, freshNanos);
     this.sampleNanos = loop.nanoTime();
     report(0, 0);
   }
@@ -87,13 +86,12 @@ public final class SlownessDetector {
   }
 
   /** Takes a sample each second. A late one counts once, so that a pause makes nobody slow. */
-  public void tick(Collection<GroupRunner<?>> replicas) {
+  public void tick(Collection<GroupRunner<?>> replicas, Supplier<List<Integer>> reachable) {
     if (loop.nanoTime() - sampleNanos < SECOND) {
       return;
     }
     sampleNanos = loop.nanoTime();
-    List<Integer> peers =
-        host.peers().stream().filter(peer -> !host.linksDown().contains(peer)).toList();
+    List<Integer> peers = reachable.get();
     report(sampleDisk(peers), sampleLink(peers));
     if (slowness().isEmpty()) {
       slowSeconds = 0;
@@ -111,18 +109,19 @@ public final class SlownessDetector {
         disk.slowness().isPresent()
             || millis >= WriteDelay.SLOW_MILLIS
             || others.stream().anyMatch(other -> other >= WriteDelay.SLOW_MILLIS);
-    if (isInDoubt && delay.isIdle() && host.space().state() == DiskState.ROOM) {
+    if (isInDoubt && delay.isIdle() && links.diskOf(node).state() == DiskState.ROOM) {
       delay.begun(loop.nanoTime());
       wal.probe(loop, () -> delay.ended(loop.nanoTime()));
     }
     return millis;
   }
 
-  /** A full disk is another fault, which {@code DiskSpace} handles. */
+  /** A full disk is another fault, which the node reports apart. */
   private int diskMillis() {
     boolean isAverageHigh = delay.millis() >= WriteDelay.SLOW_MILLIS / 2;
-    isAverageFromFullDisk = host.isDiskFull() || (isAverageFromFullDisk && isAverageHigh);
-    if (host.space().state() != DiskState.ROOM) {
+    isAverageFromFullDisk =
+        links.diskOf(node).isLogWaiting() || (isAverageFromFullDisk && isAverageHigh);
+    if (links.diskOf(node).state() != DiskState.ROOM) {
       // Without probes, the last write may be long ago.
       return isAverageFromFullDisk ? 0 : delay.millis();
     }

@@ -28,7 +28,7 @@ import java.util.Optional;
  */
 public final class LoopTurn {
   private final PeerLinks links;
-  private final PendingAcks promises;
+  private final PendingAcks acks;
   private final LogReader log;
   private final TurnBudget budget;
 
@@ -36,9 +36,9 @@ public final class LoopTurn {
   private record Part(GroupRunner<?> runner, Ready ready, int backlog) {}
 
   public LoopTurn(
-      EventLoop loop, long heartbeatNanos, PeerLinks links, PendingAcks promises, LogReader log) {
+      EventLoop loop, long heartbeatNanos, PeerLinks links, PendingAcks acks, LogReader log) {
     this.links = links;
-    this.promises = promises;
+    this.acks = acks;
     this.log = log;
     this.budget = new TurnBudget(loop, heartbeatNanos);
   }
@@ -47,7 +47,7 @@ public final class LoopTurn {
     List<WalRecord> records = new ArrayList<>();
     List<PendingAcks.Promise> made = new ArrayList<>();
     List<Part> parts = new ArrayList<>(runners.size());
-    promises.sendDue();
+    acks.sendDue();
     for (GroupRunner<?> runner : runners) {
       Ready ready = runner.takeReady(records);
       parts.add(new Part(runner, ready, runner.backlog() + ready.committed().size()));
@@ -60,7 +60,7 @@ public final class LoopTurn {
       }
     }
     links.flush();
-    promises.keepAfter(records, made);
+    acks.keepAfter(records, made);
     // Small backlogs first, so that their unused time goes to the large ones.
     parts.sort(Comparator.comparingInt(Part::backlog));
     budget.begin();

@@ -7,12 +7,12 @@ import java.util.Optional;
 
 /** Scans a whole log and diagnoses it without changing it. Log loop or a tool. */
 final class LogScan {
-  private final WalLocation home;
+  private final WalLocation location;
   private final SegmentFiles files;
   private final SegmentScan scan = new SegmentScan();
 
-  LogScan(WalLocation home, SegmentFiles files) {
-    this.home = home;
+  LogScan(WalLocation location, SegmentFiles files) {
+    this.location = location;
     this.files = files;
   }
 
@@ -43,7 +43,7 @@ final class LogScan {
   /** Finds the groups that may have lost synced records. */
   SuspectGroups suspects(List<Segment> segments, LogWatermarks watermarks)
       throws DiskException, WalDamage {
-    List<GroupId> elsewhere = home.roster().groups();
+    List<GroupId> elsewhere = location.roster().groups();
     SuspectGroups suspects = new SuspectGroups(segments.get(0).id(), watermarks, elsewhere);
     read(segments, suspects);
     return suspects;
@@ -63,7 +63,9 @@ final class LogScan {
       visitor.begin(segment);
       visitor.end(
           scan.run(
-              segment.file(), new SegmentScan.Expected(path, segment.id(), home.store()), visitor));
+              segment.file(),
+              new SegmentScan.Expected(path, segment.id(), location.store()),
+              visitor));
     }
   }
 

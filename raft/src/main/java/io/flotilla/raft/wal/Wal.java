@@ -91,24 +91,25 @@ public final class Wal {
   }
 
   /**
-   * Creates an empty log at {@code home} if there is none. On the log loop, and before anything
+   * Creates an empty log at {@code location} if there is none. On the log loop, and before anything
    * records that the log exists: {@link #open} refuses a missing log.
    */
-  public static void create(WalLocation home, WalConfig config) throws DiskException {
-    new WalRecovery(home, config).create();
+  public static void create(WalLocation location, WalConfig config) throws DiskException {
+    new WalRecovery(location, config).create();
   }
 
   /**
-   * Opens the log at {@code home}. On the log loop; blocks until everything read is also synced.
+   * Opens the log at {@code location}. On the log loop; blocks until everything read is also
+   * synced.
    *
    * @param listener notified when the disk is full or has failed
    * @throws WalDamage if the log is incomplete or belongs to another store
    */
   public static WalRecovery.Result open(
-      WalLocation home, WalConfig config, EventLoop logLoop, Meter meter, WalListener listener)
+      WalLocation location, WalConfig config, EventLoop logLoop, Meter meter, WalListener listener)
       throws DiskException, WalDamage {
     EntryReader reader = new EntryReader();
-    WalRecovery.Found found = new WalRecovery(home, config).recover(reader);
+    WalRecovery.Found found = new WalRecovery(location, config).recover(reader);
     Wal wal = new Wal(config, logLoop, meter, listener, found, reader);
     wal.isShortSinceOpen = found.tail().isShortOfSpace();
     return new WalRecovery.Result(wal, found.groups(), found.torn(), found.damage());

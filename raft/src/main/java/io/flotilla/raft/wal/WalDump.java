@@ -73,8 +73,8 @@ public final class WalDump {
    */
   public static Optional<WalRecovery.TornTail> judge(Disk disk, String directory, long storeId)
       throws DiskException, WalDamage {
-    WalLocation home = new WalLocation(disk, directory, storeId, List::of);
-    return new WalRecovery(home, WalConfig.DEFAULT).judge();
+    WalLocation location = new WalLocation(disk, directory, storeId, List::of);
+    return new WalRecovery(location, WalConfig.DEFAULT).judge();
   }
 
   private record Lister(String file, Consumer<Batch> found) implements SegmentScan.Visitor {

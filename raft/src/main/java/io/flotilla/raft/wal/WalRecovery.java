@@ -15,9 +15,9 @@ import java.util.Optional;
  */
 public final class WalRecovery {
   private final WalConfig config;
-  private final WalLocation home;
+  private final WalLocation location;
   private final SegmentFiles files;
-  private final LogScan reading;
+  private final LogScan scan;
 
   /**
    * An opened log.
@@ -48,11 +48,11 @@ public final class WalRecovery {
       Optional<TornTail> torn,
       Optional<WalDamage> damage) {}
 
-  WalRecovery(WalLocation home, WalConfig config) {
+  WalRecovery(WalLocation location, WalConfig config) {
     this.config = config;
-    this.home = home;
-    this.files = new SegmentFiles(home.disk(), home.directory());
-    this.reading = new LogScan(home, files);
+    this.location = location;
+    this.files = new SegmentFiles(location.disk(), location.directory());
+    this.scan = new LogScan(location, files);
   }
 
   Found recover(EntryReader reader) throws DiskException, WalDamage {
@@ -75,7 +75,7 @@ public final class WalRecovery {
       LogWatermarks watermarks = new LogWatermarks(0, 1, 1, 0, 0);
       first.write(
           BatchHeader.empty(
-              BatchHeader.ALIGN, 1, new BatchHeader.Place(home.store(), 1, 0, watermarks)));
+              BatchHeader.ALIGN, 1, new BatchHeader.Place(location.store(), 1, 0, watermarks)));
       first.sync();
       files.publish(first);
       first.close();
@@ -93,12 +93,12 @@ public final class WalRecovery {
     List<Segment> opened = open();
     try {
       List<Segment> segments = new ArrayList<>(opened);
-      Replay replay = reading.replay(segments);
+      Replay replay = scan.replay(segments);
       if (replay.isCorrupt()) {
-        throw reading.corruption(replay, reading.suspects(segments, replay.watermarks()).found());
+        throw scan.corruption(replay, scan.suspects(segments, replay.watermarks()).found());
       }
-      reading.refuseHoles(segments, replay.index());
-      Optional<WalDamage> lost = reading.lost(replay.index());
+      scan.refuseHoles(segments, replay.index());
+      Optional<WalDamage> lost = scan.lost(replay.index());
       if (lost.isPresent()) {
         throw lost.get();
       }
@@ -111,43 +111,49 @@ public final class WalRecovery {
   private Found recover(List<Segment> segments, EntryReader reader)
       throws DiskException, WalDamage {
     List<Segment> opened = List.copyOf(segments);
-    Replay replay = reading.replay(segments);
+    Replay replay = scan.replay(segments);
     delete(opened.subList(0, opened.size() - segments.size()));
     Optional<WalDamage> corruption = Optional.empty();
     // SAFETY rot-is-never-cut: acknowledged batches are never dropped as torn
     if (replay.isCorrupt()) {
       corruption = Optional.of(heal(segments, replay));
-      replay = reading.replay(segments);
+      replay = scan.replay(segments);
       if (replay.isCorrupt()) {
         throw new DiskException.Broken("the log does not read back as it was written");
       }
     }
-    reading.refuseHoles(segments, replay.index());
+    scan.refuseHoles(segments, replay.index());
     Optional<TornTail> torn = dropTorn(segments, replay);
     sync(segments, replay.unsynced());
     LogTail tail =
         new LogTail(
-            config, home.store(), files, segments, replay.lastBatch(), replay.watermarksOfTaken());
+            config,
+            location.store(),
+            files,
+            segments,
+            replay.lastBatch(),
+            replay.watermarksOfTaken());
     List<RecoveredGroup> groups = reader.readAll(replay.index());
-    Optional<WalDamage> lost = reading.lost(replay.index());
+    Optional<WalDamage> lost = scan.lost(replay.index());
     return new Found(tail, replay.index(), groups, torn, corruption.or(() -> lost));
   }
 
   /** Repairs the log and updates {@code segments}. */
   private WalDamage heal(List<Segment> segments, Replay replay) throws DiskException, WalDamage {
-    SuspectGroups suspects = reading.suspects(segments, replay.watermarks());
-    WalDamage corruption = reading.corruption(replay, suspects.found());
-    Gaps gaps = reading.gaps(segments, replay.watermarks());
+    SuspectGroups suspects = scan.suspects(segments, replay.watermarks());
+    WalDamage corruption = scan.corruption(replay, suspects.found());
+    Gaps gaps = scan.gaps(segments, replay.watermarks());
     List<Gaps.Patch> patches = gaps.found();
     sync(segments, gaps.unsynced());
     // No segment may be marked obsolete before the log is replayed again.
     segments.forEach(Segment::pin);
     LogTail tail =
-        new LogTail(config, home.store(), files, segments, gaps.lastBatch(), replay.watermarks());
-    LogRepair healing = new LogRepair(config, home.store(), tail);
-    healing.mark(suspects);
+        new LogTail(
+            config, location.store(), files, segments, gaps.lastBatch(), replay.watermarks());
+    LogRepair repair = new LogRepair(config, location.store(), tail);
+    repair.mark(suspects);
     for (Gaps.Patch patch : patches) {
-      healing.fill(patch);
+      repair.fill(patch);
     }
     segments.clear();
     segments.addAll(tail.segments());

@@ -2,24 +2,24 @@
  * The write-ahead log of a node: every group's entries and votes, one sync for all of them.
  *
  * <pre>
- * Wal                                   appends, syncs and reads entries
- * ├ WalConfig, WalLocation, WalListener     sizes, directory, disk events
- * ├ WalRecord, RecordKind, RecordCodec  a record and its bytes
- * ├ AppendQueue                         appends that wait for the disk
- * ├ Batch, BatchHeader                  the records of one write and sync
- * │ └ LogWatermarks                     what each batch says of the whole log
- * ├ LogTail, Segment, SegmentFiles      the write position, a file, the directory
- * ├ LogIndex, GroupIndex, EntryRuns     where the live records are
- * ├ EntryReader                         reads entries and checks their checksums
- * ├ WalCleaner                          copies live records out of the oldest segment
- * ├ LogTrim                             shrinks the files of a quiet log
- * └ FullDiskCompaction                  frees segments on a full disk
- * WalRecovery                           opens the log at a start
- * ├ LogScan                          reads the whole log and changes nothing
- * │ └ SegmentScan, Replay, Gaps         find batches, index them, find missing ones
- * ├ SuspectGroups, Healing              find groups hit by damage; repair the log
- * └ RecoveredGroup, WalDamage           a group's recovered state; the damage found
- * WalDump                               lists a log for tools
+ * Wal                                    appends, syncs and reads entries
+ * ├ WalConfig, WalLocation, WalListener  sizes, directory, disk events
+ * ├ WalRecord, RecordKind, RecordCodec   a record and its bytes
+ * ├ AppendQueue                          appends that wait for the disk
+ * ├ Batch, BatchHeader                   the records of one write and sync
+ * │ └ LogWatermarks                      what each batch says of the whole log
+ * ├ LogTail, Segment, SegmentFiles       the write position, a file, the directory
+ * ├ LogIndex, GroupIndex, EntryRuns      where the live records are
+ * ├ EntryReader                          reads entries and checks their checksums
+ * ├ WalCleaner                           copies live records out of the oldest segment
+ * ├ LogTrim                              shrinks the files of a quiet log
+ * └ FullDiskCompaction                   frees segments on a full disk
+ * WalRecovery                            opens the log at a start
+ * ├ LogScan                              reads the whole log and changes nothing
+ * │ └ SegmentScan, Replay, Gaps          find batches, index them, find missing ones
+ * ├ SuspectGroups, LogRepair             find groups hit by damage; repair the log
+ * └ RecoveredGroup, WalDamage            a group's recovered state; the damage found
+ * WalDump                                lists a log for tools
  * </pre>
  *
  * <p>The log is a sequence of files {@code <20 digits>.log}, numbered without gaps; numbers on disk
