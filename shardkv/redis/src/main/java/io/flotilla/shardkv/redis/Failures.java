@@ -1,7 +1,9 @@
 package io.flotilla.shardkv.redis;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -54,5 +56,14 @@ public final class Failures {
 
   private static String asBytes(String message) {
     return new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+  }
+
+  public static Reply tooManyKeys(int keysMax) {
+    String until =
+        keysMax < TransactionLimits.KEYS_MAX
+            ? " below feature level 5; " + FeatureLevel.ADVICE
+            : "";
+    return Refusal.KEYS.error(
+        "an atomic command or a transaction has at most " + keysMax + " keys" + until);
   }
 }

@@ -8,7 +8,7 @@
  * ├ Outbox           sends the messages of this node, in rounds
  * ├ Inbox            takes each message once, and notices those that it has missed
  * ├ Topics           the channels and patterns that have subscribers here
- * └ Surveys          PUBSUB
+ * └ PubSubCommand    PUBSUB
  * Subscriber         the subscriptions of one connection, and its commands
  * </pre>
  *

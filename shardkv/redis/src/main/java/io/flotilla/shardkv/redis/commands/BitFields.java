@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -153,7 +154,7 @@ final class BitFields {
         Action action = name.equals("set") ? Action.SET : Action.INCRBY;
         Field field = field(request, at + 1);
         operations.add(
-            new Operation(action, field, Counters.integer(request.word(at + 3)), overflow));
+            new Operation(action, field, Arguments.integer(request.word(at + 3)), overflow));
         at += 4;
       } else {
         throw CommandError.syntax();

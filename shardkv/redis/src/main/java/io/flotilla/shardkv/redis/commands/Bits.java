@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -67,8 +68,8 @@ final class Bits {
     if (request.size() != 4 && request.size() != 5) {
       throw CommandError.syntax();
     }
-    long start = Counters.integer(request.word(2));
-    long end = Counters.integer(request.word(3));
+    long start = Arguments.integer(request.word(2));
+    long end = Arguments.integer(request.word(3));
     String unit = request.size() == 5 ? request.keyword(4) : "byte";
     if (unit.equals("bit")) {
       return Strings.Span.of(start, end, valueBytes * Byte.SIZE);
@@ -82,7 +83,7 @@ final class Bits {
   }
 
   static Reply bitpos(Request request, Rows rows) {
-    long bit = Counters.integer(request.word(2));
+    long bit = Arguments.integer(request.word(2));
     if (bit != 0 && bit != 1) {
       throw new CommandError("The bit argument must be 1 or 0.");
     }
@@ -111,14 +112,14 @@ final class Bits {
     if (request.size() > 6) {
       throw CommandError.syntax();
     }
-    long start = request.size() > 3 ? Counters.integer(request.word(3)) : 0;
+    long start = request.size() > 3 ? Arguments.integer(request.word(3)) : 0;
     int width =
         switch (request.size() == 6 ? request.keyword(5) : "byte") {
           case "bit" -> 1;
           case "byte" -> Byte.SIZE;
           default -> throw CommandError.syntax();
         };
-    long end = request.size() > 4 ? Counters.integer(request.word(4)) : -1;
+    long end = request.size() > 4 ? Arguments.integer(request.word(4)) : -1;
     int length = valueBytes * Byte.SIZE / width;
     // Unlike BITCOUNT, it takes a reversed range before the value for the first position.
     Strings.Span units =

@@ -5,7 +5,6 @@ import static io.flotilla.shardkv.redis.Command.Kind.CONNECTION;
 import static io.flotilla.shardkv.redis.Command.Kind.READ;
 import static io.flotilla.shardkv.redis.Command.Kind.WRITE;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -14,7 +13,6 @@ import io.flotilla.shardkv.redis.rows.Rows;
 import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.rows.Rule.Needs;
 import io.flotilla.shardkv.redis.types.TypeCommands;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +22,6 @@ import java.util.stream.Stream;
 
 /** All commands of this package, with the arities and key positions of Redis. Immutable. */
 public final class CommandTable {
-  /** How much of a client's word an error repeats. */
-  private static final int QUOTED_BYTES_MAX = 128;
 
   /** The commands that {@code ConnectionState} and {@code Keyspace} serve. */
   private static final List<Command> WITHOUT_RULE =
@@ -122,12 +118,6 @@ public final class CommandTable {
 
   public static Optional<Rule> ruleOf(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
-  }
-
-  /** The beginning of a client's word, for an error. */
-  public static String quote(ByteString word) {
-    return word.substring(0, Math.min(word.size(), QUOTED_BYTES_MAX))
-        .toString(StandardCharsets.ISO_8859_1);
   }
 
   private static Rule read(String name, int arity, BiFunction<Request, Rows, Reply> function) {

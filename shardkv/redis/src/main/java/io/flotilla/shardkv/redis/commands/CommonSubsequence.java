@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -35,7 +36,7 @@ final class CommonSubsequence {
     for (int i = 3; i < request.size(); i++) {
       switch (request.keyword(i)) {
         case "idx", "len", "withmatchlen" -> flags.add(request.keyword(i));
-        case "minmatchlen" -> lengthMin = Counters.integer(SetCommand.argument(request, ++i));
+        case "minmatchlen" -> lengthMin = Arguments.integer(Arguments.operand(request, ++i));
         default -> throw CommandError.syntax();
       }
     }

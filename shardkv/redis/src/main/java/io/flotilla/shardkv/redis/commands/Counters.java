@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -12,15 +13,9 @@ import io.flotilla.shardkv.redis.types.LongDouble;
 public final class Counters {
   private Counters() {}
 
-  /** The number in an argument or a value. */
-  public static long integer(ByteString word) {
-    return DecimalValue.parse(word)
-        .orElseThrow(() -> new CommandError("value is not an integer or out of range"));
-  }
-
   /** What INCR, DECR, INCRBY or DECRBY adds. */
   public static long delta(Request request) {
-    long amount = request.size() == 2 ? 1 : integer(request.word(2));
+    long amount = request.size() == 2 ? 1 : Arguments.integer(request.word(2));
     if (request.keyword(0).startsWith("incr")) {
       return amount;
     }
@@ -32,19 +27,10 @@ public final class Counters {
 
   static Reply add(Request request, Rows rows) {
     long delta = delta(request);
-    long old = rows.value(request.word(1)).map(Counters::integer).orElse(0L);
-    long sum = sum(old, delta);
+    long old = rows.value(request.word(1)).map(Arguments::integer).orElse(0L);
+    long sum = Arguments.sum(old, delta);
     rows.replace(request.word(1), DecimalValue.of(sum));
     return Reply.of(sum);
-  }
-
-  /** Adds, or throws the error for an overflow. */
-  public static long sum(long old, long delta) {
-    long sum = old + delta;
-    if ((sum < old) != (delta < 0)) {
-      throw new CommandError("increment or decrement would overflow");
-    }
-    return sum;
   }
 
   static Reply addFloat(Request request, Rows rows) {

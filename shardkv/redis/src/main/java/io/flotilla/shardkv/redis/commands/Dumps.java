@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.dump.DumpFormat;
 import io.flotilla.shardkv.redis.dump.Dumped;
@@ -44,14 +45,14 @@ final class Dumps {
         case "replace" -> replaces = true;
         case "absttl" -> form = Deadline.Form.PXAT;
         // These guide eviction, and no key is ever evicted.
-        case "idletime", "freq" -> Counters.integer(SetCommand.argument(request, ++i));
+        case "idletime", "freq" -> Arguments.integer(Arguments.operand(request, ++i));
         default -> throw CommandError.syntax();
       }
     }
     if (!replaces && rows.has(request.word(1))) {
       return new Reply.Failure("BUSYKEY Target key name already exists.");
     }
-    long time = Counters.integer(request.word(2));
+    long time = Arguments.integer(request.word(2));
     if (time < 0) {
       throw new CommandError("Invalid TTL value, must be >= 0");
     }

@@ -7,12 +7,12 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LimitExceeded;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
+import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.RedisCommands;
-import io.flotilla.shardkv.redis.commit.Listings;
-import io.flotilla.shardkv.redis.commit.Multi;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -62,7 +62,7 @@ final class Eval {
 
   private final Request request;
   private final Rows rows;
-  private final ScriptAttempt trial;
+  private final ScriptAttempt attempt;
   private final List<ByteString> keys;
   private final Set<ByteString> declared = new TreeSet<>(KeyOrder.UNSIGNED);
   private final Set<ByteString> undeclared = new TreeSet<>(KeyOrder.UNSIGNED);
@@ -78,11 +78,11 @@ final class Eval {
   private Eval(Request request, Rows rows, boolean isReadOnly) {
     this.request = request;
     this.rows = rows;
-    this.trial = rows.trial().orElseThrow();
+    this.attempt = rows.attempt().orElseThrow();
     this.keys = keysOf(request);
     this.isReadOnly = isReadOnly;
     this.database = request.database();
-    this.execution = new Execution(trial.left(), trial.nextSeed(), this::call);
+    this.execution = new Execution(attempt.left(), attempt.nextSeed(), this::call);
     declared.addAll(keys);
   }
 
@@ -96,7 +96,7 @@ final class Eval {
   }
 
   private static List<ByteString> keysOf(Request request) {
-    long count = Counters.integer(request.word(FIRST_KEY - 1));
+    long count = Arguments.integer(request.word(FIRST_KEY - 1));
     if (count > request.size() - FIRST_KEY) {
       throw new CommandError("Number of keys can't be greater than number of args");
     } else if (count < 0) {
@@ -125,12 +125,12 @@ final class Eval {
       // The run has touched no state of the node, so a defect in it need not stop the node.
       throw CommandError.of(Refusal.OTHER, "the interpreter has failed, without effect: " + defect);
     } finally {
-      trial.spend(execution.steps());
+      attempt.spend(execution.steps());
     }
   }
 
   private CommandError exceeded(Refusal refusal, String limit) {
-    trial.exceed();
+    attempt.exceed();
     return CommandError.of(refusal, limit + "; it has had no effect");
   }
 
@@ -142,7 +142,7 @@ final class Eval {
     // Compiling is always charged, so that the outcome does not depend on what is cached.
     execution.charge(START_STEPS + request.word(1).size() / SOURCE_BYTES_PER_STEP);
     Program program =
-        trial
+        attempt
             .program(request.word(1))
             .orElseThrow(() -> exceeded(Refusal.WORK, "the script is not compiled"));
     if (!(program instanceof Program.Compiled compiled)) {
@@ -162,7 +162,7 @@ final class Eval {
     execution.charge(COMMAND_STEPS);
     String name = call.keyword(0);
     Optional<Rule> rule =
-        CommandTable.ruleOf(name).filter(Eval::mayCall).or(() -> Listings.ruleOf(name));
+        CommandTable.ruleOf(name).filter(Eval::mayCall).or(() -> ListingRules.ruleOf(name));
     Optional<Command> command = rule.map(Rule::command).or(() -> find(name, WITHOUT_DATA));
     if (command.isEmpty() || RedisCommands.isMissingSubcommand(RedisCommands.nameOf(call))) {
       return missing(call);
@@ -190,7 +190,7 @@ final class Eval {
     }
     ByteString key = Command.channelKey(call);
     if (!rows.lacksRows() && !rows.lacksPages() && !declared.contains(key)) {
-      trial.use(new ScriptAttempt.Use(key, Access.Role.WRITE, /* isChannel= */ true));
+      attempt.use(new ScriptAttempt.Use(key, Access.Role.WRITE, /* isChannel= */ true));
     }
     published.add(call);
     return Reply.of(0);
@@ -208,7 +208,7 @@ final class Eval {
     String name = RedisCommands.nameOf(call);
     Optional<RedisCommands.Entry> inRedis = RedisCommands.find(name);
     if (inRedis.isEmpty()) {
-      trial.miss(name);
+      attempt.miss(name);
       return Reply.error("Unknown Redis command called from script");
     } else if (!inRedis.get().fits(call)) {
       return WRONG_ARITY;
@@ -217,7 +217,7 @@ final class Eval {
     } else if (inRedis.get().use() == RedisCommands.Use.WRITING_SCRIPT && isReadOnly) {
       return ONLY_READS;
     }
-    trial.miss(name);
+    attempt.miss(name);
     throw withoutEffect(Refusal.MISSING, "Flotilla's scripts have no '" + name + "'");
   }
 
@@ -231,12 +231,13 @@ final class Eval {
         throw new CommandError(Keys.INVALID);
       } else if (rows.lacksRows() || rows.lacksPages()) {
         // A false answer can lead the script to keys that it would never use.
-        trial.guess(new ScriptAttempt.Use(key, rule.command().role(call, key)), rows.isStored(key));
+        attempt.guess(
+            new ScriptAttempt.Use(key, rule.command().role(call, key)), rows.isStored(key));
       } else if (!declared.contains(key)) {
         reach(key, rule.command().role(call, key));
       }
       if (rule.needs() == Rule.Needs.VERSION && rows.isWritten(key)) {
-        trial.requireAlone();
+        attempt.requireAlone();
       }
     }
     long workBefore = rows.work();
@@ -247,10 +248,10 @@ final class Eval {
 
   private void reach(ByteString key, Access.Role role) {
     undeclared.add(key);
-    if (declared.size() + undeclared.size() > trial.keysMax()) {
-      throw new CommandError(Multi.tooManyKeys(trial.keysMax()));
+    if (declared.size() + undeclared.size() > attempt.keysMax()) {
+      throw new CommandError(Failures.tooManyKeys(attempt.keysMax()));
     }
-    trial.use(new ScriptAttempt.Use(key, role));
+    attempt.use(new ScriptAttempt.Use(key, role));
   }
 
   private Reply withoutData(String name, Request call) {
@@ -264,7 +265,7 @@ final class Eval {
   /** The clock of a shard is the same through every node, and is the one that ends its keys. */
   private Reply time() {
     if (tick < 0) {
-      tick = trial.nextTick();
+      tick = attempt.nextTick();
     }
     long millis = keys.isEmpty() ? rows.nodeMillis() : rows.time(keys.get(0)).getAsLong();
     return Reply.time(millis * 1_000 + tick);

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.commands;
 
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -42,14 +43,14 @@ public final class Expiries {
           case "expireat" -> Deadline.Form.EXAT;
           default -> Deadline.Form.PXAT;
         };
-    return form.read(Counters.integer(request.word(2)), command);
+    return form.read(Arguments.integer(request.word(2)), command);
   }
 
   private static Set<String> conditions(Request request) {
     Set<String> conditions = new TreeSet<>();
     for (int i = 3; i < request.size(); i++) {
       if (!CONDITIONS.contains(request.keyword(i))) {
-        throw new CommandError("Unsupported option " + CommandTable.quote(request.word(i)));
+        throw new CommandError("Unsupported option " + request.quoted(i));
       }
       conditions.add(request.keyword(i));
     }

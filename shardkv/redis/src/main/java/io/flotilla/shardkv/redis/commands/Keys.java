@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.commands;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.pages.Kind;
@@ -139,7 +140,7 @@ public final class Keys {
       } else if (!request.keyword(i).equals("db")) {
         throw CommandError.syntax();
       } else {
-        requireOwn(Counters.integer(SetCommand.argument(request, ++i)), request);
+        requireOwn(Arguments.integer(Arguments.operand(request, ++i)), request);
       }
     }
     if (request.word(1).equals(request.word(2))) {

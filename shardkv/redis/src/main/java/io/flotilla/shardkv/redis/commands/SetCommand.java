@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -69,7 +70,7 @@ public record SetCommand(
         case "nx", "xx" -> condition = only(condition, option);
         case "ifeq", "ifne" -> {
           condition = only(condition, option);
-          operand = argument(request, ++i);
+          operand = Arguments.operand(request, ++i);
         }
         case "keepttl", "persist" -> {
           lifetime = only(lifetime, option);
@@ -77,7 +78,7 @@ public record SetCommand(
         }
         case "ex", "px", "exat", "pxat" -> {
           lifetime = only(lifetime, option);
-          time = argument(request, ++i);
+          time = Arguments.operand(request, ++i);
           isAllowed = true;
         }
         default -> isAllowed = false;
@@ -94,14 +95,6 @@ public record SetCommand(
       throw CommandError.syntax();
     }
     return option;
-  }
-
-  /** The word after an option. */
-  public static ByteString argument(Request request, int index) {
-    if (index >= request.size()) {
-      throw CommandError.syntax();
-    }
-    return request.word(index);
   }
 
   public Deadline deadline(String command) {

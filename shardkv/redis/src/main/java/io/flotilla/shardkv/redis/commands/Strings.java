@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -91,15 +92,15 @@ final class Strings {
   }
 
   static Reply getrange(Request request, Rows rows) {
-    long start = Counters.integer(request.word(2));
-    long end = Counters.integer(request.word(3));
+    long start = Arguments.integer(request.word(2));
+    long end = Arguments.integer(request.word(3));
     ByteString value = rows.valueOrEmpty(request.word(1));
     Span span = Span.of(start, end, value.size());
     return Reply.of(value.substring(span.from(), span.to()));
   }
 
   static Reply setrange(Request request, Rows rows) {
-    long offset = Counters.integer(request.word(2));
+    long offset = Arguments.integer(request.word(2));
     if (offset < 0) {
       throw new CommandError("offset is out of range");
     }

@@ -73,7 +73,7 @@ public final class Commit {
       return;
     }
     // SAFETY redis-guests-take-no-shortcut: it would write without an offer to their origins
-    if (jobs.hasGuest()) {
+    if (jobs.hasInbound()) {
       run();
       return;
     }
@@ -154,7 +154,7 @@ public final class Commit {
   private void write(Draft draft) {
     jobs.willWrite(draft);
     notes = draft.plan().notes;
-    long leadNanos = draft.rows().trial().map(reads::leadNanos).orElse(0L);
+    long leadNanos = draft.rows().attempt().map(reads::leadNanos).orElse(0L);
     if (leadNanos > 0) {
       store.loop().schedule(leadNanos, () -> writes.apply(draft, priorities));
     } else {

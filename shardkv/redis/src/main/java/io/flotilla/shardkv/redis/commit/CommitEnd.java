@@ -55,7 +55,7 @@ final class CommitEnd {
     } else if (!jobs.held.raiseTo(draft.madeBytes(jobs.all))) {
       fail(replies.size(), HeldValues.noRoom());
     } else {
-      draft.rows().trial().ifPresent(trial -> missing = List.copyOf(trial.missing()));
+      draft.rows().attempt().ifPresent(attempt -> missing = List.copyOf(attempt.missing()));
       return true;
     }
     return false;
@@ -112,7 +112,7 @@ final class CommitEnd {
     listener.ended(jobs.all, true);
   }
 
-  /** Has the queue try again without the guests that are over. */
+  /** Has the queue try again without the inbound batches that are over. */
   void startAgain() {
     release.run();
     listener.ended(jobs.all, false);

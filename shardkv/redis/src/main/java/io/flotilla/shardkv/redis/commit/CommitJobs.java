@@ -42,12 +42,14 @@ final class CommitJobs {
     return keys;
   }
 
-  void learnKeys(ScriptAttempt trial) {
-    if (!trial.uses().isEmpty()) {
+  void learnKeys(ScriptAttempt attempt) {
+    if (!attempt.uses().isEmpty()) {
       keys =
           Stream.concat(
                   Job.keysOf(all).stream(),
-                  trial.uses().stream().filter(use -> !use.isChannel()).map(ScriptAttempt.Use::key))
+                  attempt.uses().stream()
+                      .filter(use -> !use.isChannel())
+                      .map(ScriptAttempt.Use::key))
               .distinct()
               .toList();
     }
@@ -83,9 +85,9 @@ final class CommitJobs {
   }
 
   /** Whether one is of another node, which must agree to each write. */
-  boolean hasGuest() {
+  boolean hasInbound() {
     for (Job job : all) {
-      if (job.guest().isPresent()) {
+      if (job.inbound().isPresent()) {
         return true;
       }
     }

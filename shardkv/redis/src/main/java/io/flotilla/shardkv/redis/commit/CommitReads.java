@@ -210,13 +210,13 @@ final class CommitReads {
   }
 
   /** The same for scripts, whose runs all start at one time. */
-  Rows rows(ScriptAttempt trial) {
-    return new Rows(stored, times, beganMillis, pages, trial);
+  Rows rows(ScriptAttempt attempt) {
+    return new Rows(stored, times, beganMillis, pages, attempt);
   }
 
   /** How far the time that a script has seen is ahead of the clocks. */
-  long leadNanos(ScriptAttempt trial) {
-    return clockNanos + trial.tickedNanos() - store.loop().nanoTime();
+  long leadNanos(ScriptAttempt attempt) {
+    return clockNanos + attempt.tickedNanos() - store.loop().nanoTime();
   }
 
   /** Looks at the rows of these keys again, as {@link ReadValidation} describes. */

@@ -8,15 +8,18 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.shardkv.redis.forward.InboundBatch;
+import io.flotilla.shardkv.redis.forward.Offer;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.rows.RowWrites;
-import io.flotilla.shardkv.redis.scheduling.InboundJobs;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.redis.store.WatchedKeys;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Write;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -127,18 +130,33 @@ record CommitWrites(
     Consumer<FlotillaException> failed = failure -> end.fail(replies.size(), failure);
     if (jobs.isTooLate()) {
       end.giveUp("reading the keys has taken too long");
-    } else if (jobs.hasGuest() && !writes.isEmpty()) {
-      InboundJobs.offer(
-          store,
-          jobs.all,
-          replies,
-          Transaction.when(compares).then(writes),
-          agreed -> agreed.ifPresentOrElse(it -> send(it, replies, priorities), end::startAgain));
+    } else if (jobs.hasInbound() && !writes.isEmpty()) {
+      offer(Transaction.when(compares).then(writes), replies, priorities);
     } else if (compares.isEmpty() && writes.size() == 1 && !writes.get(0).getCollection()) {
       priorities.end();
       store.when(Shortcuts.write(jobs.inTime(), writes.get(0)), any -> end.answer(replies), failed);
     } else {
       send(Transaction.when(compares).then(writes), replies, priorities);
+    }
+  }
+
+  /** Has the origins of forwarded jobs agree to the transaction, or begins again without some. */
+  private void offer(Transaction transaction, List<Reply> replies, KeyPriorities priorities) {
+    Map<InboundBatch, List<Reply>> byBatch = new LinkedHashMap<>();
+    for (int i = 0; i < replies.size(); i++) {
+      if (jobs.all.get(i).connection() instanceof InboundBatch batch) {
+        byBatch.computeIfAbsent(batch, any -> new ArrayList<>(1)).add(replies.get(i));
+      }
+    }
+    if (byBatch.isEmpty()) {
+      send(transaction, replies, priorities);
+    } else {
+      Offer.make(
+          store.loop(),
+          store.client().callerIds(),
+          transaction,
+          byBatch,
+          agreed -> agreed.ifPresentOrElse(it -> send(it, replies, priorities), end::startAgain));
     }
   }
 
@@ -160,7 +178,7 @@ record CommitWrites(
           if (transaction.request().hasOp()
               && failure.code() == FlotillaException.Code.SESSION_EXPIRED) {
             store.client().callerIds().renew();
-            jobs.all.forEach(job -> job.guest().ifPresent(InboundBatch::giveBack));
+            jobs.all.forEach(job -> job.inbound().ifPresent(InboundBatch::giveBack));
             end.startAgain();
           } else {
             end.fail(replies.size(), failure);

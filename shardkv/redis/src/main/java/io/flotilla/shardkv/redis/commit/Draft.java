@@ -72,14 +72,16 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
       if (!replies.isEmpty() && (hasEnough || mustWait(job, rows))) {
         break;
       }
-      rows.trial().ifPresent(ScriptAttempt::beginJob);
+      rows.attempt().ifPresent(ScriptAttempt::beginJob);
       Reply reply = job.rule().apply(job.request(), rows);
       replies.add(reply);
       // Scripts go on with stand-ins, so that one round of reads serves them all.
-      if ((rows.lacksRows() && rows.trial().isEmpty()) || jobs.size() == 1) {
+      if ((rows.lacksRows() && rows.attempt().isEmpty()) || jobs.size() == 1) {
         return new Draft(rows, replies, PagePlan.NONE);
       }
-      if (rows.trial().filter(trial -> trial.isExceeded() || trial.mustBeAlone()).isPresent()) {
+      if (rows.attempt()
+          .filter(attempt -> attempt.isExceeded() || attempt.mustBeAlone())
+          .isPresent()) {
         // The jobs before this script commit without it.
         break;
       }
@@ -100,8 +102,8 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
   }
 
   /** What its scripts have asked for. Only a draft from {@link ScriptRuns} has that. */
-  ScriptAttempt trial() {
-    return rows.trial().orElseThrow();
+  ScriptAttempt attempt() {
+    return rows.attempt().orElseThrow();
   }
 
   private static boolean mustWait(Job job, Rows rows) {
@@ -135,8 +137,8 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
 
     void follow(Job job, Rows rows) {
       Stream<ByteString> undeclared =
-          rows.trial().stream()
-              .flatMap(trial -> trial.uses().stream())
+          rows.attempt().stream()
+              .flatMap(attempt -> attempt.uses().stream())
               .filter(use -> !use.isChannel())
               .map(ScriptAttempt.Use::key);
       for (ByteString key : Stream.concat(job.keys().stream(), undeclared).toList()) {

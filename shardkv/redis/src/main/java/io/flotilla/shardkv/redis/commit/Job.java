@@ -7,7 +7,6 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
-import io.flotilla.shardkv.redis.data.Waiter;
 import io.flotilla.shardkv.redis.forward.InboundBatch;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
@@ -32,8 +31,8 @@ import java.util.stream.Stream;
  *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
  * @param guards the watched keys of an EXEC, if it has any
  * @param memory the room that its connection has for it
- * @param connection tells the jobs of one connection from those of others; a {@link InboundBatch}
- *     if that connection is at another node, and a {@link Waiter} for the attempt of a blocking
+ * @param connection tells the jobs of one connection from those of others; an {@link InboundBatch}
+ *     if that connection is at another node, and a {@link Retrier} for the attempt of a blocking
  *     command
  * @param access the rights for the keys that a script has not declared
  */
@@ -48,6 +47,15 @@ public record Job(
     Object connection,
     Access access,
     Consumer<Reply> done) {
+  /** A blocking command, which makes a job of each attempt and has the last word on its write. */
+  public interface Retrier {
+    boolean mayCommit(Reply reply);
+
+    void answered(Reply reply);
+
+    void failed(FlotillaException failure);
+  }
+
   /** The keys of the jobs, without repetitions. */
   public static List<ByteString> keysOf(List<Job> jobs) {
     if (jobs.size() == 1) {
@@ -87,7 +95,7 @@ public record Job(
 
   /** An attempt at this blocking command. The least of its {@code sources} is its first key. */
   public Job attempt(
-      Waiter waiter, Request next, boolean isFirst, long nanos, List<ByteString> sources) {
+      Retrier retrier, Request next, boolean isFirst, long nanos, List<ByteString> sources) {
     ByteString first = Collections.min(sources, KeyOrder.UNSIGNED);
     return new Job(
         Blocking.Attempt.of(rule, isFirst),
@@ -97,9 +105,9 @@ public record Job(
         /* mayOverlap= */ false,
         guards,
         memory,
-        waiter,
+        retrier,
         access,
-        waiter::answered);
+        retrier::answered);
   }
 
   public boolean isAttempt() {
@@ -108,7 +116,7 @@ public record Job(
 
   /** Whether a write may be sent now, by which the job gets this reply. */
   public boolean mayCommit(Reply reply) {
-    return !(connection instanceof Waiter waiter) || waiter.mayCommit(reply);
+    return !(connection instanceof Retrier retrier) || retrier.mayCommit(reply);
   }
 
   /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */
@@ -116,8 +124,8 @@ public record Job(
     return guards.filter(WatchedKeys::hasAbsentKeys);
   }
 
-  public Optional<InboundBatch> guest() {
-    return connection instanceof InboundBatch guest ? Optional.of(guest) : Optional.empty();
+  public Optional<InboundBatch> inbound() {
+    return connection instanceof InboundBatch batch ? Optional.of(batch) : Optional.empty();
   }
 
   /** Whether it is a PUBLISH, or an EXEC with one. */
@@ -141,11 +149,11 @@ public record Job(
 
   /** Answers after a failure of the store, which may have hit a write that it committed with. */
   public void fail(FlotillaException failure) {
-    if (connection instanceof InboundBatch guest) {
-      guest.giveBack();
+    if (connection instanceof InboundBatch batch) {
+      batch.giveBack();
       return;
-    } else if (connection instanceof Waiter waiter) {
-      waiter.failed(failure);
+    } else if (connection instanceof Retrier retrier) {
+      retrier.failed(failure);
       return;
     }
     done.accept(

@@ -1,10 +1,8 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.resp.Refusal;
@@ -73,15 +71,6 @@ public final class Multi {
     keys.addAll(watched);
   }
 
-  public static Reply tooManyKeys(int keysMax) {
-    String until =
-        keysMax < TransactionLimits.KEYS_MAX
-            ? " below feature level 5; " + FeatureLevel.ADVICE
-            : "";
-    return Refusal.KEYS.error(
-        "an atomic command or a transaction has at most " + keysMax + " keys" + until);
-  }
-
   public Reply add(Rule rule, Request request) {
     Reply reply = admit(request, rule.command().keys(request));
     if (!isSpoiled) {
@@ -111,7 +100,7 @@ public final class Multi {
     }
     if (keys.size() > keysMax) {
       spoil();
-      return tooManyKeys(keysMax);
+      return Failures.tooManyKeys(keysMax);
     }
     if (bytes > BYTES_MAX) {
       spoil();

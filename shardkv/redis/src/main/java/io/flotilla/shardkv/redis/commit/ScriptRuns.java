@@ -87,36 +87,37 @@ final class ScriptRuns {
             store.loop(),
             made ->
                 made.ifPresentOrElse(
-                    draft -> check(draft.trial().uses(), again, () -> follow(draft, then, onSlow)),
+                    draft ->
+                        check(draft.attempt().uses(), again, () -> follow(draft, then, onSlow)),
                     () -> end.giveUp(subject + " has waited too long for others or for keys")));
   }
 
   private void follow(Draft draft, Consumer<Draft> then, Runnable onSlow) {
-    ScriptAttempt trial = draft.trial();
-    jobs.learnKeys(trial);
-    if (trial.mustBeAlone() || (jobs.all.size() > 1 && jobs.keys().size() > keysMax)) {
+    ScriptAttempt attempt = draft.attempt();
+    jobs.learnKeys(attempt);
+    if (attempt.mustBeAlone() || (jobs.all.size() > 1 && jobs.keys().size() > keysMax)) {
       end.handBack();
     } else if (jobs.keys().size() > keysMax) {
-      end.answer(List.of(Multi.tooManyKeys(keysMax)));
+      end.answer(List.of(Failures.tooManyKeys(keysMax)));
     } else if (draft.rows().lacksRows()) {
       reads.addRows(
-          Stream.concat(jobs.keys().stream(), takeGuesses(trial)), () -> draft(then, onSlow));
+          Stream.concat(jobs.keys().stream(), takeGuesses(attempt)), () -> draft(then, onSlow));
     } else if (draft.rows().lacksPages()) {
       then.accept(draft);
     } else if (!jobs.held.raiseTo(listings.bytes())) {
       end.failAll(HeldValues.noRoom());
-    } else if (trial.lackingListing().isPresent() && lane != Lane.SLOW) {
+    } else if (attempt.lackingListing().isPresent() && lane != Lane.SLOW) {
       // A listing asks every shard, for which the other commands on these keys must not wait.
       onSlow.run();
-    } else if (trial.lackingListing().isPresent()) {
-      list(trial.lackingListing().get(), () -> draft(then, onSlow));
-    } else if (trial.isExceeded() && lane == Lane.INLINE) {
+    } else if (attempt.lackingListing().isPresent()) {
+      list(attempt.lackingListing().get(), () -> draft(then, onSlow));
+    } else if (attempt.isExceeded() && lane == Lane.INLINE) {
       lane = Lane.QUICK;
       draft(then, onSlow);
-    } else if (trial.isExceeded() && lane == Lane.QUICK) {
+    } else if (attempt.isExceeded() && lane == Lane.QUICK) {
       onSlow.run();
     } else {
-      hasExceededSlowLane |= trial.isExceeded();
+      hasExceededSlowLane |= attempt.isExceeded();
       then.accept(draft);
     }
   }
@@ -133,10 +134,10 @@ final class ScriptRuns {
   private Optional<Draft> draftInTime() {
     return jobs.isTooLate()
         ? Optional.empty()
-        : Optional.of(Draft.of(jobs.all, () -> reads.rows(newTrial())));
+        : Optional.of(Draft.of(jobs.all, () -> reads.rows(newAttempt())));
   }
 
-  private ScriptAttempt newTrial() {
+  private ScriptAttempt newAttempt() {
     int guessesMax =
         Math.min(
             FIRST_GUESSES * jobs.all.size() + 2 * chargedUses - guessed, keysMax - chargedUses);
@@ -149,13 +150,13 @@ final class ScriptRuns {
             jobs.all.size() > 1,
             sharedPrefixes,
             refusals)
-        .knowing(listings);
+        .knowing(listings::find);
   }
 
   /** The keys that the next run will probably use, as far as the caller may use them. */
-  private Stream<ByteString> takeGuesses(ScriptAttempt trial) {
-    guessed += trial.guesses().size();
-    return trial.guesses().stream()
+  private Stream<ByteString> takeGuesses(ScriptAttempt attempt) {
+    guessed += attempt.guesses().size();
+    return attempt.guesses().stream()
         .filter(
             use ->
                 jobs.all.size() == 1

@@ -115,7 +115,7 @@ final class ConnectionState implements DataConnection {
         order.add(job);
       }
     } else {
-      done.accept(Multi.tooManyKeys(store.keysMax()));
+      done.accept(Failures.tooManyKeys(store.keysMax()));
     }
   }
 
@@ -176,7 +176,7 @@ final class ConnectionState implements DataConnection {
     } else if (Stream.concat(current.keys().stream(), keys.stream()).distinct().count()
         > store.keysMax()) {
       current.spoil();
-      done.accept(Multi.tooManyKeys(store.keysMax()));
+      done.accept(Failures.tooManyKeys(store.keysMax()));
     } else {
       List<ByteString> added = current.add(keys);
       // It runs alone, because a watched key may guard other keys that are read after it.

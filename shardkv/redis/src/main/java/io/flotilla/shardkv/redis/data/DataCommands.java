@@ -103,7 +103,7 @@ public final class DataCommands {
   public void joinOthers(Seams seams, int node) {
     queues.forwardTo(new Hosts(seams, node, store.client().callerIds()));
     ForwardingSession.serve(
-        seams, store.timeoutNanos(), (run, guest) -> InboundJobs.start(store, queues, run, guest));
+        seams, store.timeoutNanos(), (run, batch) -> InboundJobs.start(store, queues, run, batch));
   }
 
   /** The commands that a {@link DataConnection} executes. */
@@ -119,7 +119,7 @@ public final class DataCommands {
     }
     return Reply.error(
         "unknown command '"
-            + CommandTable.quote(request.word(0))
+            + request.quoted(0)
             + "': Flotilla serves strings, hashes, sets, lists, sorted sets, streams, transactions and"
             + " scripts, but no consumer groups or server commands");
   }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * One blocking command. Each of its attempts is an ordinary job. After one that has found nothing,
  * it rests in the {@link WaitLines} of its keys. Owned by the loop.
  */
-public final class Waiter implements BlockedCommand {
+final class Waiter implements BlockedCommand, Job.Retrier {
   /** The pause after an attempt that has failed without effect. */
   private static final long PAUSE_NANOS = 200_000_000L;
 
@@ -109,6 +109,7 @@ public final class Waiter implements BlockedCommand {
   }
 
   /** Has the last word before a write that gives the attempt this reply. */
+  @Override
   public boolean mayCommit(Reply reply) {
     boolean takes = isWrite() && next(reply).isEmpty();
     mayHaveTaken = false;
@@ -124,6 +125,7 @@ public final class Waiter implements BlockedCommand {
     return !isOver && released.isEmpty() && !job.memory().isClosed() && checkRights().isEmpty();
   }
 
+  @Override
   public void answered(Reply reply) {
     Optional<Request> next = next(reply);
     if (next.isEmpty()) {
@@ -142,6 +144,7 @@ public final class Waiter implements BlockedCommand {
     }
   }
 
+  @Override
   public void failed(FlotillaException failure) {
     if (failure.code() == Code.UNKNOWN_OUTCOME && !mayHaveTaken) {
       // Only other jobs of its commit have written.

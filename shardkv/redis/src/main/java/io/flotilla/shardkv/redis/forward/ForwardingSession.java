@@ -11,11 +11,11 @@ import io.flotilla.raft.host.Seams;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The guests that one origin has at this host. Owned by the loop. */
+/** The batches that one origin has at this host. Owned by the loop. */
 public final class ForwardingSession {
-  /** Starts the jobs of a run, or else ends its guest. */
-  public interface Welcome {
-    void start(ForwardedRun run, InboundBatch guest);
+  /** Starts the jobs of a batch, or else gives it back. */
+  public interface Starter {
+    void start(ForwardedRun run, InboundBatch batch);
   }
 
   /** An origin waits for three times as long. */
@@ -24,45 +24,45 @@ public final class ForwardingSession {
   private final EventLoop loop;
   private final Alarm sign;
   private final long timeoutNanos;
-  private final Welcome welcome;
+  private final Starter starter;
   private final CallerMemory memory;
   private final Link link;
 
-  /** A guest stays until its origin has ended it. The memory of the stream bounds them. */
-  private final Map<Long, InboundBatch> guests = new LinkedHashMap<>();
+  /** A batch stays until its origin has ended it. The memory of the stream bounds them. */
+  private final Map<Long, InboundBatch> batches = new LinkedHashMap<>();
 
-  private ForwardingSession(EventLoop loop, RpcStream stream, long timeoutNanos, Welcome welcome) {
+  private ForwardingSession(EventLoop loop, RpcStream stream, long timeoutNanos, Starter starter) {
     this.loop = loop;
     this.sign = new Alarm(loop, this::showLife);
     this.timeoutNanos = timeoutNanos;
-    this.welcome = welcome;
+    this.starter = starter;
     this.memory = stream.memory();
     this.link = new Link(loop, listener -> stream, this::take, this::closed);
   }
 
   /**
-   * Takes the runs of other nodes from now on.
+   * Takes the batches of other nodes from now on.
    *
    * @param timeoutNanos the time that an origin has for a command
    */
-  public static void serve(Seams seams, long timeoutNanos, Welcome welcome) {
+  public static void serve(Seams seams, long timeoutNanos, Starter starter) {
     seams
         .server()
         .bindStream(
             RedisCommits.FORWARD.name(),
-            stream -> new ForwardingSession(seams.loop(), stream, timeoutNanos, welcome).link);
+            stream -> new ForwardingSession(seams.loop(), stream, timeoutNanos, starter).link);
   }
 
   private void take(ForwardStep step) {
-    InboundBatch guest = guests.get(step.getRun());
-    if (guest == null && step.hasStart()) {
+    InboundBatch batch = batches.get(step.getRun());
+    if (batch == null && step.hasStart()) {
       begin(step.getRun(), step.getStart());
-    } else if (guest != null && step.hasAccept()) {
-      guest.accepted();
-    } else if (guest != null) {
-      guests.remove(step.getRun());
-      guest.withdraw();
-      guest.release();
+    } else if (batch != null && step.hasAccept()) {
+      batch.accepted();
+    } else if (batch != null) {
+      batches.remove(step.getRun());
+      batch.withdraw();
+      batch.release();
     }
   }
 
@@ -71,22 +71,22 @@ public final class ForwardingSession {
       link.send(id, ForwardStep.newBuilder().setEnd(true));
       return;
     }
-    InboundBatch guest = new InboundBatch(link, id, run, memory);
-    guests.put(id, guest);
+    InboundBatch batch = new InboundBatch(link, id, run, memory);
+    batches.put(id, batch);
     sign.ringWithin(SIGN_NANOS);
-    welcome.start(run, guest);
+    starter.start(run, batch);
   }
 
   private void showLife() {
-    guests.values().forEach(InboundBatch::showLife);
-    if (guests.values().stream().anyMatch(guest -> !guest.isOver())) {
+    batches.values().forEach(InboundBatch::showLife);
+    if (batches.values().stream().anyMatch(batch -> !batch.isOver())) {
       sign.ringWithin(SIGN_NANOS);
     }
   }
 
   private void closed() {
-    guests.values().forEach(InboundBatch::withdraw);
+    batches.values().forEach(InboundBatch::withdraw);
     // The origin may ask for the outcomes of its commits until its commands time out.
-    loop.schedule(timeoutNanos, () -> guests.values().forEach(InboundBatch::release));
+    loop.schedule(timeoutNanos, () -> batches.values().forEach(InboundBatch::release));
   }
 }

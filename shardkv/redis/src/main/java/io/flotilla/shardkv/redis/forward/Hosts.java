@@ -15,10 +15,10 @@ import java.util.TreeMap;
 
 /** An origin's links to the nodes that lead its keys. Owned by the loop. */
 public final class Hosts {
-  /** A host that leaves a run without a step for so long has probably died. */
+  /** A host that leaves a batch without a step for so long has probably died. */
   static final long PATIENCE_NANOS = 1_000_000_000L;
 
-  /** A node whose link has ended gets no run for so long. It may have no Redis port. */
+  /** A node whose link has ended gets no batch for so long. It may have no Redis port. */
   private static final long REST_NANOS = 1_000_000_000L;
 
   private final Seams seams;
@@ -33,7 +33,7 @@ public final class Hosts {
     this.routes = routes;
   }
 
-  /** The other node that leads the key, if it is known and may take runs. */
+  /** The other node that leads the key, if it is known and may take batches. */
   public Optional<Host> of(ByteString key) {
     return routes
         .leaderOf(key)
@@ -42,11 +42,11 @@ public final class Hosts {
         .filter(host -> !host.isResting);
   }
 
-  /** The runs at one node. */
+  /** The batches at one node. */
   public final class Host {
     private final String address;
     private final Link link;
-    private final Map<Long, OutboundBatch> errands = new LinkedHashMap<>();
+    private final Map<Long, OutboundBatch> batches = new LinkedHashMap<>();
     private final Alarm check = new Alarm(seams.loop(), this::check);
     private boolean isResting;
 
@@ -60,30 +60,30 @@ public final class Hosts {
               this::closed);
     }
 
-    /** Sends a run. {@code jobs} hears of it in later tasks. */
+    /** Sends a batch. {@code jobs} hears of it in later tasks. */
     public void send(ForwardedRun run, OutboundBatch.Jobs jobs) {
       long id = ++lastRun;
-      errands.put(
+      batches.put(
           id,
-          new OutboundBatch(seams, step -> link.send(id, step), jobs, () -> errands.remove(id)));
+          new OutboundBatch(seams, step -> link.send(id, step), jobs, () -> batches.remove(id)));
       link.send(id, ForwardStep.newBuilder().setStart(run));
       check.ringWithin(PATIENCE_NANOS);
     }
 
     private void take(ForwardStep step) {
-      OutboundBatch errand = errands.get(step.getRun());
-      if (errand != null) {
-        errand.take(step);
+      OutboundBatch batch = batches.get(step.getRun());
+      if (batch != null) {
+        batch.take(step);
       }
     }
 
     private void check() {
       long now = seams.loop().nanoTime();
       long silence =
-          errands.values().stream().mapToLong(each -> now - each.heardNanos()).max().orElse(0);
+          batches.values().stream().mapToLong(each -> now - each.heardNanos()).max().orElse(0);
       if (silence >= PATIENCE_NANOS) {
         link.close();
-      } else if (!errands.isEmpty()) {
+      } else if (!batches.isEmpty()) {
         check.ringWithin(PATIENCE_NANOS - silence);
       }
     }
@@ -91,7 +91,7 @@ public final class Hosts {
     private void closed() {
       isResting = true;
       seams.loop().schedule(REST_NANOS, () -> hosts.remove(address));
-      List.copyOf(errands.values()).forEach(OutboundBatch::end);
+      List.copyOf(batches.values()).forEach(OutboundBatch::end);
     }
   }
 }

@@ -12,9 +12,9 @@ import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** A run at its host, where it stands for the connection of its jobs. Owned by the loop. */
+/** A batch at its host, where it stands for the connection of its jobs. Owned by the loop. */
 public final class InboundBatch {
-  /** A run has at most so many bytes of requests, and of replies. A larger one stays at home. */
+  /** A batch has at most so many bytes of requests, and of replies. A larger one stays at home. */
   public static final int BYTES_MAX = 256 << 10;
 
   /** After so many signs of life, the origin may do better by itself. */
@@ -87,7 +87,7 @@ public final class InboundBatch {
     }
   }
 
-  /** Whether the run goes on with these replies. */
+  /** Whether the batch goes on with these replies. */
   boolean fits(List<Reply> replies) {
     if (answeredBytes + replies.stream().mapToLong(ReplyWriter::bytesMax).sum() > BYTES_MAX) {
       giveBack();
@@ -113,7 +113,7 @@ public final class InboundBatch {
     vote();
   }
 
-  /** A silent origin would delay each commit of the key, so all its guests must go. */
+  /** A silent origin would delay each commit of the key, so all its batches must go. */
   void closeIfSilent() {
     if (isAsked) {
       link.close();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rights and the memory of a guest. Its origin has checked the declared keys and the quota, and
- * gets back a run that needs more than it has brought. Owned by the loop.
+ * The rights and the memory of a batch. Its origin has checked the declared keys and the quota, and
+ * gets back a batch that needs more than it has brought. Owned by the loop.
  */
 final class InboundCaller implements Access, ReplyRoom {
   private final ForwardedRun run;
@@ -95,7 +95,7 @@ final class InboundCaller implements Access, ReplyRoom {
 
   @Override
   public void await(Runnable then) {
-    throw new AssertionError("a guest may not wait");
+    throw new AssertionError("a batch may not wait");
   }
 
   @Override

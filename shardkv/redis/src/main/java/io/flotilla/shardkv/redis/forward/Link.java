@@ -20,7 +20,9 @@ final class Link implements RpcStream.Listener {
   private final Runnable onClosed;
   private final RpcStream stream;
 
-  /** Each run has only a few steps under way, and the limits of the connections bound the runs. */
+  /**
+   * Each batch has only a few steps under way, and the limits of the connections bound the batches.
+   */
   private final ArrayDeque<ForwardStep> waiting = new ArrayDeque<>();
 
   private boolean isClosed;

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Asks the origins of a transaction's guests whether it may commit. Owned by the loop. */
+/** Asks the origins of a transaction's batches whether it may commit. Owned by the loop. */
 public final class Offer {
   /** The other commands of the key wait for a silent origin so long. */
   private static final long VOTE_NANOS_MAX = 500_000_000L;
@@ -29,20 +29,20 @@ public final class Offer {
   private int unvoted;
   private int holders;
 
-  private Offer(EventLoop loop, CallerIds.Held held, List<InboundBatch> guests, Runnable onVoted) {
+  private Offer(EventLoop loop, CallerIds.Held held, List<InboundBatch> batches, Runnable onVoted) {
     this.loop = loop;
     this.held = held;
     this.onVoted = onVoted;
-    this.timeout = new Alarm(loop, () -> guests.forEach(InboundBatch::closeIfSilent));
-    this.unvoted = guests.size();
-    this.holders = guests.size();
+    this.timeout = new Alarm(loop, () -> batches.forEach(InboundBatch::closeIfSilent));
+    this.unvoted = batches.size();
+    this.holders = batches.size();
     timeout.ringIn(VOTE_NANOS_MAX);
   }
 
   /**
    * Gives each origin the replies of its jobs, and waits for all votes.
    *
-   * @param then gets the transaction with its id, or nothing if a guest is over
+   * @param then gets the transaction with its id, or nothing if a batch is over
    */
   public static void make(
       EventLoop loop,
@@ -50,7 +50,7 @@ public final class Offer {
       Transaction transaction,
       Map<InboundBatch, List<Reply>> replies,
       Consumer<Optional<Transaction>> then) {
-    List<InboundBatch> guests = List.copyOf(replies.keySet());
+    List<InboundBatch> batches = List.copyOf(replies.keySet());
     if (!replies.entrySet().stream().allMatch(each -> each.getKey().fits(each.getValue()))) {
       then.accept(Optional.empty());
       return;
@@ -60,14 +60,14 @@ public final class Offer {
             TransactionLimits.keys(transaction.request()), Comparator.comparingInt(KeySlot::slot));
     Optional<CallerIds.Held> held = ids.take(home);
     if (held.isEmpty()) {
-      guests.forEach(InboundBatch::giveBack);
+      batches.forEach(InboundBatch::giveBack);
       then.accept(Optional.empty());
       return;
     }
     OpId id = held.get().id();
     Transaction named = new Transaction(transaction.request().toBuilder().setOp(id).build());
-    Offer offer = new Offer(loop, held.get(), guests, () -> conclude(guests, named, then));
-    replies.forEach((guest, own) -> guest.ask(offer, message(id, home, own)));
+    Offer offer = new Offer(loop, held.get(), batches, () -> conclude(batches, named, then));
+    replies.forEach((batch, own) -> batch.ask(offer, message(id, home, own)));
   }
 
   private static CommitOffer.Builder message(OpId id, ByteString home, List<Reply> replies) {
@@ -80,16 +80,16 @@ public final class Offer {
   }
 
   private static void conclude(
-      List<InboundBatch> guests, Transaction named, Consumer<Optional<Transaction>> then) {
+      List<InboundBatch> batches, Transaction named, Consumer<Optional<Transaction>> then) {
     // SAFETY redis-guests-commit-by-consent: an origin that has not accepted runs its jobs itself
-    if (guests.stream().anyMatch(InboundBatch::isOver)) {
+    if (batches.stream().anyMatch(InboundBatch::isOver)) {
       then.accept(Optional.empty());
       return;
     }
     then.accept(Optional.of(named));
   }
 
-  /** A guest has accepted, or is over. */
+  /** A batch has accepted, or is over. */
   void voted() {
     if (--unvoted == 0) {
       timeout.cancel();
@@ -97,7 +97,7 @@ public final class Offer {
     }
   }
 
-  /** A guest's origin will not ask for the outcome. */
+  /** A batch's origin will not ask for the outcome. */
   void release() {
     if (--holders == 0) {
       held.release().run();

@@ -19,13 +19,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A run at its origin, which has the last word on each of its commits. Owned by the loop. */
+/** A batch at its origin, which has the last word on each of its commits. Owned by the loop. */
 public final class OutboundBatch {
   /** A shard gives these only as the recorded outcome of a transaction without effect. */
   private static final List<Code> WITHOUT_EFFECT =
       List.of(Code.INVALID_ARGUMENT, Code.RESERVED, Code.LEASE_EXPIRED);
 
-  /** The jobs of the run that have no reply yet. */
+  /** The jobs of the batch that have no reply yet. */
   public interface Jobs {
     /** Whether the caller has room for the next replies, and may use so many more keys. */
     boolean admit(List<Reply> replies, int charged);
@@ -42,7 +42,7 @@ public final class OutboundBatch {
 
     boolean isEmpty();
 
-    /** The run is over. The remaining jobs have had no effect, and will have none. */
+    /** The batch is over. The remaining jobs have had no effect, and will have none. */
     void end();
   }
 
@@ -111,7 +111,7 @@ public final class OutboundBatch {
     jobs.answerNext(reply);
   }
 
-  /** Takes the run back. */
+  /** Takes the batch back. */
   void end() {
     onDeaf.run();
     // SAFETY redis-accepted-offers-are-settled: a job that has committed would run again

@@ -58,7 +58,7 @@ final class KeyspaceInfo {
   }
 
   private void scan(Store through, Consumer<FlotillaException> failed) {
-    KeyCounts census = new KeyCounts(store.epochMillis().getAsLong());
+    KeyCounts counts = new KeyCounts(store.epochMillis().getAsLong());
     new ShardWalk(
             through,
             store.shardCount().getAsInt(),
@@ -68,9 +68,9 @@ final class KeyspaceInfo {
             shards,
             ByteString.EMPTY,
             (shard, page) -> {
-              page.getRowsList().forEach(census::add);
+              page.getRowsList().forEach(counts::add);
               return true;
             },
-            () -> done.accept(census.reply()));
+            () -> done.accept(counts.reply()));
   }
 }

@@ -5,14 +5,13 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Glob;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.Masters.Share;
-import io.flotilla.shardkv.redis.commands.Counters;
-import io.flotilla.shardkv.redis.commands.SetCommand;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -77,13 +76,13 @@ final class ScanCommand {
       throw new CommandError("invalid cursor");
     }
     for (int i = 2; i < request.size(); i += 2) {
-      ByteString argument = SetCommand.argument(request, i + 1);
+      ByteString argument = Arguments.operand(request, i + 1);
       switch (request.keyword(i)) {
         case "match" -> {
           glob = Glob.in(database, argument);
           hasTag = TAG.matcher(argument.toString(StandardCharsets.ISO_8859_1)).find();
         }
-        case "count" -> count = (int) Math.max(0, Math.min(Counters.integer(argument), COUNT_MAX));
+        case "count" -> count = (int) Math.max(0, Math.min(Arguments.integer(argument), COUNT_MAX));
         case "type" -> type = Optional.of(request.keyword(i + 1));
         default -> throw CommandError.syntax();
       }

@@ -107,9 +107,7 @@ record ClientCommands(Traffic traffic, ConnectionCommands caller) {
       case "normal" -> other -> !other.isSubscribed();
       case "pubsub" -> RedisConnection::isSubscribed;
       case "master", "replica", "slave" -> other -> false;
-      default ->
-          throw new CommandError(
-              "Unknown client type '" + ConnectionCommands.quoted(request, at) + "'");
+      default -> throw new CommandError("Unknown client type '" + request.quoted(at) + "'");
     };
   }
 

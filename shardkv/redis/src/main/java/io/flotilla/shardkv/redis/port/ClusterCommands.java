@@ -106,7 +106,7 @@ final class ClusterCommands {
   private static Reply replicas(Topology topology, Request request) {
     return topology.nodes().stream().map(ClusterCommands::id).anyMatch(request.text(2)::equals)
         ? Reply.array()
-        : Reply.error("Unknown node " + ConnectionCommands.quoted(request, 2));
+        : Reply.error("Unknown node " + request.quoted(2));
   }
 
   private static Reply info(Topology topology) {

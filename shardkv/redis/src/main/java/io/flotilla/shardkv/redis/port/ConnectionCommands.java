@@ -38,19 +38,18 @@ final class ConnectionCommands {
 
   private static final List<String> SHOWING_ROLE = List.of("hello", "info", "role");
   private static final int NAME_BYTES_MAX = 1 << 10;
-  private static final int QUOTED_CHARS_MAX = 128;
   private static final Reply NO_INTEGER = Reply.error("value is not an integer or out of range");
   private static final Reply NO_CLUSTER = Reply.error("This instance has cluster support disabled");
 
-  private final PortContext face;
+  private final PortContext port;
   private final Login login;
   private final long id;
   private int protocol = 2;
   private int database;
   private ByteString name = ByteString.EMPTY;
 
-  ConnectionCommands(PortContext face, Login login, long id) {
-    this.face = face;
+  ConnectionCommands(PortContext port, Login login, long id) {
+    this.port = port;
     this.login = login;
     this.id = id;
   }
@@ -73,7 +72,7 @@ final class ConnectionCommands {
   static Reply unknownSubcommand(Request request, String known) {
     return Refusal.MISSING.error(
         "unknown subcommand or wrong number of arguments for '"
-            + quoted(request, 1)
+            + request.quoted(1)
             + "'. This port has "
             + known
             + ".");
@@ -161,18 +160,18 @@ final class ConnectionCommands {
       case "select" -> select(request);
       case "client" -> client(request);
       case "wait" -> await(request);
-      case "command" -> face.server().command(request);
-      case "config" -> face.server().config(request);
-      case "info" -> face.server().info(request, face.role().isStandby());
-      case "role" -> ServerCommands.role(face.role().isStandby());
-      case "time" -> face.server().time();
+      case "command" -> port.server().command(request);
+      case "config" -> port.server().config(request);
+      case "info" -> port.server().info(request, port.role().isStandby());
+      case "role" -> ServerCommands.role(port.role().isStandby());
+      case "time" -> port.server().time();
       case "function" ->
           request.keyword(1).equals("flush")
               ? Reply.OK
               : unknownSubcommand(request, "no functions, but it has EVAL");
       case "cluster" ->
-          face.topology().map(known -> ClusterCommands.execute(known, request)).orElse(NO_CLUSTER);
-      default -> face.topology().isPresent() ? Reply.OK : NO_CLUSTER;
+          port.topology().map(known -> ClusterCommands.execute(known, request)).orElse(NO_CLUSTER);
+      default -> port.topology().isPresent() ? Reply.OK : NO_CLUSTER;
     };
   }
 
@@ -197,7 +196,7 @@ final class ConnectionCommands {
         newName = request.word(at + 1);
         at += 2;
       } else {
-        done.accept(Reply.error("Syntax error in HELLO option '" + quoted(request, at) + "'"));
+        done.accept(Reply.error("Syntax error in HELLO option '" + request.quoted(at) + "'"));
         return;
       }
     }
@@ -229,9 +228,9 @@ final class ConnectionCommands {
         Reply.of("id"),
         Reply.of(id),
         Reply.of("mode"),
-        Reply.of(PortContext.mode(face.topology().isPresent())),
+        Reply.of(PortContext.mode(port.topology().isPresent())),
         Reply.of("role"),
-        Reply.of(face.role().isStandby() ? "replica" : "master"),
+        Reply.of(port.role().isStandby() ? "replica" : "master"),
         Reply.of("modules"),
         Reply.array());
   }
@@ -248,7 +247,7 @@ final class ConnectionCommands {
     Optional<Long> index = integer(request, 1);
     if (index.isEmpty()) {
       return NO_INTEGER;
-    } else if (index.get() != 0 && face.topology().isPresent()) {
+    } else if (index.get() != 0 && port.topology().isPresent()) {
       return Reply.error("SELECT is not allowed in cluster mode");
     }
     return Databases.exists(index.get()) ? Reply.OK : Databases.OUT_OF_RANGE;
@@ -256,14 +255,14 @@ final class ConnectionCommands {
 
   private Reply client(Request request) {
     if (ClientCommands.isKill(request)) {
-      return new ClientCommands(face.traffic(), this).kill(request);
+      return new ClientCommands(port.traffic(), this).kill(request);
     }
     return switch (request.keyword(1) + "/" + request.size()) {
       case "id/2" -> Reply.of(id);
       case "getname/2" -> name.isEmpty() ? Reply.NIL : Reply.of(name);
       case "setname/3" -> rename(request.word(2));
       case "setinfo/4" -> Reply.OK;
-      case "list/2" -> new ClientCommands(face.traffic(), this).list();
+      case "list/2" -> new ClientCommands(port.traffic(), this).list();
       default ->
           unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME, SETINFO, LIST, KILL and REPLY");
     };
@@ -303,7 +302,7 @@ final class ConnectionCommands {
     }
     return timeout.get() < 0
         ? Reply.error("timeout is negative")
-        : Reply.of(face.server().followersInMajority());
+        : Reply.of(port.server().followersInMajority());
   }
 
   static Optional<Long> integer(Request request, int index) {
@@ -311,11 +310,6 @@ final class ConnectionCommands {
     return text.matches("0|-?[1-9][0-9]{0,17}")
         ? Optional.of(Long.parseLong(text))
         : Optional.empty();
-  }
-
-  static String quoted(Request request, int index) {
-    String text = request.text(index);
-    return text.substring(0, Math.min(text.length(), QUOTED_CHARS_MAX));
   }
 
   private static Command entry(String name, int arity) {

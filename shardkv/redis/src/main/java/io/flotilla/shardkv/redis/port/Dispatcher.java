@@ -38,7 +38,7 @@ final class Dispatcher {
   private static final Reply UNHEARD =
       new Reply.Failure("READONLY this cluster is a standby or is demoted; publish at the primary");
 
-  private final PortContext face;
+  private final PortContext port;
   private final Runnable onResumed;
   private final Runnable onQuit;
   private final Login login;
@@ -58,20 +58,20 @@ final class Dispatcher {
    *     for its keys
    */
   Dispatcher(
-      PortContext face,
+      PortContext port,
       ByteStream stream,
       ReplyQueue replies,
       long id,
       Runnable onResumed,
       Runnable onQuit) {
-    this.face = face;
+    this.port = port;
     this.onResumed = onResumed;
     this.onQuit = onQuit;
-    this.login = new Login(stream, face.logins());
-    this.redirections = face.topology().map(known -> new Redirections(known, face.warnings()));
-    this.data = face.data().open(redirections.map(Masters.class::cast), stream.memory());
-    this.connection = new ConnectionCommands(face, login, id);
-    this.subscriptions = new Subscriptions(face, login, connection, replies, onQuit);
+    this.login = new Login(stream, port.logins());
+    this.redirections = port.topology().map(known -> new Redirections(known, port.warnings()));
+    this.data = port.data().open(redirections.map(Masters.class::cast), stream.memory());
+    this.connection = new ConnectionCommands(port, login, id);
+    this.subscriptions = new Subscriptions(port, login, connection, replies, onQuit);
 
     isWaiting = true;
     login.reset(
@@ -129,7 +129,7 @@ final class Dispatcher {
    * @param hasRoom whether the node has memory for a command that uses data
    */
   void dispatch(Request request, Place place, boolean hasRoom) {
-    Optional<Command> known = face.server().find(request.keyword(0));
+    Optional<Command> known = port.server().find(request.keyword(0));
     count(request, known.isPresent());
     if (known.isEmpty()) {
       refuse(DataCommands.unknown(request, data.isQueuing()), place);
@@ -139,9 +139,9 @@ final class Dispatcher {
     redirections.ifPresent(chosen -> chosen.note(command));
     if (!command.fits(request)) {
       refuseArity(command, place);
-    } else if (ConnectionCommands.showsRole(command) && !face.role().isKnown()) {
+    } else if (ConnectionCommands.showsRole(command) && !port.role().isKnown()) {
       await(
-          face.role()::find, () -> admit(countingKeys(command, request), request, place, hasRoom));
+          port.role()::find, () -> admit(countingKeys(command, request), request, place, hasRoom));
     } else {
       admit(
           countingKeys(command, request),
@@ -153,10 +153,10 @@ final class Dispatcher {
 
   /** A stranger leaves no names in the log. */
   private void count(Request request, boolean isKnown) {
-    face.traffic().countCommand();
+    port.traffic().countCommand();
     String name = RedisCommands.nameOf(request);
     if ((!isKnown || RedisCommands.isMissingSubcommand(name)) && !isAnonymous()) {
-      face.missing().count(name);
+      port.missing().count(name);
     }
   }
 
@@ -213,7 +213,7 @@ final class Dispatcher {
 
   /** The same for a request of which only the name is known. */
   void refuse(String name, Reply error, Place place) {
-    face.server()
+    port.server()
         .find(name)
         .ifPresentOrElse(command -> refuse(command, error, place), () -> refuse(error, place));
   }
@@ -280,11 +280,11 @@ final class Dispatcher {
 
   /** On the cluster face, sends the client to the leader of the command's slot. */
   private void locate(Command command, Request request, Place place) {
-    if (face.topology().isEmpty()) {
+    if (port.topology().isEmpty()) {
       execute(command, request, place);
       return;
     }
-    Topology topology = face.topology().get();
+    Topology topology = port.topology().get();
     if (!data.isQueuing()) {
       queuedSlot = NO_SLOT;
     }
@@ -343,8 +343,8 @@ final class Dispatcher {
       chooseReplies(request, place);
     } else if (!command.runsScript()) {
       pass(command, request, place);
-    } else if (face.scripts().lacks(command, request)) {
-      await(over -> face.scripts().fetch(request, over), () -> evaluate(command, request, place));
+    } else if (port.scripts().lacks(command, request)) {
+      await(over -> port.scripts().fetch(request, over), () -> evaluate(command, request, place));
     } else {
       evaluate(command, request, place);
     }
@@ -373,7 +373,7 @@ final class Dispatcher {
 
   /** SCRIPT acts at once even inside MULTI, so that a queued EVALSHA finds what it has loaded. */
   private void script(Request request, Place place, Runnable over) {
-    face.scripts()
+    port.scripts()
         .execute(
             request,
             login.access().orElseThrow(),
@@ -384,7 +384,7 @@ final class Dispatcher {
   }
 
   private void evaluate(Command command, Request request, Place place) {
-    face.scripts()
+    port.scripts()
         .resolve(
             command,
             request,
@@ -411,7 +411,7 @@ final class Dispatcher {
           place,
           keys ->
               place.answerRead(
-                  face.server().info(request, face.role().isStandby(), keys), protocol));
+                  port.server().info(request, port.role().isStandby(), keys), protocol));
     } else if (!ServerCommands.isOfPort(command)) {
       Access access = login.access().orElseThrow();
       data.execute(
@@ -422,7 +422,7 @@ final class Dispatcher {
           command.kind() == Command.Kind.READ
               ? reply -> place.answerRead(reply, protocol)
               : reply ->
-                  face.channels()
+                  port.channels()
                       .publish(
                           reply, access, place, last -> answer(command, last, place, protocol)));
       data.blocked().ifPresent(blocked -> await(over -> follow(blocked, over), () -> {}));
@@ -441,7 +441,7 @@ final class Dispatcher {
   /** A standby has no subscribers, and only an error sends a publisher to the primary. */
   private void answer(Command command, Reply reply, Place place, int protocol) {
     if (command.publishes() && reply.equals(NO_RECEIVERS)) {
-      SiteRole role = face.role();
+      SiteRole role = port.role();
       role.whenKnown(() -> place.answer(role.isStandby() ? UNHEARD : reply, protocol));
     } else {
       place.answer(reply, protocol);
@@ -451,11 +451,11 @@ final class Dispatcher {
   private void follow(BlockedCommand blocked, Runnable over) {
     blocked.listen(
         () -> {
-          face.blocked().add(blocked);
+          port.blocked().add(blocked);
           onResumed.run();
         },
         () -> {
-          face.blocked().remove(blocked);
+          port.blocked().remove(blocked);
           over.run();
         });
   }

@@ -65,8 +65,8 @@ final class RedisConnection implements ByteStream.Listener {
   private Optional<Timeout> stuck = Optional.empty();
 
   RedisConnection(
-      PortContext face, ByteStream stream, long id, Consumer<RedisConnection> onClosed) {
-    this.loop = face.loop();
+      PortContext port, ByteStream stream, long id, Consumer<RedisConnection> onClosed) {
+    this.loop = port.loop();
     this.stream = stream;
     this.onClosed = onClosed;
     String problem =
@@ -74,13 +74,13 @@ final class RedisConnection implements ByteStream.Listener {
             + id
             + " has filled its memory with replies that its client does not read, so the node reads"
             + " no more commands. A library that writes a whole pipeline first now hangs; send smaller pipelines";
-    this.warning = Optional.of(() -> face.log().accept(problem));
-    this.replies = new ReplyQueue(loop, stream, face.meter(), face.refusals(), this::advanceSoon);
-    this.dispatcher = new Dispatcher(face, stream, replies, id, this::advanceSoon, this::end);
-    this.traffic = face.traffic();
+    this.warning = Optional.of(() -> port.log().accept(problem));
+    this.replies = new ReplyQueue(loop, stream, port.meter(), port.refusals(), this::advanceSoon);
+    this.dispatcher = new Dispatcher(port, stream, replies, id, this::advanceSoon, this::end);
+    this.traffic = port.traffic();
     this.openedNanos = loop.nanoTime();
     this.activeNanos = openedNanos;
-    this.idleNanosMax = face.host().idleNanosMax();
+    this.idleNanosMax = port.host().idleNanosMax();
     this.idleCheck = new Alarm(loop, this::closeIfIdle);
     traffic.listed.add(this);
     if (idleNanosMax > 0) {

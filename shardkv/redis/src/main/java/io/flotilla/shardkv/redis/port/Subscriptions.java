@@ -21,7 +21,7 @@ final class Subscriptions implements Subscriber.Connection {
       "a Redis client has subscribed to keyspace notifications, which Flotilla never sends;"
           + " follow the keys with a watch instead";
 
-  private final PortContext face;
+  private final PortContext port;
   private final Login login;
   private final ConnectionCommands connection;
   private final ReplyQueue replies;
@@ -29,17 +29,17 @@ final class Subscriptions implements Subscriber.Connection {
   private final Subscriber subscriber;
 
   Subscriptions(
-      PortContext face,
+      PortContext port,
       Login login,
       ConnectionCommands connection,
       ReplyQueue replies,
       Runnable end) {
-    this.face = face;
+    this.port = port;
     this.login = login;
     this.connection = connection;
     this.replies = replies;
     this.end = end;
-    this.subscriber = face.channels().open(this);
+    this.subscriber = port.channels().open(this);
   }
 
   static boolean serves(Command command) {
@@ -78,11 +78,11 @@ final class Subscriptions implements Subscriber.Connection {
   /** Executes a command that it {@link #serves}. No other command starts before {@code over}. */
   void execute(Request request, Place place, Runnable over) {
     if (request.keyword(0).equals("pubsub")) {
-      face.channels()
+      port.channels()
           .survey(
               request,
               access(),
-              face.topology().isPresent(),
+              port.topology().isPresent(),
               reply -> {
                 place.answerRead(reply, protocol());
                 over.run();
@@ -94,22 +94,22 @@ final class Subscriptions implements Subscriber.Connection {
           change(request, place);
           over.run();
         };
-    face.role().whenKnown(() -> face.channels().whenJoined(change));
+    port.role().whenKnown(() -> port.channels().whenJoined(change));
   }
 
   private void change(Request request, Place place) {
     if (place.isClosed()) {
       return;
     }
-    if (face.role().isStandby() && !request.keyword(0).endsWith("unsubscribe")) {
+    if (port.role().isStandby() && !request.keyword(0).endsWith("unsubscribe")) {
       place.answer(BlockedClients.REPLICA, protocol());
       return;
     }
-    face.blocked().watchRole();
+    port.blocked().watchRole();
     try {
       place.confirm(subscriber.execute(request));
       if (awaitsKeyEvents(request)) {
-        face.warnings().warn(NO_KEY_EVENTS);
+        port.warnings().warn(NO_KEY_EVENTS);
       }
     } catch (CommandError refusal) {
       place.answer(refusal.reply(), protocol());
@@ -158,7 +158,7 @@ final class Subscriptions implements Subscriber.Connection {
   public boolean push(ByteString message) {
     boolean isQueued = replies.push(message);
     if (!isQueued) {
-      face.log()
+      port.log()
           .accept(
               "the subscriber of the Redis connection "
                   + connection.id()

@@ -3,7 +3,7 @@
  *
  * <pre>
  * RedisRole               the port's part in a node; accepts connections
- * ├ Face                  what the connections of one face share
+ * ├ PortContext           what the connections of one face share
  * ├ Traffic               the connections and commands, for INFO
  * ├ MissingCommands       the calls of commands that the port lacks
  * ├ Refusals              the commands that exceed a limit which Redis lacks
@@ -12,7 +12,7 @@
  * ├ BlockedClients        the commands that wait for their keys, which a standby releases
  * ├ ScriptSources         the scripts by their SHA-1, which the nodes share
  * └ Topology              which node a cluster client should ask for a slot
- *   └ AdvertisedMasters         what it has told clients lately, so that their scans miss no shard
+ *   └ AdvertisedMasters   what it has told clients lately, so that their scans miss no shard
  * RedisConnection         reads requests while there is room for their replies
  * ├ ReplyQueue            sends the replies in order
  * └ Dispatcher            checks a request, and redirects it or passes it on

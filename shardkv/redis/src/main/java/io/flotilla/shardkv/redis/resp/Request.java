@@ -13,6 +13,8 @@ import java.util.Locale;
  * @param database the selected database, whose prefix the keys among the words have
  */
 public record Request(List<ByteString> words, int database) {
+  private static final int QUOTED_BYTES_MAX = 128;
+
   /** A request for database 0, whose keys have no prefix. */
   public Request(List<ByteString> words) {
     this(words, 0);
@@ -43,5 +45,12 @@ public record Request(List<ByteString> words, int database) {
   /** A word in lower case, for comparing it with the name of a command or an option. */
   public String keyword(int index) {
     return text(index).toLowerCase(Locale.ROOT);
+  }
+
+  /** The beginning of a word, for an error. */
+  public String quoted(int index) {
+    ByteString word = words.get(index);
+    return word.substring(0, Math.min(word.size(), QUOTED_BYTES_MAX))
+        .toString(StandardCharsets.ISO_8859_1);
   }
 }

@@ -2,8 +2,8 @@ package io.flotilla.shardkv.redis.rows;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
-import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
@@ -64,7 +64,7 @@ public record Deadline(Expiry expiry, OptionalLong at, OptionalLong left) {
 
     /** Like {@link #read}, for the commands that take only a number above 0. */
     public Deadline readPositive(ByteString word, String command) {
-      long number = Counters.integer(word);
+      long number = Arguments.integer(word);
       if (number <= 0) {
         throw invalid(command);
       }

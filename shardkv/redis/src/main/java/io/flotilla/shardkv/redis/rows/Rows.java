@@ -81,7 +81,7 @@ public final class Rows {
   private final OpenCollections collections;
 
   private final RandomGenerator random;
-  private Optional<ScriptAttempt> trial = Optional.empty();
+  private Optional<ScriptAttempt> attempt = Optional.empty();
   private Function<ByteString, GetResponse> standIn = key -> GetResponse.getDefaultInstance();
   private boolean lacksRows;
   private boolean needsSlowLane;
@@ -112,9 +112,9 @@ public final class Rows {
       Map<ByteString, Long> times,
       long guessedMillis,
       KnownPages known,
-      ScriptAttempt trial) {
+      ScriptAttempt attempt) {
     this(stored, times, guessedMillis, known);
-    this.trial = Optional.of(trial);
+    this.attempt = Optional.of(attempt);
     this.standIn = key -> mostAlike(stored, key);
   }
 
@@ -130,8 +130,8 @@ public final class Rows {
         .orElse(GetResponse.getDefaultInstance());
   }
 
-  public Optional<ScriptAttempt> trial() {
-    return trial;
+  public Optional<ScriptAttempt> attempt() {
+    return attempt;
   }
 
   /** The time of this node, which costs no read, but differs from that of other nodes. */
@@ -318,9 +318,9 @@ public final class Rows {
     WorkLimit limit = known.workLimit;
     if (total > limit.onLoop()
         && total <= limit.most()
-        && trial.filter(ScriptAttempt::isSlow).isEmpty()) {
+        && attempt.filter(ScriptAttempt::isSlow).isEmpty()) {
       needsSlowLane = true;
-      trial.ifPresent(ScriptAttempt::exceed);
+      attempt.ifPresent(ScriptAttempt::exceed);
       return false;
     }
     return total <= limit.most();
@@ -351,7 +351,7 @@ public final class Rows {
   public boolean hasWorkedEnough() {
     return work > known.workLimit.shared()
         || pages.hasUsedEnough()
-        || trial.filter(ScriptAttempt::hasWorkedEnough).isPresent();
+        || attempt.filter(ScriptAttempt::hasWorkedEnough).isPresent();
   }
 
   /** Whether a command has asked for a row that was not read. The run then means nothing. */

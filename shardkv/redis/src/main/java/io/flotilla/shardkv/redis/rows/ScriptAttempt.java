@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.lua.runtime.Limits;
 import io.flotilla.shardkv.redis.CommandError;
-import io.flotilla.shardkv.redis.commit.Listings;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Program;
@@ -152,8 +151,8 @@ public final class ScriptAttempt {
   }
 
   /** Gives it the listings that earlier runs have asked for. */
-  public ScriptAttempt knowing(Listings known) {
-    listings = known::find;
+  public ScriptAttempt knowing(Function<Request, Optional<Reply>> known) {
+    listings = known;
     return this;
   }
 

@@ -59,7 +59,7 @@ final class Contention {
     this.store = store;
   }
 
-  /** Nodes of an earlier level take no guests. */
+  /** Nodes of an earlier level take no forwarded jobs. */
   void note(List<ByteString> keys) {
     if (store.level().getAsInt() < FeatureLevel.SIXTH) {
       return;

@@ -1,26 +1,19 @@
 package io.flotilla.shardkv.redis.scheduling;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.client.Transaction;
 import io.flotilla.internal.v1.ForwardedJob;
 import io.flotilla.internal.v1.ForwardedRun;
 import io.flotilla.shardkv.redis.commands.CommandTable;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.commit.Multi;
 import io.flotilla.shardkv.redis.forward.InboundBatch;
-import io.flotilla.shardkv.redis.forward.Offer;
-import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Blocking;
 import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.redis.store.WatchedKeys;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** The jobs that this node runs for other nodes. Owned by the loop. */
 public final class InboundJobs {
@@ -28,18 +21,18 @@ public final class InboundJobs {
 
   private InboundJobs() {}
 
-  /** Adds the jobs of a run to their queue, or gives it back if this node cannot run them all. */
-  public static void start(Store store, KeyQueues queues, ForwardedRun run, InboundBatch guest) {
+  /** Adds the jobs of a batch to their queue, or gives it back if this node cannot run them all. */
+  public static void start(Store store, KeyQueues queues, ForwardedRun run, InboundBatch batch) {
     List<Job> jobs =
-        run.getJobsList().stream().flatMap(job -> decode(store, job, guest).stream()).toList();
+        run.getJobsList().stream().flatMap(job -> decode(store, job, batch).stream()).toList();
     if (jobs.size() < run.getJobsCount() || store.level().getAsInt() < FeatureLevel.SIXTH) {
-      guest.giveBack();
+      batch.giveBack();
     } else {
       jobs.forEach(queues::add);
     }
   }
 
-  private static Optional<Job> decode(Store store, ForwardedJob job, InboundBatch guest) {
+  private static Optional<Job> decode(Store store, ForwardedJob job, InboundBatch batch) {
     WatchedKeys watched =
         WatchedKeys.of(store, job.getWatchedKeysList(), job.getWatchedVersionsList());
     List<Request> requests =
@@ -59,10 +52,10 @@ public final class InboundJobs {
             store.newDeadlineNanos(),
             /* mayOverlap= */ false,
             /* guards= */ Optional.empty(),
-            guest.room(),
-            guest,
-            guest.access(),
-            guest::answer));
+            batch.room(),
+            batch,
+            batch.access(),
+            batch::answer));
   }
 
   private static Rule single(Rule rule, ForwardedJob job) {
@@ -76,30 +69,5 @@ public final class InboundJobs {
       multi.add(rules.get(i), requests.get(i));
     }
     return multi.rule(watched);
-  }
-
-  /**
-   * Has the origins of the first jobs agree to their transaction.
-   *
-   * @param then gets what may commit, or nothing if the jobs must begin again without some guests
-   */
-  public static void offer(
-      Store store,
-      List<Job> jobs,
-      List<Reply> replies,
-      Transaction transaction,
-      Consumer<Optional<Transaction>> then) {
-    Map<InboundBatch, List<Reply>> byGuest = new LinkedHashMap<>();
-    for (int i = 0; i < replies.size(); i++) {
-      Reply reply = replies.get(i);
-      jobs.get(i)
-          .guest()
-          .ifPresent(guest -> byGuest.computeIfAbsent(guest, any -> new ArrayList<>(1)).add(reply));
-    }
-    if (byGuest.isEmpty()) {
-      then.accept(Optional.of(transaction));
-    } else {
-      Offer.make(store.loop(), store.client().callerIds(), transaction, byGuest, then);
-    }
   }
 }

@@ -58,8 +58,8 @@ public final class KeyQueues {
    */
   public void add(Job job) {
     List<ByteString> keys = job.keys();
-    if (job.guest().isPresent()) {
-      ByteString anchor = job.guest().get().anchor();
+    if (job.inbound().isPresent()) {
+      ByteString anchor = job.inbound().get().anchor();
       int slot = KeySlot.slot(anchor);
       contention.note(keys.stream().filter(key -> KeySlot.slot(key) == slot).toList());
       contention.join(job);
@@ -185,7 +185,7 @@ public final class KeyQueues {
         return;
       }
       if (isOfSlot) {
-        waiting.removeIf(job -> job.guest().filter(InboundBatch::isOver).isPresent());
+        waiting.removeIf(job -> job.inbound().filter(InboundBatch::isOver).isPresent());
         hosts
             .filter(any -> !waiting.isEmpty() && !isOutdated())
             .flatMap(all -> all.of(key))
@@ -230,10 +230,10 @@ public final class KeyQueues {
 
     /** Connections do not wait for each other here, so that the host has all their jobs at once. */
     private void forward(Hosts.Host host) {
-      Map<Object, List<Job>> runs = new LinkedHashMap<>();
+      Map<Object, List<Job>> batches = new LinkedHashMap<>();
       waiting.forEach(
-          job -> runs.computeIfAbsent(job.connection(), any -> new ArrayList<>(1)).add(job));
-      runs.forEach(
+          job -> batches.computeIfAbsent(job.connection(), any -> new ArrayList<>(1)).add(job));
+      batches.forEach(
           (connection, jobs) -> {
             if (contention.covers(jobs.get(0).keys())
                 && OutboundJobs.send(store, host, key, jobs, rest -> cameBack(connection, rest))) {

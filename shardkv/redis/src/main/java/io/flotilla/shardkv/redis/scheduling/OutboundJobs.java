@@ -62,7 +62,7 @@ final class OutboundJobs implements OutboundBatch.Jobs {
   }
 
   private static boolean mayLeave(Job job) {
-    return job.guest().isEmpty()
+    return job.inbound().isEmpty()
         && !(job.rule().function() instanceof Multi.Exec exec && exec.watched().isSpoiled());
   }
 

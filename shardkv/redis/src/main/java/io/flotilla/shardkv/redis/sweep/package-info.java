@@ -7,7 +7,7 @@
  * what no reaper has heard of. Both read a {@code LocalShard}.
  *
  * <p>What they find is only a suspicion: {@code DeadPages} removes the pages of ids that have
- * ended, and {@code Notes} the loose ones of an id that lives on, both by transactions that hold
- * the proof. {@code PageWrites} makes their writes.
+ * ended, and {@code OrphanNotes} the loose ones of an id that lives on, both by transactions that
+ * hold the proof. {@code PageWrites} makes their writes.
  */
 package io.flotilla.shardkv.redis.sweep;

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
-import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Rows;
@@ -21,8 +21,8 @@ enum Bounds {
   /** Checks the words at once, because Redis does that before it looks at the key. */
   Function<Ranking, Span> parse(ByteString min, ByteString max) {
     if (this == RANK) {
-      long first = Counters.integer(min);
-      long last = Counters.integer(max);
+      long first = Arguments.integer(min);
+      long last = Arguments.integer(max);
       return ranking -> Span.ofIndexes(first, last, ranking.size());
     }
     ToLongFunction<Ranking> from = this == SCORE ? score(min, false) : member(min, false);

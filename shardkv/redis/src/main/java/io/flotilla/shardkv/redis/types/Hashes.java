@@ -2,8 +2,8 @@ package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
-import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PagedMap;
@@ -65,7 +65,7 @@ final class Hashes {
     long old =
         DecimalValue.parse(value(request, rows).orElse(DecimalValue.of(0)))
             .orElseThrow(() -> new CommandError("hash value is not an integer"));
-    long sum = Counters.sum(old, delta);
+    long sum = Arguments.sum(old, delta);
     put(request, rows, DecimalValue.of(sum));
     return Reply.of(sum);
   }

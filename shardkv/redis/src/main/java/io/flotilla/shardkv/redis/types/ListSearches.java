@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
-import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -66,7 +66,7 @@ final class ListSearches {
   }
 
   private static long rank(ByteString word) {
-    long rank = Counters.integer(word);
+    long rank = Arguments.integer(word);
     if (rank == 0) {
       throw new CommandError(
           "RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use"

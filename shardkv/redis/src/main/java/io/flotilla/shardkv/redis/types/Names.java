@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;

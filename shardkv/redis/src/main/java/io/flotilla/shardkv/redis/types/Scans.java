@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Glob;
 import io.flotilla.shardkv.redis.pages.Element;

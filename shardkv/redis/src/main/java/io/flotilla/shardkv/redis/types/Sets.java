@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PagedMap;

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.types;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Rows;

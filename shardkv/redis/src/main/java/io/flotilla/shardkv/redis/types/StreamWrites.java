@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.types;
 
+import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;

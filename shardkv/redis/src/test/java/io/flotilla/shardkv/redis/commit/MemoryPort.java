@@ -141,13 +141,13 @@ public final class MemoryPort {
     rule.command().keys(request).forEach(key -> read.put(key, row(key)));
     while (true) {
       assertThat(++runs).as("runs of %s", request.keyword(0)).isLessThan(2_000);
-      ScriptAttempt trial =
+      ScriptAttempt attempt =
           new ScriptAttempt(
               programs, ScriptLanes.Lane.SLOW, 1_024, 8, known.seed, false, List.of(), Map.of());
-      Rows rows = new Rows(read, times, NOW, known, trial);
+      Rows rows = new Rows(read, times, NOW, known, attempt);
       Reply reply = rule.apply(request, rows);
       if (rows.lacksRows()) {
-        Stream.concat(trial.uses().stream(), trial.guesses().stream())
+        Stream.concat(attempt.uses().stream(), attempt.guesses().stream())
             .forEach(use -> read.put(use.key(), row(use.key())));
       } else if (rows.lacksPages()) {
         known.beginRound();
