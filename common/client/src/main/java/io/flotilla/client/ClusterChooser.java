@@ -36,7 +36,7 @@ final class ClusterChooser implements MapWatch.Guide {
   private final ClientCore core;
   private final Calls calls;
   private final Scope scope;
-  private final ClusterDiscovery survey;
+  private final ClusterDiscovery discovery;
   private final Alarm alarm;
   private final boolean isNamed;
   private final CallOptions options;
@@ -78,12 +78,12 @@ final class ClusterChooser implements MapWatch.Guide {
     this.core = core;
     this.calls = calls;
     this.scope = new Scope(core.seams.loop());
-    this.survey = new ClusterDiscovery(core.seams, scope, this::decide);
+    this.discovery = new ClusterDiscovery(core.seams, scope, this::decide);
     this.alarm = new Alarm(scope, this::look);
     this.options = CallOptions.of(config);
     this.isNamed = !config.cluster().isEmpty();
     this.home = new ClusterLineage(config.cluster());
-    survey.add(config.endpoints());
+    discovery.add(config.endpoints());
   }
 
   /** Whether the rest of the client gets the maps. */
@@ -102,15 +102,15 @@ final class ClusterChooser implements MapWatch.Guide {
 
   /** Why the client uses none of the clusters that it has found. */
   Optional<String> objection() {
-    if (isSettled() || survey.clusters().isEmpty()) {
+    if (isSettled() || discovery.clusters().isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         Printable.of(
-            survey.clusters().contains(home.cluster)
+            discovery.clusters().contains(home.cluster)
                 ? "some endpoints have not yet said which cluster they belong to"
                 : "the endpoints belong to "
-                    + String.join(" and ", survey.clusters())
+                    + String.join(" and ", discovery.clusters())
                     + ", not to the cluster "
                     + home.cluster
                     + " or a promoted successor"));
@@ -122,7 +122,7 @@ final class ClusterChooser implements MapWatch.Guide {
 
   @Override
   public boolean admits(String address, String cluster) {
-    survey.found(address, cluster);
+    discovery.found(address, cluster);
     if (cluster.equals(core.watch.cluster())) {
       return true;
     }
@@ -132,7 +132,7 @@ final class ClusterChooser implements MapWatch.Guide {
     }
     // This is the first answer, or another cluster has replaced the nodes. The choice begins anew.
     state = new Choosing(used());
-    survey.dismissScouts();
+    discovery.dismissReaders();
     // SAFETY named-clients-keep-their-cluster: any cluster may answer at an address
     if (!isNamed && !home.isRelated(cluster, Lineage.getDefaultInstance())) {
       home = new ClusterLineage(cluster);
@@ -157,7 +157,7 @@ final class ClusterChooser implements MapWatch.Guide {
     if (isSettled()) {
       core.take(map);
     } else {
-      nodes().forEach(address -> survey.found(address, core.watch.cluster()));
+      nodes().forEach(address -> discovery.found(address, core.watch.cluster()));
       look();
     }
   }
@@ -165,12 +165,12 @@ final class ClusterChooser implements MapWatch.Guide {
   /** The cluster has refused a call, because it has a successor. */
   void refused(Lineage lineage) {
     home.learn(lineage);
-    survey.add(lineage.getSuccessorEndpointsList());
+    discovery.add(lineage.getSuccessorEndpointsList());
     if (state instanceof Serving) {
       state = new Waiting(scope.nanoTime());
       pauseFor(lineage.getSuccessor());
-      // What the scouts have seen is older than this refusal.
-      survey.dismissScouts();
+      // What the readers have seen is older than this refusal.
+      discovery.dismissReaders();
       alarm.ringWithin(0);
     }
   }
@@ -187,8 +187,8 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private void look() {
-    survey.identify();
-    survey.readRoles();
+    discovery.identify();
+    discovery.readRoles();
     decide();
   }
 
@@ -196,20 +196,22 @@ final class ClusterChooser implements MapWatch.Guide {
     if (scope.isClosed()) {
       return;
     }
-    calls.addToCauses(survey.rejection());
-    sendScouts();
-    survey.scouts().forEach(scout -> scout.role().ifPresent(role -> learn(scout.cluster, role)));
+    calls.addToCauses(discovery.rejection());
+    sendReaders();
+    discovery
+        .readers()
+        .forEach(reader -> reader.role().ifPresent(role -> learn(reader.cluster, role)));
     // SAFETY new-clients-hear-all-sites: the first to answer may be a standby or an old primary
-    boolean mayChoose = isSettled() || survey.isComplete();
+    boolean mayChoose = isSettled() || discovery.isComplete();
     if (mayChoose) {
       successor().or(this::stranger).ifPresentOrElse(this::leaveFor, this::stay);
     }
     if (isSettled()) {
-      core.useEndpoints(survey.endpointsOf(home.cluster));
+      core.useEndpoints(discovery.endpointsOf(home.cluster));
     }
     if (!mayChoose || isInHurry()) {
       alarm.ringWithin(WAITING_LOOK_NANOS);
-    } else if (!(state instanceof Serving) || !survey.hasOnly(home.cluster)) {
+    } else if (!(state instanceof Serving) || !discovery.hasOnly(home.cluster)) {
       alarm.ringWithin(USUAL_LOOK_NANOS);
     }
   }
@@ -220,16 +222,16 @@ final class ClusterChooser implements MapWatch.Guide {
             && scope.nanoTime() - waiting.sinceNanos() < HURRY_NANOS);
   }
 
-  private void sendScouts() {
-    Set<String> clusters = survey.clusters();
+  private void sendReaders() {
+    Set<String> clusters = discovery.clusters();
     clusters.add(core.watch.cluster());
-    boolean mayBeAtStandby = !isSettled() && !isNamed && survey.hasSilentEndpoint();
+    boolean mayBeAtStandby = !isSettled() && !isNamed && discovery.hasSilentEndpoint();
     if (isPaused() || mayBeAtStandby || !clusters.stream().allMatch(home.cluster::equals)) {
       clusters.forEach(
           cluster ->
-              survey.send(cluster, cluster.equals(core.watch.cluster()) ? nodes() : List.of()));
+              discovery.send(cluster, cluster.equals(core.watch.cluster()) ? nodes() : List.of()));
     } else {
-      survey.dismissScouts();
+      discovery.dismissReaders();
     }
   }
 
@@ -239,34 +241,37 @@ final class ClusterChooser implements MapWatch.Guide {
       home.learn(role.getLineage());
     }
     if (home.isRelated(cluster, role.getLineage())) {
-      survey.add(role.getLineage().getSuccessorEndpointsList());
+      discovery.add(role.getLineage().getSuccessorEndpointsList());
     }
   }
 
   private Optional<RoleReader> successor() {
-    return survey
-        .scouts()
+    return discovery
+        .readers()
         .filter(
-            scout ->
-                scout.role().filter(role -> home.isSucceededBy(scout.cluster, role)).isPresent())
-        .max(Comparator.comparingLong(scout -> lineageOf(scout).getPromotions()));
+            reader ->
+                reader.role().filter(role -> home.isSucceededBy(reader.cluster, role)).isPresent())
+        .max(Comparator.comparingLong(reader -> lineageOf(reader).getPromotions()));
   }
 
   /**
    * A client that names no cluster takes an unrelated one, if its own is only a copy or is gone.
    */
   private Optional<RoleReader> stranger() {
-    boolean isGone = isHomeSilent() && (!isSettled() || survey.endpointsOf(home.cluster).isEmpty());
+    boolean isGone =
+        isHomeSilent() && (!isSettled() || discovery.endpointsOf(home.cluster).isEmpty());
     if (isNamed || !(isGone || homeRole().filter(ClusterLineage::isCopy).isPresent())) {
       return Optional.empty();
     }
-    return survey
-        .scouts()
+    return discovery
+        .readers()
         .filter(
-            scout -> scout.role().isPresent() && !home.isRelated(scout.cluster, lineageOf(scout)))
+            reader ->
+                reader.role().isPresent() && !home.isRelated(reader.cluster, lineageOf(reader)))
         .filter(
-            scout ->
-                !ClusterLineage.isCopy(scout.role().orElseThrow()) || survey.hasOnly(scout.cluster))
+            reader ->
+                !ClusterLineage.isCopy(reader.role().orElseThrow())
+                    || discovery.hasOnly(reader.cluster))
         .findFirst();
   }
 
@@ -274,7 +279,7 @@ final class ClusterChooser implements MapWatch.Guide {
     if (!isSettled()) {
       core.watch
           .mapOf(home.cluster)
-          .or(() -> survey.scout(home.cluster).flatMap(RoleReader::map))
+          .or(() -> discovery.reader(home.cluster).flatMap(RoleReader::map))
           .ifPresent(map -> settle(map, used()));
     } else if (homeRole().filter(role -> !ClusterLineage.isSuperseded(role)).isPresent()) {
       state = new Serving();
@@ -304,7 +309,7 @@ final class ClusterChooser implements MapWatch.Guide {
   private void settle(ShardMap map, Optional<ClusterLineage> left) {
     state = new Serving();
     if (!isNamed
-        && !survey.hasOnly(home.cluster)
+        && !discovery.hasOnly(home.cluster)
         && homeRole().filter(ClusterLineage::isCopy).isPresent()) {
       ClientCore.log(
           Level.WARNING,
@@ -312,7 +317,7 @@ final class ClusterChooser implements MapWatch.Guide {
               + home.cluster
               + ", whose data may be old; ClientConfig.withCluster prevents that");
     }
-    core.useEndpoints(survey.endpointsOf(home.cluster));
+    core.useEndpoints(discovery.endpointsOf(home.cluster));
     left.filter(former -> !former.cluster.equals(home.cluster))
         .ifPresent(
             former ->
@@ -338,14 +343,14 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private Optional<ReservationResponse> homeRole() {
-    return survey.scout(home.cluster).flatMap(RoleReader::role);
+    return discovery.reader(home.cluster).flatMap(RoleReader::role);
   }
 
   private boolean isHomeSilent() {
-    return survey.scout(home.cluster).filter(RoleReader::isSilent).isPresent();
+    return discovery.reader(home.cluster).filter(RoleReader::isSilent).isPresent();
   }
 
-  private static Lineage lineageOf(RoleReader scout) {
-    return scout.role().orElseThrow().getLineage();
+  private static Lineage lineageOf(RoleReader reader) {
+    return reader.role().orElseThrow().getLineage();
   }
 }

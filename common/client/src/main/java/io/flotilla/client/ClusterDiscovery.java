@@ -35,13 +35,13 @@ final class ClusterDiscovery {
   private final Map<String, RpcFailure> rejections = new TreeMap<>();
   private final Set<String> asking = new TreeSet<>();
   private final Set<String> unheard = new TreeSet<>();
-  private final Map<String, RoleReader> scouts = new TreeMap<>();
+  private final Map<String, RoleReader> readers = new TreeMap<>();
 
   ClusterDiscovery(ClientSeams seams, Scope scope, Runnable onNews) {
     this.seams = seams;
     this.scope = scope;
     this.onNews = onNews;
-    scope.onClose(this::dismissScouts);
+    scope.onClose(this::dismissReaders);
   }
 
   void add(List<String> endpoints) {
@@ -82,17 +82,17 @@ final class ClusterDiscovery {
     return clusters;
   }
 
-  /** Whether each endpoint and each scout has answered, or has had its time. */
+  /** Whether each endpoint and each reader has answered, or has had its time. */
   boolean isComplete() {
-    return unheard.isEmpty() && scouts().allMatch(RoleReader::hasReported);
+    return unheard.isEmpty() && readers().allMatch(RoleReader::hasReported);
   }
 
-  Optional<RoleReader> scout(String cluster) {
-    return Optional.ofNullable(scouts.get(cluster));
+  Optional<RoleReader> reader(String cluster) {
+    return Optional.ofNullable(readers.get(cluster));
   }
 
-  Stream<RoleReader> scouts() {
-    return scouts.values().stream();
+  Stream<RoleReader> readers() {
+    return readers.values().stream();
   }
 
   /** Asks the endpoints whose cluster is unknown, or has fallen silent and may be replaced. */
@@ -100,7 +100,7 @@ final class ClusterDiscovery {
     clusterAt.forEach(
         (address, cluster) -> {
           boolean isInDoubt =
-              cluster.equals(UNKNOWN) || scout(cluster).filter(RoleReader::isSilent).isPresent();
+              cluster.equals(UNKNOWN) || reader(cluster).filter(RoleReader::isSilent).isPresent();
           if (isInDoubt && asking.add(address)) {
             ask(address);
           }
@@ -147,26 +147,26 @@ final class ClusterDiscovery {
     onNews.run();
   }
 
-  /** Gives {@code cluster} a scout, unless it has one that may still succeed. */
+  /** Gives {@code cluster} a reader, unless it has one that may still succeed. */
   void send(String cluster, Collection<String> nodes) {
     List<String> addresses = Stream.concat(endpointsOf(cluster).stream(), nodes.stream()).toList();
-    Optional<RoleReader> former = scout(cluster);
+    Optional<RoleReader> former = reader(cluster);
     boolean isNeeded =
         former.map(old -> old.isSilent() && !old.addresses.containsAll(addresses)).orElse(true);
     if (isNeeded && !addresses.isEmpty()) {
       former.ifPresent(RoleReader::close);
-      RoleReader scout = new RoleReader(seams, cluster, addresses);
-      scouts.put(cluster, scout);
-      scout.look(onNews);
+      RoleReader reader = new RoleReader(seams, cluster, addresses);
+      readers.put(cluster, reader);
+      reader.look(onNews);
     }
   }
 
   void readRoles() {
-    scouts().forEach(scout -> scout.look(onNews));
+    readers().forEach(reader -> reader.look(onNews));
   }
 
-  void dismissScouts() {
-    scouts().forEach(RoleReader::close);
-    scouts.clear();
+  void dismissReaders() {
+    readers().forEach(RoleReader::close);
+    readers.clear();
   }
 }

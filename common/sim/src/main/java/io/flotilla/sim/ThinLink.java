@@ -83,7 +83,7 @@ public final class ThinLink {
     private final ArrayDeque<Flow> line;
     private final ArrayDeque<Message> messages = new ArrayDeque<>();
     private long slowUntilNanos;
-    private final SlowTransferDetector trickle =
+    private final SlowTransferDetector slowTransfers =
         new SlowTransferDetector(nanos -> slowUntilNanos = simulation.now() + nanos);
     private long sentOfFirst;
     private int underWay;
@@ -112,7 +112,7 @@ public final class ThinLink {
       bytes += size;
       sentOfFirst += size;
       if (sentOfFirst < messages.element().bytes) {
-        after(delayNanos, () -> trickle.moved(simulation.now()));
+        after(delayNanos, () -> slowTransfers.moved(simulation.now()));
       } else {
         sentOfFirst = 0;
         Message whole = messages.remove();
@@ -129,7 +129,7 @@ public final class ThinLink {
 
     private void arrived(Message message) {
       underWay--;
-      trickle.ended(simulation.now());
+      slowTransfers.ended(simulation.now());
       message.arrival.run();
     }
 

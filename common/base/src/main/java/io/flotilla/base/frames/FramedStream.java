@@ -47,7 +47,7 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
   private final EventLoop loop;
   private final FrameLimits limits;
   private final FrameReader reader;
-  private final SlowTransferDetector trickle = new SlowTransferDetector(this::readsSlowly);
+  private final SlowTransferDetector slowTransfers = new SlowTransferDetector(this::readsSlowly);
   private State state = State.OPENING;
   private Optional<Listener> listener = Optional.empty();
   private Timeout tick;
@@ -201,14 +201,14 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
         Optional<Frame> frame =
             reader.next(bytes, state == State.OPENING ? 0 : limits.messageBytesMax());
         if (frame.isPresent()) {
-          if (trickle.hasBegun()) {
-            trickle.ended(loop.nanoTime());
+          if (slowTransfers.hasBegun()) {
+            slowTransfers.ended(loop.nanoTime());
           }
           take(frame.get());
         }
       }
       if (state == State.OPEN && reader.isInFrame()) {
-        trickle.moved(loop.nanoTime());
+        slowTransfers.moved(loop.nanoTime());
       }
     } catch (ProtocolException malformed) {
       String reason = String.valueOf(malformed.getMessage());

@@ -1,6 +1,7 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import java.util.Map;
@@ -8,6 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Caches gRPC method descriptors whose messages are bytes. Any thread. */
 public final class ByteMethods {
+  /** The header that carries the login of a call. */
+  public static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Our method names are constants; the bound guards against a caller that generates names. */
   private static final int CACHED_MAX = 512;
 

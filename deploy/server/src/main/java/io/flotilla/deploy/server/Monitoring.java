@@ -22,6 +22,7 @@ import io.flotilla.deploy.server.log.LineLog;
 import io.flotilla.deploy.server.metrics.PrometheusMeter;
 import io.flotilla.deploy.server.metrics.SystemMetrics;
 import io.flotilla.deploy.server.os.CrashMarker;
+import io.flotilla.deploy.server.os.Resources;
 import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.host.NodeAccess;

@@ -18,6 +18,7 @@ import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.server.metrics.PrometheusMeter;
 import io.flotilla.deploy.server.metrics.SystemMetrics;
+import io.flotilla.deploy.server.os.Resources;
 import io.flotilla.deploy.server.os.SharedDisks;
 import io.flotilla.deploy.server.port.AdminLogin;
 import io.flotilla.deploy.server.port.AdminPort;

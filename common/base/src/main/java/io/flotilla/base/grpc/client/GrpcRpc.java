@@ -29,9 +29,6 @@ import java.util.function.Consumer;
  * refused before it is sent. Neither this class nor the library retries. Bounds: {@link RpcLimits}.
  */
 public final class GrpcRpc implements Rpc, AutoCloseable {
-  public static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
   private static final String HEALTH = "grpc.health.v1.Health/Check";
 
   private final RpcLimits limits;
@@ -90,15 +87,15 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
       reply.fail(notConnected(address));
       return;
     }
-    SendTracer mark = new SendTracer(slowAnswers.from(address));
+    SendTracer tracer = new SendTracer(slowAnswers.from(address));
     CallOptions options =
         CallOptions.DEFAULT
             .withDeadlineAfter(
                 Math.min(timeoutNanos, limits.deadlineNanosMax()), TimeUnit.NANOSECONDS)
-            .withStreamTracerFactory(mark);
+            .withStreamTracerFactory(tracer);
     ClientCall<ByteString, ByteString> call =
         connection.get().newCall(methods.unary(method), options);
-    call.start(new Answer(address, connection.get(), mark, reply), headers());
+    call.start(new Answer(address, connection.get(), tracer, reply), headers());
     // Request two messages, to detect a server that sends more than one.
     call.request(2);
     call.sendMessage(request);
@@ -133,14 +130,14 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
       listener.onClosed(notConnected(address));
       return ClosedStream.INSTANCE;
     }
-    SendTracer mark = new SendTracer(slowAnswers.from(address));
-    CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(mark);
+    SendTracer tracer = new SendTracer(slowAnswers.from(address));
+    CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(tracer);
     ClientStream stream =
         new ClientStream(
             connection.get().newCall(methods.stream(method), options),
             limits,
             listener,
-            (status, trailers) -> failure(address, connection.get(), status, trailers, mark));
+            (status, trailers) -> failure(address, connection.get(), status, trailers, tracer));
     stream.start(headers());
     return stream;
   }
@@ -188,8 +185,8 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   }
 
   private RpcFailure failure(
-      String address, Connection connection, Status status, Metadata trailers, SendTracer mark) {
-    if (mark.isSent()) {
+      String address, Connection connection, Status status, Metadata trailers, SendTracer tracer) {
+    if (tracer.isSent()) {
       return FailureStatus.failure(status, trailers);
     }
     if (status.getCode() == Status.Code.CANCELLED
@@ -203,7 +200,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
 
   private Metadata headers() {
     Metadata headers = new Metadata();
-    authorization.ifPresent(value -> headers.put(AUTHORIZATION, value));
+    authorization.ifPresent(value -> headers.put(ByteMethods.AUTHORIZATION, value));
     return headers;
   }
 
@@ -227,15 +224,15 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   private final class Answer extends ClientCall.Listener<ByteString> {
     private final String address;
     private final Connection connection;
-    private final SendTracer mark;
+    private final SendTracer tracer;
     private final RpcReply reply;
     private ByteString response = ByteString.EMPTY;
     private int responses;
 
-    Answer(String address, Connection connection, SendTracer mark, RpcReply reply) {
+    Answer(String address, Connection connection, SendTracer tracer, RpcReply reply) {
       this.address = address;
       this.connection = connection;
-      this.mark = mark;
+      this.tracer = tracer;
       this.reply = reply;
     }
 
@@ -248,7 +245,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (!status.isOk()) {
-        reply.fail(failure(address, connection, status, trailers, mark));
+        reply.fail(failure(address, connection, status, trailers, tracer));
       } else if (responses != 1) {
         reply.fail(new RpcFailure(Code.NO_ANSWER, responses + " answers instead of one"));
       } else {

@@ -1,7 +1,7 @@
 package io.flotilla.base.grpc.server;
 
+import io.flotilla.base.grpc.ByteMethods;
 import io.flotilla.base.grpc.FailureStatus;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.port.InboundConnection;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Logins;
@@ -47,7 +47,7 @@ final class LoginGuard implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     // Several headers are joined as in HTTP, and are then malformed.
-    Iterable<String> given = headers.getAll(GrpcRpc.AUTHORIZATION);
+    Iterable<String> given = headers.getAll(ByteMethods.AUTHORIZATION);
     // Probes and load balancers have no user. The limits before a login still apply to them.
     if (given == null
         && HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {

@@ -2,7 +2,7 @@ package io.flotilla.deploy.server.metrics;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.check.Check;
-import io.flotilla.deploy.server.Resources;
+import io.flotilla.deploy.server.os.Resources;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -39,7 +39,7 @@ public final class PrometheusMeter implements Meter {
   private final Map<String, Histogram> histograms = new HashMap<>();
 
   public PrometheusMeter(PrometheusRegistry registry) {
-    Resources.text("metrics.txt")
+    Resources.text("/io/flotilla/deploy/server/metrics.txt")
         .lines()
         .filter(line -> !line.startsWith("#"))
         .forEach(line -> declare(line, registry));

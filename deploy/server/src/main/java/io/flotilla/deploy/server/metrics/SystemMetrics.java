@@ -4,7 +4,7 @@ import com.google.common.base.Suppliers;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.deploy.config.ServerConfig;
-import io.flotilla.deploy.server.Resources;
+import io.flotilla.deploy.server.os.Resources;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;

@@ -8,7 +8,7 @@ import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.RedisConfig;
-import io.flotilla.deploy.server.Resources;
+import io.flotilla.deploy.server.os.Resources;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.RedisRole;

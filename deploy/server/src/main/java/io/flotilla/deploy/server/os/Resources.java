@@ -1,4 +1,4 @@
-package io.flotilla.deploy.server;
+package io.flotilla.deploy.server.os;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,5 @@
+/**
+ * What a server takes from its machine: the clock, threads, disk space, and files outside the
+ * seams.
+ */
+package io.flotilla.deploy.server.os;
