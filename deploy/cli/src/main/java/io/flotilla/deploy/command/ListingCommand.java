@@ -20,16 +20,16 @@ public abstract class ListingCommand extends ClientCommand {
       description = "How to print (default table).")
   private Table.Format format = Table.Format.TABLE;
 
-  public ListingCommand(Shell shell) {
+  protected ListingCommand(Shell shell) {
     super(shell);
   }
 
-  public final boolean isJson() {
+  protected final boolean isJson() {
     return format == Table.Format.JSON;
   }
 
   /** The controller's answer. If there is none, the nodes that still run name the cause. */
-  public final <T> T awaitController(CompletableFuture<T> call) {
+  protected final <T> T awaitController(CompletableFuture<T> call) {
     try {
       return await(call);
     } catch (FlotillaException failure) {
@@ -50,7 +50,7 @@ public abstract class ListingCommand extends ClientCommand {
   }
 
   /** The reports of all nodes that answer, of which at least one belongs to a cluster. */
-  public final NodeReports reports(MonitorClient monitor) {
+  protected final NodeReports reports(MonitorClient monitor) {
     NodeReports reports = Await.end(monitor.reports(endpoints()));
     if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
       throw FlotillaException.denied(monitor.denial().orElseThrow());
@@ -77,7 +77,7 @@ public abstract class ListingCommand extends ClientCommand {
     return reports.byAddress().values().stream().anyMatch(node -> !node.getCluster().isEmpty());
   }
 
-  public final void print(Table table) throws IOException {
+  protected final void print(Table table) throws IOException {
     table.print(shell().out(), format);
   }
 }

@@ -11,14 +11,14 @@ import picocli.CommandLine.Spec;
 public abstract class NestedCommand extends ClientCommand {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  public NestedCommand(Shell shell) {
+  protected NestedCommand(Shell shell) {
     super(shell);
   }
 
-  public abstract void change(AdminClient admin);
+  protected abstract void change(AdminClient admin);
 
   /** Throws if the change should not be made. */
-  public void check(FlotillaClient client) {}
+  protected void check(FlotillaClient client) {}
 
   @Override
   protected final int run(FlotillaClient client) {

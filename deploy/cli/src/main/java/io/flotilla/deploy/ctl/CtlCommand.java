@@ -17,10 +17,7 @@ import io.flotilla.deploy.ctl.maintenance.CompactCommand;
 import io.flotilla.deploy.ctl.maintenance.MayStopCommand;
 import io.flotilla.deploy.ctl.maintenance.UpgradeCommand;
 import io.flotilla.deploy.ctl.placement.CancelCommand;
-import io.flotilla.deploy.ctl.placement.DisablePlacementCommand;
 import io.flotilla.deploy.ctl.placement.DrainCommand;
-import io.flotilla.deploy.ctl.placement.EnablePlacementCommand;
-import io.flotilla.deploy.ctl.placement.ForgetNodeCommand;
 import io.flotilla.deploy.ctl.placement.JoinCommand;
 import io.flotilla.deploy.ctl.placement.LeaveCommand;
 import io.flotilla.deploy.ctl.placement.MoveCommand;
@@ -59,10 +56,8 @@ public final class CtlCommand extends FlotillaCommand {
             new HealthCommand(shell),
             new StatusCommand(shell),
             new EventsCommand(shell),
-            new CommandLine(new NodesCommand(shell)).addSubcommand(new ForgetNodeCommand(shell)),
-            new CommandLine(new PlacementCommand(shell))
-                .addSubcommand(new EnablePlacementCommand(shell))
-                .addSubcommand(new DisablePlacementCommand(shell)),
+            NodesCommand.line(shell),
+            PlacementCommand.line(shell),
             UserCommand.line(shell),
             new QueryCommand(shell),
             new JoinCommand(shell),

@@ -56,7 +56,7 @@ public final class SitesCommand extends ListingCommand {
     }
 
     @Override
-    public void change(AdminClient admin) {
+    protected void change(AdminClient admin) {
       SiteStatus site =
           await(admin.status()).getSitesList().stream()
               .filter(note -> note.getCluster().equals(cluster))

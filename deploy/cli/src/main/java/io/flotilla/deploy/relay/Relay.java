@@ -31,7 +31,7 @@ public final class Relay implements AutoCloseable {
   private final Map<Integer, ServerSocket> proxies = new TreeMap<>();
   private final Map<Socket, Boolean> open = new ConcurrentHashMap<>();
   private final AtomicInteger carried = new AtomicInteger();
-  private final Partitions cuts = new Partitions();
+  private final Partitions partitions = new Partitions();
 
   /**
    * Opens a proxy port for each node.
@@ -63,12 +63,12 @@ public final class Relay implements AutoCloseable {
 
   /** From now on nothing that {@code from} sends arrives at {@code to}. */
   public void cut(int from, int to) {
-    cuts.add(from, to);
+    partitions.add(from, to);
   }
 
   /** Removes all cuts. */
   public void heal() {
-    cuts.clear();
+    partitions.clear();
   }
 
   /** Closes every connection immediately. */
@@ -106,8 +106,8 @@ public final class Relay implements AutoCloseable {
         return;
       }
       // A handshake needs both directions.
-      cuts.await(from, to);
-      cuts.await(to, from);
+      partitions.await(from, to);
+      partitions.await(to, from);
       Socket called = new Socket(InetAddress.getLoopbackAddress(), port);
       open.put(called, true);
       caller.setTcpNoDelay(true);
@@ -130,10 +130,10 @@ public final class Relay implements AutoCloseable {
       InputStream in = source.getInputStream();
       OutputStream out = sink.getOutputStream();
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        cuts.await(from, to);
+        partitions.await(from, to);
         out.write(buffer, 0, read);
       }
-      cuts.await(from, to);
+      partitions.await(from, to);
     } catch (IOException closed) {
       // One side has closed, so close the other.
       hangUp(source);

@@ -101,7 +101,7 @@ public final class UpgradeCommand extends ClientCommand {
     }
 
     @Override
-    public void check(FlotillaClient client) {
+    protected void check(FlotillaClient client) {
       StatusResponse status = await(client.admin().status());
       int target = new UpgradeCheck(await(client.admin().nodes())).target();
       List<String> below = await(standbysBelow(target, client, status));
@@ -116,7 +116,7 @@ public final class UpgradeCommand extends ClientCommand {
     }
 
     @Override
-    public void change(AdminClient admin) {
+    protected void change(AdminClient admin) {
       // The controller checks this too, but its refusal would look like a wrong argument.
       UpgradeCheck check = new UpgradeCheck(await(admin.nodes()));
       if (!check.obstacle().isEmpty() && await(admin.status()).getFeatureLevel() < check.target()) {

@@ -10,13 +10,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "disable",
     description = "Turn automatic placement off. Copies in progress continue.")
-public final class DisablePlacementCommand extends NestedCommand {
-  public DisablePlacementCommand(Shell shell) {
+final class DisablePlacementCommand extends NestedCommand {
+  DisablePlacementCommand(Shell shell) {
     super(shell);
   }
 
   @Override
-  public void change(AdminClient admin) {
+  protected void change(AdminClient admin) {
     await(admin.setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build()));
     shell().out().println("placement is off");
   }

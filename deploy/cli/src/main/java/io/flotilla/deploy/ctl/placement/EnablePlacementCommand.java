@@ -16,19 +16,19 @@ import picocli.CommandLine.Option;
     header = "Turn automatic placement on.",
     description =
         "Turn automatic placement on, also for groups and leaders that were placed by hand.")
-public final class EnablePlacementCommand extends NestedCommand {
+final class EnablePlacementCommand extends NestedCommand {
   @Option(
       names = "--replicas",
       paramLabel = "R",
       description = "Replicas of a group (default: unchanged, or those of the smallest group).")
   private Optional<Integer> replicas = Optional.empty();
 
-  public EnablePlacementCommand(Shell shell) {
+  EnablePlacementCommand(Shell shell) {
     super(shell);
   }
 
   @Override
-  public void change(AdminClient admin) {
+  protected void change(AdminClient admin) {
     replicas.ifPresent(count -> CommandFailure.requirePositive("--replicas", count));
     await(
         admin.setPlacement(

@@ -24,16 +24,16 @@ import picocli.CommandLine.Parameters;
     header = "Remove a stopped node from the cluster.",
     description =
         "Remove NODE, which is stopped and has no replicas. If it starts again, it is a new node.")
-public final class ForgetNodeCommand extends NestedCommand {
+final class ForgetNodeCommand extends NestedCommand {
   @Parameters(paramLabel = "NODE")
   private int node;
 
-  public ForgetNodeCommand(Shell shell) {
+  ForgetNodeCommand(Shell shell) {
     super(shell);
   }
 
   @Override
-  public void change(AdminClient admin) {
+  protected void change(AdminClient admin) {
     await(admin.forgetNode(node));
     shell().out().println("node " + node + " is forgotten");
     // The node is forgotten, also if this question fails.

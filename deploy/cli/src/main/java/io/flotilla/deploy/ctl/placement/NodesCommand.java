@@ -6,6 +6,7 @@ import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.ClusterTables;
 import java.io.IOException;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The nodes that have registered. */
@@ -14,8 +15,13 @@ import picocli.CommandLine.Command;
     header = "List the nodes, or forget one.",
     description = "The nodes of the cluster and the groups on them.")
 public final class NodesCommand extends ListingCommand {
-  public NodesCommand(Shell shell) {
+  private NodesCommand(Shell shell) {
     super(shell);
+  }
+
+  /** Builds the command with its subcommands. */
+  public static CommandLine line(Shell shell) {
+    return new CommandLine(new NodesCommand(shell)).addSubcommand(new ForgetNodeCommand(shell));
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,8 +49,15 @@ public final class PlacementCommand extends ListingCommand {
 
   @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();
 
-  public PlacementCommand(Shell shell) {
+  private PlacementCommand(Shell shell) {
     super(shell);
+  }
+
+  /** Builds the command with its subcommands. */
+  public static CommandLine line(Shell shell) {
+    return new CommandLine(new PlacementCommand(shell))
+        .addSubcommand(new EnablePlacementCommand(shell))
+        .addSubcommand(new DisablePlacementCommand(shell));
   }
 
   @Override

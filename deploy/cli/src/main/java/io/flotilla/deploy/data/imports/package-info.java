@@ -1,0 +1,22 @@
+/**
+ * {@code flotilla import}: reads records or lost writes from a file, and puts them.
+ *
+ * <pre>
+ * ImportCommand, ImportOptions  import a file
+ * ├ RereadableInput             lets a pipe be read again
+ * ├ RecordFormat, RecordReader  the file's format and its reader
+ * │ ├ JsonLinesReader           JSON lines
+ * │ ├ RowReader, RowWarning     rows of TSV or CSV; suspicious ones
+ * │ │ ├ HeaderDetector          notices a header
+ * │ │ └ RowLayout               their separator and quoting
+ * │ └ ImportRecord              a valid record
+ * ├ ExpiredRecords              leaves out what would delete a live key
+ * │ └ ReplacedRecords           the earlier lines of such keys
+ * ├ LaterDeadlines              the live keys that would outlast their records
+ * ├ ForeignExports              recognizes the JSON of Consul and etcd
+ * ├ LostWritesReplay            replays the lost writes of a LostWritesInput
+ * ├ ImportStep, ImportPreview   what a change would do to its key; --dry-run
+ * └ Importer                    puts many records at a time
+ * </pre>
+ */
+package io.flotilla.deploy.data.imports;
