@@ -10,18 +10,18 @@ import java.util.regex.Pattern;
 final class Archiving implements AutoCloseable {
   private static final Pattern SPAN = Pattern.compile("(?m)^restores +\\S+ to (\\S+)$");
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Toolbox tools;
   private final String target;
   private final CompletableFuture<Toolbox.Outcome> end = new CompletableFuture<>();
   private final Thread thread;
 
   /** Starts the command. */
-  Archiving(DrillContext stage, String target) throws IOException {
-    this.stage = stage;
-    this.tools = stage.site().toolbox();
+  Archiving(DrillContext context, String target) throws IOException {
+    this.context = context;
+    this.tools = context.site().toolbox();
     this.target = target;
-    String endpoints = "--endpoints=" + String.join(",", stage.site().endpoints());
+    String endpoints = "--endpoints=" + String.join(",", context.site().endpoints());
     Runnable command =
         () -> end.complete(tools.inBackground("archive", target, "--interval=1s", endpoints));
     this.thread = new Thread(command, "drill-archive");
@@ -30,7 +30,7 @@ final class Archiving implements AutoCloseable {
 
   /** Waits until the archive has a cut after {@code time}. */
   void pass(Instant time) {
-    stage.until("the archive has passed " + time, () -> end.isDone() || hasPassed(time));
+    context.until("the archive has passed " + time, () -> end.isDone() || hasPassed(time));
   }
 
   @Override
@@ -38,7 +38,7 @@ final class Archiving implements AutoCloseable {
     thread.interrupt();
     Toolbox.Outcome outcome = end.join();
     if (outcome.exit() != 0) {
-      stage.problem("the archive has failed: " + outcome.err());
+      context.problem("the archive has failed: " + outcome.err());
     }
   }
 

@@ -27,7 +27,7 @@ final class Backups {
   /** Long enough for a group to come back on a very busy machine. */
   private static final String TIMEOUT = "--timeout=120s";
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Toolbox tools;
   private final String series;
   private final String archive;
@@ -44,16 +44,16 @@ final class Backups {
    */
   private record Taken(List<String> receipts, Instant began, Toolbox.Outcome outcome) {}
 
-  private Backups(DrillContext stage) throws IOException {
-    this.stage = stage;
-    this.tools = stage.site().toolbox();
+  private Backups(DrillContext context) throws IOException {
+    this.context = context;
+    this.tools = context.site().toolbox();
     this.series = tools.directory().resolve("backups").toString();
     this.archive = tools.directory().resolve("archive").toString();
   }
 
-  static void play(DrillContext stage) throws IOException {
-    Backups drill = new Backups(stage);
-    Banks banks = Transfers.during(stage, drill::archiveAndBackUp);
+  static void play(DrillContext context) throws IOException {
+    Backups drill = new Backups(context);
+    Banks banks = Transfers.during(context, drill::archiveAndBackUp);
     String spare = drill.tools.newCluster();
     drill.judgeBackups(spare, banks);
     drill.judgePoints(spare, banks);
@@ -61,7 +61,7 @@ final class Backups {
 
   /** The archive has a directory of its own, so that a restore replays all since its one backup. */
   private void archiveAndBackUp(Transfers transfers) throws IOException {
-    try (Archiving archiving = new Archiving(stage, archive)) {
+    try (Archiving archiving = new Archiving(context, archive)) {
       archiving.pass(Instant.now());
       began = Instant.now();
       backUpAmongKills(transfers);
@@ -75,10 +75,10 @@ final class Backups {
         CompletableFuture.runAsync(
             () -> backUp(transfers.banks()), job -> new Thread(job, "drill-backups").start());
     try {
-      MovesAmongKills faults = new MovesAmongKills(stage);
+      MovesAmongKills faults = new MovesAmongKills(context);
       do {
         faults.killOne();
-      } while (stage.goesOn());
+      } while (context.goesOn());
     } finally {
       isOver.complete(true);
     }
@@ -86,7 +86,7 @@ final class Backups {
   }
 
   private void backUp(Banks banks) {
-    String endpoints = "--endpoints=" + String.join(",", stage.site().endpoints());
+    String endpoints = "--endpoints=" + String.join(",", context.site().endpoints());
     do {
       taken.add(
           new Taken(
@@ -103,13 +103,13 @@ final class Backups {
       Toolbox.Outcome backup = taken.get(i).outcome();
       List<String> receipts = taken.get(i).receipts();
       if (backup.exit() != 0) {
-        stage.problem("backup " + (i + 1) + " has failed: " + backup.err());
+        context.problem("backup " + (i + 1) + " has failed: " + backup.err());
       } else if (isRestored(spare, banks, printed -> receipts, backup.out())) {
         right++;
       }
     }
     long resumed = taken.stream().filter(one -> one.outcome().err().contains("continuing")).count();
-    stage.note(
+    context.note(
         String.format(
             Locale.ROOT,
             "%d of %d backups have the right total; %d continued after a kill",
@@ -125,7 +125,7 @@ final class Backups {
           began.plus(Duration.between(began, ended).multipliedBy(point).dividedBy(POINTS));
       right += isRestored(spare, banks, this::receiptsWellBefore, archive, "--to=" + time) ? 1 : 0;
     }
-    stage.note(right + " of " + POINTS + " restores to points in time have the right total");
+    context.note(right + " of " + POINTS + " restores to points in time have the right total");
   }
 
   /** The receipts that a cut must hold, given the time that the restore has printed for it. */
@@ -156,13 +156,14 @@ final class Backups {
     List<String> problems = List.of(restore.err());
     if (restore.exit() == 0) {
       try (FlotillaClient client = FlotillaClient.connect(spare)) {
-        Map<String, String> copy = new FinalChecks(stage, client).export(Banks.PREFIX);
+        Map<String, String> copy = new FinalChecks(context, client).export(Banks.PREFIX);
         problems = banks.problemsOfMoment(copy, receipts.apply(restore.out()));
       }
     }
     problems.stream()
         .findFirst()
-        .ifPresent(first -> stage.problem("restore of " + String.join(" ", source) + ": " + first));
+        .ifPresent(
+            first -> context.problem("restore of " + String.join(" ", source) + ": " + first));
     return problems.isEmpty();
   }
 }

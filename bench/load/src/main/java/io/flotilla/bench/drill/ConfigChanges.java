@@ -17,42 +17,42 @@ final class ConfigChanges {
   private ConfigChanges() {}
 
   /** Repeatedly joins a group, waits until it has its shards, and removes it again. */
-  static void joinLeave(DrillContext stage) {
-    while (stage.goesOn()) {
-      int gid = stage.map().groups().lastKey() + 1;
-      JoinRequest join = JoinRequest.newBuilder().addGroups(stage.site().group(gid)).build();
-      RecordedLoad.Fault joins = stage.fault("group %d joins", gid);
-      stage.ask(() -> stage.admin().join(join));
-      stage.settle();
+  static void joinLeave(DrillContext context) {
+    while (context.goesOn()) {
+      int gid = context.map().groups().lastKey() + 1;
+      JoinRequest join = JoinRequest.newBuilder().addGroups(context.site().group(gid)).build();
+      RecordedLoad.Fault joins = context.fault("group %d joins", gid);
+      context.ask(() -> context.admin().join(join));
+      context.settle();
       joins.over();
-      stage.hold(REST_MILLIS);
-      RecordedLoad.Fault leaves = stage.fault("group %d leaves", gid);
+      context.hold(REST_MILLIS);
+      RecordedLoad.Fault leaves = context.fault("group %d leaves", gid);
       LeaveRequest leave = LeaveRequest.newBuilder().addGids(gid).build();
-      stage.ask(() -> stage.admin().leave(leave));
-      stage.settle();
-      stage.until("group " + gid + " is gone", () -> !stage.map().groups().containsKey(gid));
+      context.ask(() -> context.admin().leave(leave));
+      context.settle();
+      context.until("group " + gid + " is gone", () -> !context.map().groups().containsKey(gid));
       leaves.over();
-      stage.hold(REST_MILLIS);
+      context.hold(REST_MILLIS);
     }
   }
 
   /** Moves random shards to random groups, in rounds without a pause. */
-  static void moveStorm(DrillContext stage) {
-    while (stage.goesOn()) {
-      moveSome(stage);
+  static void moveStorm(DrillContext context) {
+    while (context.goesOn()) {
+      moveSome(context);
     }
   }
 
   /** Moves random shards to random groups, and waits for them. */
-  static void moveSome(DrillContext stage) {
-    ShardMap map = stage.map();
+  static void moveSome(DrillContext context) {
+    ShardMap map = context.map();
     List<Integer> gids = List.copyOf(map.groups().keySet());
-    RecordedLoad.Fault storm = stage.fault("%d shards are moved", STORM_SHARDS);
-    for (int shard : drawn(stage.random(), map.shardCount())) {
-      int to = stage.any(gids);
-      stage.ask(() -> stage.admin().move(shard, to));
+    RecordedLoad.Fault storm = context.fault("%d shards are moved", STORM_SHARDS);
+    for (int shard : drawn(context.random(), map.shardCount())) {
+      int to = context.any(gids);
+      context.ask(() -> context.admin().move(shard, to));
     }
-    stage.settle();
+    context.settle();
     storm.over();
   }
 

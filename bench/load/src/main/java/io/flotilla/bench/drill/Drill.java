@@ -72,25 +72,25 @@ public enum Drill {
     return this == MOVE_AND_KILL;
   }
 
-  void play(DrillContext stage) throws IOException {
+  void play(DrillContext context) throws IOException {
     switch (this) {
-      case JOIN_LEAVE -> ConfigChanges.joinLeave(stage);
-      case MOVE_STORM -> ConfigChanges.moveStorm(stage);
-      case KILL_LEADERS -> NodeFaults.killLeaders(stage);
-      case MOVE_AND_KILL -> MovesAmongKills.play(stage);
-      case KILL_ANY -> NodeFaults.killAny(stage);
-      case PAUSE -> NodeFaults.pause(stage);
-      case PARTITION -> NodeFaults.partition(stage);
-      case ROLLING_RESTART -> NodeFaults.rollingRestart(stage);
-      case WIPE_NODE -> ReplicaChanges.wipeNode(stage);
-      case REPLACE_NODE -> ReplicaChanges.replaceNode(stage);
-      case TRANSFERS -> Transfers.play(stage);
-      case LOSE_ZONE -> LostZone.play(stage);
-      case BACKUP -> Backups.play(stage);
-      case STANDBY -> StandbyDrill.play(stage);
-      case SWITCH_OVER -> SwitchOverDrill.play(stage);
-      case REDIS -> RedisDrill.play(stage);
-      case FULL_DISK -> FullDisk.play(stage);
+      case JOIN_LEAVE -> ConfigChanges.joinLeave(context);
+      case MOVE_STORM -> ConfigChanges.moveStorm(context);
+      case KILL_LEADERS -> NodeFaults.killLeaders(context);
+      case MOVE_AND_KILL -> MovesAmongKills.play(context);
+      case KILL_ANY -> NodeFaults.killAny(context);
+      case PAUSE -> NodeFaults.pause(context);
+      case PARTITION -> NodeFaults.partition(context);
+      case ROLLING_RESTART -> NodeFaults.rollingRestart(context);
+      case WIPE_NODE -> ReplicaChanges.wipeNode(context);
+      case REPLACE_NODE -> ReplicaChanges.replaceNode(context);
+      case TRANSFERS -> Transfers.play(context);
+      case LOSE_ZONE -> LostZone.play(context);
+      case BACKUP -> Backups.play(context);
+      case STANDBY -> StandbyDrill.play(context);
+      case SWITCH_OVER -> SwitchOverDrill.play(context);
+      case REDIS -> RedisDrill.play(context);
+      case FULL_DISK -> FullDisk.play(context);
     }
   }
 }

@@ -117,22 +117,22 @@ public final class DrillRun {
       load.start(CLIENTS);
       progress.accept(CLIENTS + " clients run; " + drill.about());
       long end = System.nanoTime() + (long) (plan.seconds() * 1e9);
-      DrillContext stage = new DrillContext(site, operator.admin(), random, load, end);
-      stage.hold(CALM_MILLIS);
-      drill.steps().play(stage);
-      stage.settle();
-      requireOwned(stage);
+      DrillContext context = new DrillContext(site, operator.admin(), random, load, end);
+      context.hold(CALM_MILLIS);
+      drill.steps().play(context);
+      context.settle();
+      requireOwned(context);
       progress.accept("reading and exporting all keys");
       long ended = load.stop();
       load.finish();
-      FinalChecks last = new FinalChecks(stage, operator);
+      FinalChecks last = new FinalChecks(context, operator);
       long exportNanos = System.nanoTime();
       load.exported(last.export(prefix), exportNanos);
       if (!site.nodes().isEmpty()) {
         progress.accept("comparing replicas");
         last.compareReplicas();
       }
-      DrillReport report = judge(stage, load, ended);
+      DrillReport report = judge(context, load, ended);
       save(report);
       if (site.nodes().isEmpty()) {
         clean(config, load.keysWritten());
@@ -178,9 +178,10 @@ public final class DrillRun {
     inFlight.forEach(CompletableFuture::join);
   }
 
-  private DrillReport judge(DrillContext stage, RecordedLoad load, long ended) throws IOException {
+  private DrillReport judge(DrillContext context, RecordedLoad load, long ended)
+      throws IOException {
     Judgement judgement = load.judge();
-    Analysis.Collector watch = new Analysis.Collector(ended, stage.map().shardCount());
+    Analysis.Collector watch = new Analysis.Collector(ended, context.map().shardCount());
     WriteAudit.Collector writes = new WriteAudit.Collector();
     HistoryCheck.read(load.history(), watch.andThen(writes));
     return new DrillReport(
@@ -190,10 +191,10 @@ public final class DrillRun {
         judgement,
         watch.analysis(),
         writes.audit(),
-        stage.moves(),
+        context.moves(),
         load.refusals(),
-        stage.problems(),
-        stage.notes());
+        context.problems(),
+        context.notes());
   }
 
   private void save(DrillReport report) throws IOException {
@@ -209,15 +210,15 @@ public final class DrillRun {
    * Checks ownership in the map and at the groups. It retries, because a group may be in an
    * election.
    */
-  private void requireOwned(DrillContext stage) {
+  private void requireOwned(DrillContext context) {
     List<String> addresses =
-        stage.ask(() -> stage.admin().nodes()).getNodesList().stream()
+        context.ask(() -> context.admin().nodes()).getNodesList().stream()
             .map(node -> node.getNode().getClient())
             .toList();
-    stage.until(
+    context.until(
         "every shard is owned once",
         () -> {
-          ShardMap map = stage.map();
+          ShardMap map = context.map();
           return RetryingAdmin.isOwned(map)
               && Owners.isEachServedOnce(addresses, map.shardCount(), site.tls());
         });

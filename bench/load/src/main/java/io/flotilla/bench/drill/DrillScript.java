@@ -30,7 +30,7 @@ public record DrillScript(
   public static final String LARGE = "large";
 
   interface Steps {
-    void play(DrillContext stage) throws IOException;
+    void play(DrillContext context) throws IOException;
   }
 
   private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
@@ -48,7 +48,7 @@ public record DrillScript(
         UPGRADE,
         "the nodes are upgraded one at a time",
         false,
-        stage -> new RollingUpgrade(stage, installer).play());
+        context -> new RollingUpgrade(context, installer).play());
   }
 
   /**
@@ -59,7 +59,7 @@ public record DrillScript(
         MANUAL,
         "name each of your steps in a line, and end the input for the verdict",
         false,
-        stage -> follow(stage, steps));
+        context -> follow(context, steps));
   }
 
   /** A node that holds so much data is killed, restarted and replaced, once. */
@@ -69,7 +69,7 @@ public record DrillScript(
         LARGE, "a large node is killed, restarted and replaced", false, drill::play, drill::fill);
   }
 
-  private static void follow(DrillContext stage, InputStream steps) throws IOException {
+  private static void follow(DrillContext context, InputStream steps) throws IOException {
     // TextLines reads ahead to detect the encoding, so it would record the steps too late.
     BufferedReader lines = new BufferedReader(new InputStreamReader(steps, StandardCharsets.UTF_8));
     String line = lines.readLine();
@@ -77,7 +77,7 @@ public record DrillScript(
       Optional<RecordedLoad.Fault> step =
           Optional.of(line.replace("\ufeff", ""))
               .filter(name -> !name.isBlank())
-              .map(name -> stage.fault("%s", name));
+              .map(name -> context.fault("%s", name));
       line = lines.readLine();
       step.ifPresent(RecordedLoad.Fault::over);
     }

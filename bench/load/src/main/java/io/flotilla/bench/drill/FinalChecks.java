@@ -17,11 +17,11 @@ import java.util.TreeMap;
 final class FinalChecks {
   private static final int PAGE_ROWS = 1_000;
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final FlotillaClient client;
 
-  FinalChecks(DrillContext stage, FlotillaClient client) {
-    this.stage = stage;
+  FinalChecks(DrillContext context, FlotillaClient client) {
+    this.context = context;
     this.client = client;
   }
 
@@ -32,7 +32,7 @@ final class FinalChecks {
     do {
       Optional<ByteString> after = next;
       ScanPage page =
-          stage.ask(() -> client.scan(ByteString.copyFromUtf8(prefix), PAGE_ROWS, after));
+          context.ask(() -> client.scan(ByteString.copyFromUtf8(prefix), PAGE_ROWS, after));
       for (ScanPage.Row row : page.rows()) {
         rows.put(row.key().toStringUtf8(), row.value().value().toStringUtf8());
       }
@@ -45,19 +45,19 @@ final class FinalChecks {
    * Compares all rows between the replicas of each group, and reports any difference as a problem.
    */
   void compareReplicas() {
-    for (GroupMembers group : stage.map().groups().values()) {
-      stage.until(
+    for (GroupMembers group : context.map().groups().values()) {
+      context.until(
           "every replica of group " + group.gid() + " could be compared", () -> isCompared(group));
     }
   }
 
   private boolean isCompared(GroupMembers group) {
     List<ReplicaDigest> replicas =
-        stage.ask(() -> client.replicas().verify(group, (rows, shard) -> {}));
+        context.ask(() -> client.replicas().verify(group, (rows, shard) -> {}));
     List<ReplicaDigest> known = replicas.stream().filter(ReplicaDigest::isKnown).toList();
     // Report at once: a diverged replica discards its state within seconds, so a retry would pass.
     if (known.stream().map(ReplicaDigest::shards).distinct().count() > 1) {
-      stage.problem("replicas of group " + group.gid() + " differ");
+      context.problem("replicas of group " + group.gid() + " differ");
       return true;
     }
     return known.size() == replicas.size();

@@ -42,7 +42,7 @@ final class FullDisk {
   /** The deadline of a call that must succeed even on a very busy machine. */
   private static final Duration CALL_MAX = Duration.ofMinutes(2);
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final FlotillaClient client;
   private final ByteString noise;
   private final TreeSet<Integer> stored = new TreeSet<>();
@@ -50,43 +50,45 @@ final class FullDisk {
   private String refusal = "";
   private int nextKey;
 
-  private FullDisk(DrillContext stage, FlotillaClient client) {
-    this.stage = stage;
+  private FullDisk(DrillContext context, FlotillaClient client) {
+    this.context = context;
     this.client = client;
     byte[] bytes = new byte[VALUE_BYTES];
-    stage.random().nextBytes(bytes);
+    context.random().nextBytes(bytes);
     this.noise = ByteString.copyFrom(bytes);
   }
 
-  static void play(DrillContext stage) throws IOException {
+  static void play(DrillContext context) throws IOException {
     ClientConfig config =
-        ClientConfig.of(stage.site().endpoints())
-            .withTls(stage.site().tls())
+        ClientConfig.of(context.site().endpoints())
+            .withTls(context.site().tls())
             .withDeadline(CALL_MAX);
     try (FlotillaClient client = FlotillaClient.connect(config)) {
-      new FullDisk(stage, client).play();
+      new FullDisk(context, client).play();
     }
   }
 
   private void play() throws IOException {
-    stage.ask(
+    context.ask(
         () ->
-            stage.admin().setPlacement(SetPlacementRequest.newBuilder().setEnabled(true).build()));
+            context
+                .admin()
+                .setPlacement(SetPlacementRequest.newBuilder().setEnabled(true).build()));
     fill();
     int capacity = stored.size();
     getOut("deleting half of the data", this::deleteHalf);
     fill();
     if (stored.size() < capacity * 3 / 4) {
-      stage.problem("less than half of the deleted data's space has come back");
+      context.problem("less than half of the deleted data's space has come back");
     }
-    getOut("adding a node", () -> stage.site().addNode());
+    getOut("adding a node", () -> context.site().addNode());
     requireKeys();
     client.deleteAll(stored.stream().map(FullDisk::key).toList()).join();
     // The final comparison needs replicas that stay where they are.
-    stage.ask(() -> stage.admin().setPlacement(SetPlacementRequest.getDefaultInstance()));
-    stage.until(
+    context.ask(() -> context.admin().setPlacement(SetPlacementRequest.getDefaultInstance()));
+    context.until(
         "no replica is being copied",
-        () -> stage.ask(() -> stage.admin().moves(false)).getReplacementsCount() == 0);
+        () -> context.ask(() -> context.admin().moves(false)).getReplacementsCount() == 0);
   }
 
   private interface Remedy {
@@ -94,7 +96,7 @@ final class FullDisk {
   }
 
   private void fill() {
-    RecordedLoad.Fault filling = stage.fault("the disks fill up");
+    RecordedLoad.Fault filling = context.fault("the disks fill up");
     putUntilRefused();
     requireKeys();
     requireBackups();
@@ -102,9 +104,9 @@ final class FullDisk {
     putUntilRefused();
     filling.over();
     if (stored.size() >= VALUES_MAX) {
-      stage.problem("the cluster took more data than its disks may hold");
+      context.problem("the cluster took more data than its disks may hold");
     }
-    stage.note("full at " + (((long) stored.size() * VALUE_BYTES) >> 20) + " MiB: " + refusal);
+    context.note("full at " + (((long) stored.size() * VALUE_BYTES) >> 20) + " MiB: " + refusal);
   }
 
   private void putUntilRefused() {
@@ -115,7 +117,7 @@ final class FullDisk {
       if (stored.size() > before) {
         storedNanos = System.nanoTime();
       } else {
-        stage.holdFully(PAUSE_MILLIS);
+        context.holdFully(PAUSE_MILLIS);
       }
     }
   }
@@ -152,12 +154,12 @@ final class FullDisk {
   }
 
   private void getOut(String how, Remedy remedy) throws IOException {
-    RecordedLoad.Fault step = stage.fault("%s", how);
+    RecordedLoad.Fault step = context.fault("%s", how);
     long begin = System.nanoTime();
     remedy.take();
-    stage.until("writes succeed after " + how, this::takesWrites);
+    context.until("writes succeed after " + how, this::takesWrites);
     step.over();
-    stage.note(
+    context.note(
         String.format(
             Locale.ROOT,
             "%s: writes succeed after %.0f s",
@@ -166,7 +168,7 @@ final class FullDisk {
   }
 
   private boolean takesWrites() {
-    stage.holdFully(PAUSE_MILLIS);
+    context.holdFully(PAUSE_MILLIS);
     List<CompletableFuture<Void>> puts = new ArrayList<>();
     for (int i = 0; i < PROBES; i++) {
       puts.add(client.put("full-disk/probe-" + i, ""));
@@ -181,7 +183,7 @@ final class FullDisk {
       for (int key : some) {
         VersionedValue row = found.get(key(key));
         if (row == null || !row.value().equals(value(key))) {
-          stage.problem("the acknowledged value of " + key(key).toStringUtf8() + " is lost");
+          context.problem("the acknowledged value of " + key(key).toStringUtf8() + " is lost");
         }
       }
     }
@@ -189,11 +191,12 @@ final class FullDisk {
         .getAll(absent.stream().map(FullDisk::key).toList())
         .join()
         .keySet()
-        .forEach(key -> stage.problem(key.toStringUtf8() + " was refused or deleted, but exists"));
+        .forEach(
+            key -> context.problem(key.toStringUtf8() + " was refused or deleted, but exists"));
   }
 
   private void requireBackups() {
-    for (GroupMembers group : stage.map().groups().values()) {
+    for (GroupMembers group : context.map().groups().values()) {
       GroupBackup backup = client.replicas().openBackup(group).join();
       client.replicas().closeBackup(backup).join();
     }

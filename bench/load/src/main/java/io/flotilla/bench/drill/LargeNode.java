@@ -64,32 +64,32 @@ final class LargeNode {
     fillSeconds = secondsSince(begin);
   }
 
-  void play(DrillContext stage) throws IOException {
-    note(stage, "storing " + gigabytes(documents) + " on each node", fillSeconds);
-    int node = stage.any(stage.site().nodes());
-    RecordedLoad.Fault dead = NodeFaults.kill(stage, node);
-    stage.holdFully(DEAD_MILLIS);
+  void play(DrillContext context) throws IOException {
+    note(context, "storing " + gigabytes(documents) + " on each node", fillSeconds);
+    int node = context.any(context.site().nodes());
+    RecordedLoad.Fault dead = NodeFaults.kill(context, node);
+    context.holdFully(DEAD_MILLIS);
     long begin = System.nanoTime();
-    stage.servers().start(node);
+    context.servers().start(node);
     dead.over();
-    note(stage, "the restart", secondsSince(begin));
-    stage.holdFully(NodeFaults.REST_MILLIS);
+    note(context, "the restart", secondsSince(begin));
+    context.holdFully(NodeFaults.REST_MILLIS);
 
     begin = System.nanoTime();
-    ReplicaChanges.wipe(stage, node);
-    note(stage, "replacing its disk", secondsSince(begin));
-    stage.holdFully(NodeFaults.REST_MILLIS);
-    requireDocuments(stage);
+    ReplicaChanges.wipe(context, node);
+    note(context, "replacing its disk", secondsSince(begin));
+    context.holdFully(NodeFaults.REST_MILLIS);
+    requireDocuments(context);
   }
 
   /** Reads a sample. The final comparison of the replicas covers every row of the new disk. */
-  private void requireDocuments(DrillContext stage) {
-    try (FlotillaClient client = connect(stage.site())) {
+  private void requireDocuments(DrillContext context) {
+    try (FlotillaClient client = connect(context.site())) {
       long step = Math.max(1, documents / DOCUMENTS_CHECKED);
       for (long number = 0; number < documents; number += step) {
         Optional<ByteString> found = client.get(key(number)).join();
         if (!found.equals(Optional.of(document(number)))) {
-          stage.problem("the acknowledged value of " + key(number).toStringUtf8() + " is lost");
+          context.problem("the acknowledged value of " + key(number).toStringUtf8() + " is lost");
           return;
         }
       }
@@ -141,7 +141,7 @@ final class LargeNode {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
-  private static void note(DrillContext stage, String what, double seconds) {
-    stage.note(String.format(Locale.ROOT, "%s took %.0f s", what, seconds));
+  private static void note(DrillContext context, String what, double seconds) {
+    context.note(String.format(Locale.ROOT, "%s took %.0f s", what, seconds));
   }
 }

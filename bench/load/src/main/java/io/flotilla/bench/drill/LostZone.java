@@ -24,22 +24,22 @@ final class LostZone {
   /** Calls that have waited for a lost leader end in this time, and so count for the loss. */
   private static final long ABSENT_MILLIS = 3_000;
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Map<Integer, String> zones = new TreeMap<>();
 
-  private LostZone(DrillContext stage) {
-    this.stage = stage;
+  private LostZone(DrillContext context) {
+    this.context = context;
   }
 
-  static void play(DrillContext stage) throws IOException {
-    LostZone drill = new LostZone(stage);
+  static void play(DrillContext context) throws IOException {
+    LostZone drill = new LostZone(context);
     drill.chooseZones();
-    Transfers.during(stage, transfers -> drill.loseAndReturn());
+    Transfers.during(context, transfers -> drill.loseAndReturn());
   }
 
   private void chooseZones() {
-    stage.ask(() -> stage.admin().setLeaderZones(List.of(FIRST, NEXT)));
-    for (PlacedNode node : stage.ask(stage.admin()::placement).getNodesList()) {
+    context.ask(() -> context.admin().setLeaderZones(List.of(FIRST, NEXT)));
+    for (PlacedNode node : context.ask(context.admin()::placement).getNodesList()) {
       zones.put(node.getNode(), node.getZone());
     }
     awaitLeadersIn(FIRST);
@@ -47,35 +47,35 @@ final class LostZone {
 
   private void loseAndReturn() throws IOException {
     List<Integer> nodes = zones.keySet().stream().filter(node -> isIn(FIRST, node)).toList();
-    stage.holdFully(NodeFaults.REST_MILLIS);
-    stage.load().step();
-    RecordedLoad.Fault lost = stage.fault("zone %s is lost, with the nodes %s", FIRST, nodes);
+    context.holdFully(NodeFaults.REST_MILLIS);
+    context.load().step();
+    RecordedLoad.Fault lost = context.fault("zone %s is lost, with the nodes %s", FIRST, nodes);
     // A lost zone is silent. The kernel would close the connections of a killed process.
     for (int node : nodes) {
-      stage.servers().freeze(node);
+      context.servers().freeze(node);
     }
     String away = awaitLeadersIn(NEXT);
-    stage.holdFully(ABSENT_MILLIS);
-    StepCost loss = stage.load().step();
+    context.holdFully(ABSENT_MILLIS);
+    StepCost loss = context.load().step();
     for (int node : nodes) {
-      stage.servers().kill(node);
-      stage.servers().launch(node);
+      context.servers().kill(node);
+      context.servers().launch(node);
     }
     for (int node : nodes) {
-      stage.servers().await(node);
+      context.servers().await(node);
     }
     lost.over();
-    RecordedLoad.Fault returning = stage.fault("the leaders return to zone %s", FIRST);
+    RecordedLoad.Fault returning = context.fault("the leaders return to zone %s", FIRST);
     String back = awaitLeadersIn(FIRST);
     returning.over();
-    stage.note(describe("lost", loss, away));
-    stage.note(describe("back", stage.load().step(), back));
+    context.note(describe("lost", loss, away));
+    context.note(describe("back", context.load().step(), back));
   }
 
   /** Returns where the leaders are, and how long they took to get there. */
   private String awaitLeadersIn(String zone) {
     long begun = System.nanoTime();
-    stage.until(
+    context.until(
         "zone " + zone + " leads every group",
         () -> leaders().stream().allMatch(node -> isIn(zone, node)));
     return String.format(
@@ -87,7 +87,7 @@ final class LostZone {
   }
 
   private SortedSet<Integer> leaders() {
-    StatusResponse status = stage.status();
+    StatusResponse status = context.status();
     SortedSet<Integer> leaders = new TreeSet<>(List.of(status.getControllerLeader()));
     status.getGroupsList().forEach(group -> leaders.add(group.getLeader()));
     return leaders;

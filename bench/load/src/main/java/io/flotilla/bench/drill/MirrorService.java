@@ -18,7 +18,7 @@ final class MirrorService implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
   private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Toolbox tools;
   private final List<String> command = new ArrayList<>(List.of("mirror", "--interval=500ms"));
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -26,9 +26,10 @@ final class MirrorService implements AutoCloseable {
   private volatile String lastWords = "";
 
   /** Does not start it yet. */
-  MirrorService(DrillContext stage, String from, String to, String... options) throws IOException {
-    this.stage = stage;
-    this.tools = stage.site().toolbox();
+  MirrorService(DrillContext context, String from, String to, String... options)
+      throws IOException {
+    this.context = context;
+    this.tools = context.site().toolbox();
     command.addAll(List.of("--from", from, "--endpoints", to));
     command.addAll(List.of(options));
   }
@@ -57,12 +58,12 @@ final class MirrorService implements AutoCloseable {
   void await(String failure, FlotillaClient cluster, Predicate<ReservationResponse> condition)
       throws IOException {
     Instant end = Instant.now().plus(WAIT_MAX);
-    while (!condition.test(stage.ask(() -> cluster.reservations().first()))) {
+    while (!condition.test(context.ask(() -> cluster.reservations().first()))) {
       if (Instant.now().isAfter(end)) {
         throw new IOException(failure + "; the mirror last said: " + lastWords);
       }
       keep();
-      stage.holdFully(POLL_MILLIS);
+      context.holdFully(POLL_MILLIS);
     }
   }
 

@@ -18,7 +18,7 @@ final class MovesAmongKills {
   private static final long KILL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final List<Trip> trips = new ArrayList<>();
 
   /** A shard on its way to another group, or back. */
@@ -28,13 +28,13 @@ final class MovesAmongKills {
     }
   }
 
-  MovesAmongKills(DrillContext stage) {
-    this.stage = stage;
+  MovesAmongKills(DrillContext context) {
+    this.context = context;
   }
 
-  static void play(DrillContext stage) throws IOException {
-    MovesAmongKills script = new MovesAmongKills(stage);
-    while (stage.goesOn()) {
+  static void play(DrillContext context) throws IOException {
+    MovesAmongKills script = new MovesAmongKills(context);
+    while (context.goesOn()) {
       script.killOne();
     }
   }
@@ -42,25 +42,25 @@ final class MovesAmongKills {
   /** Kills a server and waits until it serves again, so that two of three are always up. */
   void killOne() throws IOException {
     long begun = System.nanoTime();
-    int node = stage.any(stage.site().nodes());
-    RecordedLoad.Fault dead = NodeFaults.kill(stage, node);
+    int node = context.any(context.site().nodes());
+    RecordedLoad.Fault dead = NodeFaults.kill(context, node);
     while (System.nanoTime() - begun < DEAD_NANOS) {
       travel();
     }
-    stage.servers().launch(node);
-    while (!stage.servers().isServing(node)) {
+    context.servers().launch(node);
+    while (!context.servers().isServing(node)) {
       travel();
     }
     dead.over();
-    stage.collectMoves();
-    while (stage.goesOn() && System.nanoTime() - begun < KILL_EVERY_NANOS) {
+    context.collectMoves();
+    while (context.goesOn() && System.nanoTime() - begun < KILL_EVERY_NANOS) {
       travel();
     }
   }
 
   /** Cuts a node off for a few seconds, and lets the cluster recover. */
   void cutOne() {
-    NodeFaults.isolate(stage, this::travelFor);
+    NodeFaults.isolate(context, this::travelFor);
     travelFor(NodeFaults.REST_MILLIS);
   }
 
@@ -73,7 +73,7 @@ final class MovesAmongKills {
 
   /** Sends arrived shards back, and replaces those that have returned by other shards. */
   private void travel() {
-    ShardMap map = stage.map();
+    ShardMap map = context.map();
     for (Trip trip : List.copyOf(trips)) {
       ShardEntry shard = map.shard(trip.shard());
       if (shard.owner() == shard.target()) {
@@ -89,7 +89,7 @@ final class MovesAmongKills {
     while (trips.size() < TRIPS) {
       begin(anyTrip(map));
     }
-    stage.holdFully(POLL_MILLIS);
+    context.holdFully(POLL_MILLIS);
   }
 
   private Trip anyTrip(ShardMap map) {
@@ -100,16 +100,16 @@ final class MovesAmongKills {
         shards.add(shard);
       }
     }
-    int shard = stage.any(shards);
+    int shard = context.any(shards);
     int home = map.shard(shard).target();
     List<Integer> others = new ArrayList<>(map.groups().keySet());
     others.remove(Integer.valueOf(home));
-    return new Trip(shard, home, stage.any(others), false);
+    return new Trip(shard, home, context.any(others), false);
   }
 
   /** A group without a leader takes no shard; then the trip is tried again. */
   private void begin(Trip trip) {
     trips.add(trip);
-    stage.attempt(() -> stage.admin().move(trip.shard(), trip.goal()));
+    context.attempt(() -> context.admin().move(trip.shard(), trip.goal()));
   }
 }

@@ -28,86 +28,87 @@ final class NodeFaults {
   private NodeFaults() {}
 
   /** Kills a node with SIGKILL and restarts it on its data a few seconds later. */
-  static void killLeaders(DrillContext stage) throws IOException {
-    while (stage.goesOn()) {
-      int node = victim(stage);
-      RecordedLoad.Fault dead = kill(stage, node);
-      stage.holdFully(DEAD_MILLIS_MIN + stage.random().nextInt(DEAD_MILLIS_SPREAD));
-      stage.servers().start(node);
+  static void killLeaders(DrillContext context) throws IOException {
+    while (context.goesOn()) {
+      int node = victim(context);
+      RecordedLoad.Fault dead = kill(context, node);
+      context.holdFully(DEAD_MILLIS_MIN + context.random().nextInt(DEAD_MILLIS_SPREAD));
+      context.servers().start(node);
       dead.over();
-      stage.hold(REST_MILLIS);
+      context.hold(REST_MILLIS);
     }
   }
 
   /** Kills one, some or all nodes with SIGKILL, sometimes again during their recovery. */
-  static void killAny(DrillContext stage) throws IOException {
-    while (stage.goesOn()) {
-      List<Integer> nodes = some(stage);
-      RecordedLoad.Fault dead = stage.fault("kill -9 of nodes %s", nodes);
-      killAll(stage, nodes);
-      while (stage.random().nextInt(KILL_AGAIN_EVERY) == 0) {
-        launchAll(stage, nodes);
-        stage.holdFully(stage.random().nextInt(START_MILLIS));
-        killAll(stage, nodes);
+  static void killAny(DrillContext context) throws IOException {
+    while (context.goesOn()) {
+      List<Integer> nodes = some(context);
+      RecordedLoad.Fault dead = context.fault("kill -9 of nodes %s", nodes);
+      killAll(context, nodes);
+      while (context.random().nextInt(KILL_AGAIN_EVERY) == 0) {
+        launchAll(context, nodes);
+        context.holdFully(context.random().nextInt(START_MILLIS));
+        killAll(context, nodes);
       }
-      launchAll(stage, nodes);
+      launchAll(context, nodes);
       for (int node : nodes) {
-        stage.servers().await(node);
+        context.servers().await(node);
       }
       dead.over();
-      stage.hold(stage.random().nextInt(ALIVE_MILLIS_MAX));
+      context.hold(context.random().nextInt(ALIVE_MILLIS_MAX));
     }
   }
 
   /** Kills a node, and returns the fault, which lasts until the node serves again. */
-  static RecordedLoad.Fault kill(DrillContext stage, int node) throws IOException {
-    RecordedLoad.Fault dead = stage.fault("kill -9 of node %d, %s", node, duties(stage, node));
-    stage.servers().kill(node);
+  static RecordedLoad.Fault kill(DrillContext context, int node) throws IOException {
+    RecordedLoad.Fault dead = context.fault("kill -9 of node %d, %s", node, duties(context, node));
+    context.servers().kill(node);
     return dead;
   }
 
-  private static List<Integer> some(DrillContext stage) {
-    List<Integer> nodes = new ArrayList<>(stage.site().nodes());
-    int count = 1 + stage.random().nextInt(nodes.size());
+  private static List<Integer> some(DrillContext context) {
+    List<Integer> nodes = new ArrayList<>(context.site().nodes());
+    int count = 1 + context.random().nextInt(nodes.size());
     while (nodes.size() > count) {
-      nodes.remove(stage.random().nextInt(nodes.size()));
+      nodes.remove(context.random().nextInt(nodes.size()));
     }
     return nodes;
   }
 
-  private static void killAll(DrillContext stage, List<Integer> nodes) throws IOException {
+  private static void killAll(DrillContext context, List<Integer> nodes) throws IOException {
     for (int node : nodes) {
-      stage.servers().kill(node);
+      context.servers().kill(node);
     }
   }
 
-  private static void launchAll(DrillContext stage, List<Integer> nodes) throws IOException {
+  private static void launchAll(DrillContext context, List<Integer> nodes) throws IOException {
     for (int node : nodes) {
-      stage.servers().launch(node);
+      context.servers().launch(node);
     }
   }
 
   /** Suspends a node and resumes it later. */
-  static void pause(DrillContext stage) throws IOException {
-    while (stage.goesOn()) {
-      int node = victim(stage);
-      RecordedLoad.Fault frozen = stage.fault("pause of node %d, %s", node, duties(stage, node));
-      stage.servers().freeze(node);
+  static void pause(DrillContext context) throws IOException {
+    while (context.goesOn()) {
+      int node = victim(context);
+      RecordedLoad.Fault frozen =
+          context.fault("pause of node %d, %s", node, duties(context, node));
+      context.servers().freeze(node);
       try {
-        stage.holdFully(FROZEN_MILLIS_MIN + stage.random().nextInt(FROZEN_MILLIS_SPREAD));
+        context.holdFully(FROZEN_MILLIS_MIN + context.random().nextInt(FROZEN_MILLIS_SPREAD));
       } finally {
-        stage.servers().thaw(node);
+        context.servers().thaw(node);
       }
       frozen.over();
-      stage.hold(REST_MILLIS);
+      context.hold(REST_MILLIS);
     }
   }
 
   /** Isolates one node after another. */
-  static void partition(DrillContext stage) {
-    while (stage.goesOn()) {
-      isolate(stage, stage::holdFully);
-      stage.hold(REST_MILLIS);
+  static void partition(DrillContext context) {
+    while (context.goesOn()) {
+      isolate(context, context::holdFully);
+      context.hold(REST_MILLIS);
     }
   }
 
@@ -115,47 +116,47 @@ final class NodeFaults {
    * Isolates one node, sometimes in one direction only, while {@code hold} spends the given
    * milliseconds.
    */
-  static void isolate(DrillContext stage, LongConsumer hold) {
-    int node = victim(stage);
-    int kind = stage.random().nextInt(4);
+  static void isolate(DrillContext context, LongConsumer hold) {
+    int node = victim(context);
+    int kind = context.random().nextInt(4);
     String how = kind == 0 ? "cannot send" : kind == 1 ? "cannot receive" : "is cut off";
-    RecordedLoad.Fault cut = stage.fault("node %d %s, %s", node, how, duties(stage, node));
-    for (int other : stage.site().nodes()) {
+    RecordedLoad.Fault cut = context.fault("node %d %s, %s", node, how, duties(context, node));
+    for (int other : context.site().nodes()) {
       if (other != node && kind != 1) {
-        stage.servers().cut(node, other);
+        context.servers().cut(node, other);
       }
       if (other != node && kind != 0) {
-        stage.servers().cut(other, node);
+        context.servers().cut(other, node);
       }
     }
     try {
-      hold.accept(CUT_MILLIS_MIN + stage.random().nextInt(CUT_MILLIS_SPREAD));
+      hold.accept(CUT_MILLIS_MIN + context.random().nextInt(CUT_MILLIS_SPREAD));
     } finally {
-      stage.servers().heal();
+      context.servers().heal();
     }
     cut.over();
   }
 
   /** Restarts the nodes one by one, as for an upgrade. */
-  static void rollingRestart(DrillContext stage) throws IOException {
-    while (stage.goesOn()) {
-      for (int node : stage.site().nodes()) {
-        if (stage.goesOn()) {
-          RecordedLoad.Fault restart = stage.fault("restart of node %d", node);
-          stage.servers().stop(node);
-          stage.servers().start(node);
+  static void rollingRestart(DrillContext context) throws IOException {
+    while (context.goesOn()) {
+      for (int node : context.site().nodes()) {
+        if (context.goesOn()) {
+          RecordedLoad.Fault restart = context.fault("restart of node %d", node);
+          context.servers().stop(node);
+          context.servers().start(node);
           restart.over();
-          stage.hold(REST_MILLIS);
+          context.hold(REST_MILLIS);
         }
       }
     }
   }
 
   /** Picks a group's leader, the controller's leader, or a random node. */
-  private static int victim(DrillContext stage) {
-    int anyNode = stage.any(stage.site().nodes());
-    int kind = stage.random().nextInt(4);
-    StatusResponse status = stage.status();
+  private static int victim(DrillContext context) {
+    int anyNode = context.any(context.site().nodes());
+    int kind = context.random().nextInt(4);
+    StatusResponse status = context.status();
     if (kind == 0) {
       return anyNode;
     }
@@ -167,12 +168,12 @@ final class NodeFaults {
             .map(GroupStatusMessage::getLeader)
             .filter(leader -> leader != 0)
             .toList();
-    return leaders.isEmpty() ? anyNode : stage.any(leaders);
+    return leaders.isEmpty() ? anyNode : context.any(leaders);
   }
 
   /** Describes which groups the node leads. */
-  private static String duties(DrillContext stage, int node) {
-    StatusResponse status = stage.status();
+  private static String duties(DrillContext context, int node) {
+    StatusResponse status = context.status();
     String groups =
         status.getGroupsList().stream()
             .filter(group -> group.getLeader() == node)

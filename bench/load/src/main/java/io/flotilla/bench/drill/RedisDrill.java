@@ -33,19 +33,19 @@ final class RedisDrill {
   private static final List<String> EXPECTED_ERRORS =
       List.of("UNKNOWN", "CLUSTERDOWN", "TRYAGAIN", "LOADING");
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Map<String, String> problems = new ConcurrentSkipListMap<>();
   private final LongAdder answered = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final LongAdder lost = new LongAdder();
   private volatile boolean isOver;
 
-  private RedisDrill(DrillContext stage) {
-    this.stage = stage;
+  private RedisDrill(DrillContext context) {
+    this.context = context;
   }
 
-  static void play(DrillContext stage) throws IOException {
-    new RedisDrill(stage).run();
+  static void play(DrillContext context) throws IOException {
+    new RedisDrill(context).run();
   }
 
   private void run() throws IOException {
@@ -54,21 +54,21 @@ final class RedisDrill {
     List<CompletableFuture<Void>> running =
         clients.stream().map(client -> CompletableFuture.runAsync(client::work, threads)).toList();
     try {
-      MovesAmongKills faults = new MovesAmongKills(stage);
+      MovesAmongKills faults = new MovesAmongKills(context);
       do {
         faults.killOne();
-      } while (stage.goesOn());
-      stage.settle();
+      } while (context.goesOn());
+      context.settle();
     } finally {
       isOver = true;
       threads.shutdown();
     }
     running.forEach(CompletableFuture::join);
     for (Client client : clients) {
-      stage.until("the Redis port serves", client::finish);
+      context.until("the Redis port serves", client::finish);
     }
-    problems.values().forEach(stage::problem);
-    stage.note(
+    problems.values().forEach(context::problem);
+    context.note(
         String.format(
             Locale.ROOT,
             "Redis port: %d commands answered, %d error replies, %d lost with their node",
@@ -97,25 +97,25 @@ final class RedisDrill {
   }
 
   private final class Client {
-    private final RandomGenerator random = new SplittableRandom(stage.random().nextLong());
+    private final RandomGenerator random = new SplittableRandom(context.random().nextLong());
     private final RedisCaller caller;
     private final String key;
     private final String tag;
     private final Counter increments = new Counter();
     private final Counter transactions = new Counter();
-    private String name = stage.load().newName();
+    private String name = context.load().newName();
     private long puts;
 
     Client(int number) {
       boolean isCluster = number % 2 == 1;
-      this.caller = new RedisCaller(stage.site().redis(isCluster), random);
+      this.caller = new RedisCaller(context.site().redis(isCluster), random);
       this.key = "redis-" + number;
       // Only the single face commits over several slots.
       this.tag = isCluster ? "{" + key + "}" : key;
     }
 
     void work() {
-      List<String> shared = stage.load().putKeys();
+      List<String> shared = context.load().putKeys();
       while (!isOver) {
         String register = shared.get(random.nextInt(shared.size()));
         switch (random.nextInt(4)) {
@@ -152,10 +152,10 @@ final class RedisDrill {
     private void record(Operation asked, Result result, Operation answer) {
       long now = System.nanoTime();
       if (result.status() == OpStatus.UNKNOWN) {
-        stage.load().record(asked.unknown(now));
-        name = stage.load().newName();
+        context.load().record(asked.unknown(now));
+        name = context.load().newName();
       } else {
-        stage.load().record(result.status() == OpStatus.OK ? answer : asked.failed(now));
+        context.load().record(result.status() == OpStatus.OK ? answer : asked.failed(now));
       }
     }
 

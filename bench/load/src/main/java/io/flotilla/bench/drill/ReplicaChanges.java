@@ -20,67 +20,67 @@ final class ReplicaChanges {
    * Kills a node, deletes its data, and waits until every group has given it a new replica. Only
    * then is the next node wiped, because a group cannot survive losing two of three disks.
    */
-  static void wipeNode(DrillContext stage) throws IOException {
-    while (stage.goesOn()) {
-      wipe(stage, stage.any(stage.site().nodes()));
-      stage.hold(REST_MILLIS);
+  static void wipeNode(DrillContext context) throws IOException {
+    while (context.goesOn()) {
+      wipe(context, context.any(context.site().nodes()));
+      context.hold(REST_MILLIS);
     }
   }
 
-  static void wipe(DrillContext stage, int node) throws IOException {
-    RecordedLoad.Fault lost = stage.fault("node %d loses its disk", node);
-    List<Long> stores = storesOf(stage.map(), node);
-    int controllers = stage.status().getControllersCount();
-    stage.servers().kill(node);
-    stage.holdFully(DEAD_MILLIS);
-    stage.servers().wipe(node);
-    stage.servers().start(node);
-    stage.until(
+  static void wipe(DrillContext context, int node) throws IOException {
+    RecordedLoad.Fault lost = context.fault("node %d loses its disk", node);
+    List<Long> stores = storesOf(context.map(), node);
+    int controllers = context.status().getControllersCount();
+    context.servers().kill(node);
+    context.holdFully(DEAD_MILLIS);
+    context.servers().wipe(node);
+    context.servers().start(node);
+    context.until(
         "node " + node + " has its replicas back",
         () ->
-            isQuiet(stage)
-                && stores.stream().noneMatch(storesOf(stage.map(), node)::contains)
-                && stage.status().getControllersCount() == controllers);
+            isQuiet(context)
+                && stores.stream().noneMatch(storesOf(context.map(), node)::contains)
+                && context.status().getControllersCount() == controllers);
     lost.over();
   }
 
   /** Moves one replica to a node outside its group, or sometimes drains a whole node. */
-  static void replaceNode(DrillContext stage) {
-    while (stage.goesOn()) {
-      if (stage.random().nextInt(DRAIN_EVERY) == 0) {
-        drain(stage);
+  static void replaceNode(DrillContext context) {
+    while (context.goesOn()) {
+      if (context.random().nextInt(DRAIN_EVERY) == 0) {
+        drain(context);
       } else {
-        replace(stage);
+        replace(context);
       }
-      stage.hold(REST_MILLIS);
+      context.hold(REST_MILLIS);
     }
   }
 
-  private static void replace(DrillContext stage) {
-    GroupMembers group = stage.any(List.copyOf(stage.map().groups().values()));
+  private static void replace(DrillContext context) {
+    GroupMembers group = context.any(List.copyOf(context.map().groups().values()));
     List<Integer> members = group.nodes().stream().map(NodeAddress::node).toList();
-    List<Integer> others = new ArrayList<>(stage.site().nodes());
+    List<Integer> others = new ArrayList<>(context.site().nodes());
     others.removeAll(members);
-    int from = stage.any(members);
-    int to = stage.any(others);
+    int from = context.any(members);
+    int to = context.any(others);
     RecordedLoad.Fault replaced =
-        stage.fault("group %d moves from node %d to node %d", group.gid(), from, to);
-    stage.ask(() -> stage.admin().replace(group.gid(), from, to));
-    stage.until("node " + from + " is replaced", () -> isQuiet(stage));
+        context.fault("group %d moves from node %d to node %d", group.gid(), from, to);
+    context.ask(() -> context.admin().replace(group.gid(), from, to));
+    context.until("node " + from + " is replaced", () -> isQuiet(context));
     replaced.over();
   }
 
-  private static void drain(DrillContext stage) {
-    int node = stage.any(stage.site().nodes());
-    RecordedLoad.Fault drained = stage.fault("node %d is drained", node);
-    stage.ask(() -> stage.admin().drain(node));
-    stage.until("node " + node + " is empty", () -> storesOf(stage.map(), node).isEmpty());
-    stage.ask(() -> stage.admin().undrain(node));
+  private static void drain(DrillContext context) {
+    int node = context.any(context.site().nodes());
+    RecordedLoad.Fault drained = context.fault("node %d is drained", node);
+    context.ask(() -> context.admin().drain(node));
+    context.until("node " + node + " is empty", () -> storesOf(context.map(), node).isEmpty());
+    context.ask(() -> context.admin().undrain(node));
     drained.over();
   }
 
-  private static boolean isQuiet(DrillContext stage) {
-    return stage.ask(() -> stage.admin().moves(false)).getReplacementsCount() == 0;
+  private static boolean isQuiet(DrillContext context) {
+    return context.ask(() -> context.admin().moves(false)).getReplacementsCount() == 0;
   }
 
   /** The store ids that the map lists for the replicas on {@code node}. */

@@ -11,7 +11,7 @@ import java.io.IOException;
 public final class RollingUpgrade {
   private static final long REST_MILLIS = 1_500;
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Installer installer;
 
   /** The releases of an upgrade. */
@@ -25,8 +25,8 @@ public final class RollingUpgrade {
     void install(int node, Release release);
   }
 
-  RollingUpgrade(DrillContext stage, Installer installer) {
-    this.stage = stage;
+  RollingUpgrade(DrillContext context, Installer installer) {
+    this.context = context;
     this.installer = installer;
   }
 
@@ -35,38 +35,38 @@ public final class RollingUpgrade {
     restartAll(Release.NEW, oldLevel);
     restartAll(Release.OLD, oldLevel);
     restartAll(Release.NEW, oldLevel);
-    RecordedLoad.Fault finish = stage.fault("end of the upgrade");
-    stage.until(
+    RecordedLoad.Fault finish = context.fault("end of the upgrade");
+    context.until(
         "the feature level is " + FeatureLevel.LATEST,
         () -> {
-          stage.attempt(stage.admin()::finishUpgrade);
+          context.attempt(context.admin()::finishUpgrade);
           return level() == FeatureLevel.LATEST;
         });
     finish.over();
-    ConfigChanges.moveSome(stage);
+    ConfigChanges.moveSome(context);
   }
 
   private void restartAll(Release release, int oldLevel) throws IOException {
-    for (int node : stage.site().nodes()) {
+    for (int node : context.site().nodes()) {
       restart(node, release);
       if (level() != oldLevel) {
-        stage.problem("the feature level rose by itself after the restart of node " + node);
+        context.problem("the feature level rose by itself after the restart of node " + node);
       }
     }
   }
 
   private void restart(int node, Release release) throws IOException {
     RecordedLoad.Fault restart =
-        stage.fault("%s of node %d", release == Release.NEW ? "upgrade" : "downgrade", node);
-    stage.servers().stop(node);
+        context.fault("%s of node %d", release == Release.NEW ? "upgrade" : "downgrade", node);
+    context.servers().stop(node);
     installer.install(node, release);
-    stage.servers().start(node);
+    context.servers().start(node);
     restart.over();
-    stage.holdFully(REST_MILLIS);
-    ConfigChanges.moveSome(stage);
+    context.holdFully(REST_MILLIS);
+    ConfigChanges.moveSome(context);
   }
 
   private int level() {
-    return FeatureLevel.of(stage.status().getFeatureLevel());
+    return FeatureLevel.of(context.status().getFeatureLevel());
   }
 }

@@ -26,7 +26,7 @@ final class StandbyDrill {
   private static final int TOKEN_KEYS = 32;
   private static final long TOKEN_PAUSE_MILLIS = 20;
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Toolbox tools;
   private final String endpoint;
   private final FlotillaClient standby;
@@ -34,21 +34,22 @@ final class StandbyDrill {
   private final AtomicLong highestToken = new AtomicLong();
   private final MirrorService mirror;
 
-  private StandbyDrill(DrillContext stage, String endpoint, FlotillaClient standby)
+  private StandbyDrill(DrillContext context, String endpoint, FlotillaClient standby)
       throws IOException {
-    this.stage = stage;
-    this.tools = stage.site().toolbox();
+    this.context = context;
+    this.tools = context.site().toolbox();
     this.endpoint = endpoint;
     this.standby = standby;
-    this.mirror = new MirrorService(stage, String.join(",", stage.site().endpoints()), endpoint);
+    this.mirror =
+        new MirrorService(context, String.join(",", context.site().endpoints()), endpoint);
   }
 
-  static void play(DrillContext stage) throws IOException {
-    String endpoint = stage.site().toolbox().newCluster();
-    ClientConfig config = ClientConfig.of(stage.site().endpoints());
+  static void play(DrillContext context) throws IOException {
+    String endpoint = context.site().toolbox().newCluster();
+    ClientConfig config = ClientConfig.of(context.site().endpoints());
     try (FlotillaClient standby = FlotillaClient.connect(endpoint);
         FlotillaClient primary = FlotillaClient.connect(config)) {
-      StandbyDrill drill = new StandbyDrill(stage, endpoint, standby);
+      StandbyDrill drill = new StandbyDrill(context, endpoint, standby);
       try {
         drill.threads.execute(() -> drill.takeTokens(primary));
         drill.run();
@@ -63,31 +64,31 @@ final class StandbyDrill {
     List<Banks> banks = new ArrayList<>();
     List<String> owed = new ArrayList<>();
     Transfers.during(
-        stage,
+        context,
         transfers -> {
           banks.add(transfers.banks());
           mirror.catchUp(standby);
-          MovesAmongKills faults = new MovesAmongKills(stage);
+          MovesAmongKills faults = new MovesAmongKills(context);
           do {
             faults.killOne();
             disturbStandby();
-          } while (stage.goesOn());
+          } while (context.goesOn());
           owed.addAll(transfers.banks().acknowledged());
           mirror.catchUp(standby);
           // A mirror would demote the returning primary, whose clients must stay there.
           mirror.kill();
-          losePrimary(stage, endpoint);
+          losePrimary(context, endpoint);
         });
-    Map<String, String> copy = new FinalChecks(stage, standby).export(Banks.PREFIX);
+    Map<String, String> copy = new FinalChecks(context, standby).export(Banks.PREFIX);
     banks
         .get(0)
         .problemsOfMoment(copy, owed)
-        .forEach(what -> stage.problem("on the standby, " + what));
+        .forEach(what -> context.problem("on the standby, " + what));
     checkTokens();
   }
 
   private void disturbStandby() throws IOException {
-    RecordedLoad.Fault fault = stage.fault("a crash of the standby, and a kill of its mirror");
+    RecordedLoad.Fault fault = context.fault("a crash of the standby, and a kill of its mirror");
     tools.crash(endpoint);
     mirror.catchUp(standby);
     mirror.kill();
@@ -96,29 +97,29 @@ final class StandbyDrill {
   }
 
   /** The primary returns after the promotion, because the drill ends with checks of its history. */
-  static void losePrimary(DrillContext stage, String standby) throws IOException {
-    RecordedLoad.Fault fault = stage.fault("the loss of the primary, and the promotion");
-    for (int node : stage.site().nodes()) {
-      stage.servers().kill(node);
+  static void losePrimary(DrillContext context, String standby) throws IOException {
+    RecordedLoad.Fault fault = context.fault("the loss of the primary, and the promotion");
+    for (int node : context.site().nodes()) {
+      context.servers().kill(node);
     }
     Instant lost = Instant.now();
     Toolbox.Outcome promotion =
-        stage.site().toolbox().flotilla("ctl", "promote", "--endpoints", standby);
+        context.site().toolbox().flotilla("ctl", "promote", "--endpoints", standby);
     if (promotion.exit() == 0) {
-      stage.note(
+      context.note(
           String.format(
               Locale.ROOT,
               "promoted in %d ms, at a moment %d ms before the loss",
               Duration.between(lost, Instant.now()).toMillis(),
               Duration.between(Instant.parse(promotion.out()), lost).toMillis()));
     } else {
-      stage.problem("the promotion has failed: " + promotion.err());
+      context.problem("the promotion has failed: " + promotion.err());
     }
-    for (int node : stage.site().nodes()) {
-      stage.servers().launch(node);
+    for (int node : context.site().nodes()) {
+      context.servers().launch(node);
     }
-    for (int node : stage.site().nodes()) {
-      stage.servers().await(node);
+    for (int node : context.site().nodes()) {
+      context.servers().await(node);
     }
     fault.over();
   }
@@ -137,20 +138,20 @@ final class StandbyDrill {
 
   /** This also counts the tokens that the primary has issued after its return. */
   private void checkTokens() {
-    if (!stage.problems().isEmpty()) {
+    if (!context.problems().isEmpty()) {
       return;
     }
     long lowest =
         IntStream.range(0, TOKEN_KEYS)
-            .mapToLong(turn -> stage.ask(() -> token(standby, turn)))
+            .mapToLong(turn -> context.ask(() -> token(standby, turn)))
             .min()
             .orElseThrow();
     long issued = highestToken.get();
     if (issued == 0 || lowest <= issued) {
-      stage.problem(
+      context.problem(
           "the standby issues the token " + lowest + ", and the primary has issued " + issued);
     }
-    stage.note(
+    context.note(
         "tokens up to " + issued + " on the primary, and from " + lowest + " on the standby");
   }
 

@@ -15,7 +15,7 @@ import java.util.Set;
  * restarted. At the end the primary is lost, returns as a standby, and takes over again.
  */
 final class SwitchOverDrill {
-  private final DrillContext stage;
+  private final DrillContext context;
   private final Toolbox tools;
   private final Cluster home;
   private final Cluster spare;
@@ -34,34 +34,34 @@ final class SwitchOverDrill {
     }
   }
 
-  private SwitchOverDrill(DrillContext stage, Cluster home, Cluster spare) throws IOException {
-    this.stage = stage;
-    this.tools = stage.site().toolbox();
+  private SwitchOverDrill(DrillContext context, Cluster home, Cluster spare) throws IOException {
+    this.context = context;
+    this.tools = context.site().toolbox();
     this.home = home;
     this.spare = spare;
   }
 
-  static void play(DrillContext stage) throws IOException {
-    try (Cluster home = Cluster.at("first", stage.site().endpoints());
-        Cluster spare = Cluster.at("second", List.of(stage.site().toolbox().newCluster()))) {
-      SwitchOverDrill drill = new SwitchOverDrill(stage, home, spare);
-      Transfers.during(stage, transfers -> drill.run(transfers.banks()));
+  static void play(DrillContext context) throws IOException {
+    try (Cluster home = Cluster.at("first", context.site().endpoints());
+        Cluster spare = Cluster.at("second", List.of(context.site().toolbox().newCluster()))) {
+      SwitchOverDrill drill = new SwitchOverDrill(context, home, spare);
+      Transfers.during(context, transfers -> drill.run(transfers.banks()));
     }
   }
 
   private void run(Banks banks) throws IOException {
     List<String> owed;
-    try (MirrorService mirror = new MirrorService(stage, home.endpoints(), spare.endpoints())) {
+    try (MirrorService mirror = new MirrorService(context, home.endpoints(), spare.endpoints())) {
       mirror.catchUp(spare.client());
       do {
         switchOver(home, spare, mirror, banks);
         switchOver(spare, home, mirror, banks);
-      } while (stage.goesOn());
+      } while (context.goesOn());
       // A disaster loses writes, so the history that must be linearizable ends before it.
-      stage.load().finish();
+      context.load().finish();
       owed = banks.acknowledged();
       mirror.catchUp(spare.client());
-      StandbyDrill.losePrimary(stage, spare.endpoints());
+      StandbyDrill.losePrimary(context, spare.endpoints());
       mirror.await(
           "the old primary is not demoted",
           home.client(),
@@ -74,7 +74,7 @@ final class SwitchOverDrill {
   private void goBack(Banks banks, List<String> owed) throws IOException {
     Path file = tools.directory().resolve("lost-writes.jsonl");
     try (MirrorService mirror =
-        new MirrorService(stage, spare.endpoints(), home.endpoints(), "--lost-writes=" + file)) {
+        new MirrorService(context, spare.endpoints(), home.endpoints(), "--lost-writes=" + file)) {
       mirror.catchUp(home.client());
       awaitTransfers(spare, banks);
       switchOver(spare, home, mirror, banks);
@@ -83,14 +83,14 @@ final class SwitchOverDrill {
     owed.stream()
         .filter(lost::contains)
         .findFirst()
-        .ifPresent(receipt -> stage.problem(receipt + " is lost, but was before the last cut"));
+        .ifPresent(receipt -> context.problem(receipt + " is lost, but was before the last cut"));
     banks.lose(lost);
-    stage.note("the way back has listed " + lost.size() + " transfers as lost");
+    context.note("the way back has listed " + lost.size() + " transfers as lost");
   }
 
   private void switchOver(Cluster from, Cluster to, MirrorService mirror, Banks banks)
       throws IOException {
-    RecordedLoad.Fault fault = stage.fault("a switch-over to the %s cluster", to.name());
+    RecordedLoad.Fault fault = context.fault("a switch-over to the %s cluster", to.name());
     Toolbox.Outcome outcome =
         tools.flotilla(
             "ctl", "switch-over", "--from", from.endpoints(), "--endpoints", to.endpoints());
@@ -104,7 +104,7 @@ final class SwitchOverDrill {
 
   private void awaitTransfers(Cluster primary, Banks banks) {
     int before = banks.acknowledged().size();
-    stage.until(
+    context.until(
         "the transfers go on at the " + primary.name() + " cluster",
         () -> banks.acknowledged().size() > before);
   }

@@ -24,15 +24,15 @@ final class Transfers {
   private static final int AUDIT_EVERY = 8;
   private static final long THINK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final DrillContext stage;
+  private final DrillContext context;
   private final ClientConfig config;
   private final Banks banks = new Banks();
   private volatile FlotillaClient client;
   private volatile boolean isOver;
 
-  private Transfers(DrillContext stage) {
-    this.stage = stage;
-    this.config = ClientConfig.of(stage.site().endpoints()).withTls(stage.site().tls());
+  private Transfers(DrillContext context) {
+    this.context = context;
+    this.config = ClientConfig.of(context.site().endpoints()).withTls(context.site().tls());
     this.client = FlotillaClient.connect(config);
   }
 
@@ -41,13 +41,13 @@ final class Transfers {
     void play(Transfers transfers) throws IOException;
   }
 
-  static void play(DrillContext stage) throws IOException {
-    during(stage, Transfers::killAndCut);
+  static void play(DrillContext context) throws IOException {
+    during(context, Transfers::killAndCut);
   }
 
   /** Transfers money until {@code script} ends, and then checks all accounts. */
-  static Banks during(DrillContext stage, Script script) throws IOException {
-    Transfers drill = new Transfers(stage);
+  static Banks during(DrillContext context, Script script) throws IOException {
+    Transfers drill = new Transfers(context);
     try {
       drill.openAccounts();
       drill.run(script);
@@ -67,7 +67,7 @@ final class Transfers {
   private void run(Script script) throws IOException {
     ExecutorService threads = Executors.newFixedThreadPool(TELLERS);
     List<CompletableFuture<Void>> tellers =
-        stage
+        context
             .random()
             .longs(TELLERS)
             .mapToObj(
@@ -75,7 +75,7 @@ final class Transfers {
             .toList();
     try {
       script.play(this);
-      stage.settle();
+      context.settle();
     } finally {
       isOver = true;
       threads.shutdown();
@@ -88,12 +88,12 @@ final class Transfers {
   }
 
   private void killAndCut() throws IOException {
-    MovesAmongKills faults = new MovesAmongKills(stage);
+    MovesAmongKills faults = new MovesAmongKills(context);
     do {
       faults.killOne();
       replaceClient();
       faults.cutOne();
-    } while (stage.goesOn());
+    } while (context.goesOn());
   }
 
   /** Closes the client during its transactions, which leaves their locks to the servers. */
@@ -117,26 +117,27 @@ final class Transfers {
 
   private void judge() {
     if (!banks.hasAnswers()) {
-      stage.problem("no transfer or no audit was answered during the faults");
+      context.problem("no transfer or no audit was answered during the faults");
     }
     // Balances also add up if all transactions have failed since the first fault.
     IntStream.range(0, Banks.COUNT)
         .forEach(
             bank ->
-                stage.until(
+                context.until(
                     "bank " + bank + " serves",
                     () ->
-                        !stage.problems().isEmpty() || banks.serves(client, bank, stage.random())));
+                        !context.problems().isEmpty()
+                            || banks.serves(client, bank, context.random())));
 
     // A write waits for every lock. Its new version also stops transfers that are still under way.
     forEachAccount(account -> client.append(account, ByteString.EMPTY));
-    Map<String, String> stored = new FinalChecks(stage, client).export(Banks.PREFIX);
-    banks.problems(stored).forEach(stage::problem);
-    stage.note(banks.summary(stored));
+    Map<String, String> stored = new FinalChecks(context, client).export(Banks.PREFIX);
+    banks.problems(stored).forEach(context::problem);
+    context.note(banks.summary(stored));
   }
 
   private void forEachAccount(Function<ByteString, CompletableFuture<?>> call) {
-    stage.ask(
+    context.ask(
         () ->
             CompletableFuture.allOf(
                 Banks.accounts().stream()

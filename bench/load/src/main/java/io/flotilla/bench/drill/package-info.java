@@ -1,5 +1,20 @@
 /**
- * Drills on real processes: clients record a history during faults and configuration changes, and
- * the history is then checked.
+ * Drills on real processes: clients record a {@code history} during faults and configuration
+ * changes, and that history is then checked.
+ *
+ * <pre>
+ * DrillRun                                 runs one drill, checks it and reports
+ * ├ DrillSite, ServerControl, Toolbox      the cluster; its processes; the operator's tools
+ * ├ RetryingAdmin, StallDetector           admin calls, which wait while moves make progress
+ * └ FinalChecks, Owners                    the checks at the end
+ * Drill, DrillScript, DrillContext         all drills; the steps of one; what they work with
+ * ├ ConfigChanges, ReplicaChanges          change groups and replicas
+ * ├ NodeFaults, MovesAmongKills, LostZone  kill, pause and cut off nodes
+ * ├ FullDisk, LargeNode, RollingUpgrade    the drills that run once
+ * ├ Transfers, Banks, Ledger               transactions; their accounts; their record
+ * ├ Backups, Archiving                     backups and the archive
+ * ├ StandbyDrill, SwitchOverDrill          two sites, with a MirrorService
+ * └ RedisDrill, RedisCaller, RedisSocket   clients of the Redis port
+ * </pre>
  */
 package io.flotilla.bench.drill;

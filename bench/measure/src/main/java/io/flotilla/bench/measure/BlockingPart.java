@@ -38,15 +38,15 @@ final class BlockingPart {
     }
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    Store futures = lab.cluster().store();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Store futures = testbed.cluster().store();
     ExecutorService pool = Executors.newFixedThreadPool(CALLERS, task -> new Thread(task, THREAD));
-    lab.site().own((AutoCloseable) pool::shutdownNow);
+    testbed.scope().own((AutoCloseable) pool::shutdownNow);
     Store threads = futures.through("threads", new Threads(futures.client(), pool));
     Table table = new Table("call", "threads, a second", "times the rate with futures");
     for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
       List<Turns> all =
-          lab.driver.compare(
+          testbed.driver.compare(
               List.of(threads, futures),
               Load.of(workload, CALLERS),
               TurnSchedule.ofRates(3, 0.3, 12));

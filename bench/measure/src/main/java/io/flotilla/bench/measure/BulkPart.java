@@ -21,7 +21,7 @@ final class BulkPart {
   private static final int EXPIRING_KEYS = 40_000;
   private static final int FILL_OUTSTANDING = 1_024;
 
-  private final Testbed lab;
+  private final Testbed testbed;
   private final Servers cluster;
   private final FlotillaClient client;
   private final List<Double> deletes = new ArrayList<>();
@@ -33,15 +33,15 @@ final class BulkPart {
   /** How far ahead of their first put the deadlines of the expiring keys must be. */
   private Duration lead = Duration.ofSeconds(2);
 
-  private BulkPart(Testbed lab) throws Exception {
-    this.lab = lab;
-    this.cluster = lab.cluster();
+  private BulkPart(Testbed testbed) throws Exception {
+    this.testbed = testbed;
+    this.cluster = testbed.cluster();
     this.client = cluster.client;
-    this.end = lab.sized(KEYS);
+    this.end = testbed.sized(KEYS);
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    new BulkPart(lab).measure(section);
+  static void measure(Testbed testbed, Section section) throws Exception {
+    new BulkPart(testbed).measure(section);
   }
 
   private void measure(Section section) throws Exception {
@@ -50,30 +50,30 @@ final class BulkPart {
     new LargeKeySet(end, LoadConfig.VALUE_BYTES_DEFAULT).into(store);
     Table times = new Table("work", "seconds");
     times.row("count all " + Text.of(end) + " keys", Driver.secondsOf(() -> requireAll(cluster)));
-    String backup = lab.site().directory("backup").toString();
+    String backup = testbed.scope().directory("backup").toString();
     times.row("`ctl backup`", cluster.ctl("backup", backup, "--timeout=60s"));
-    Servers empty = lab.start(Setup.PLAIN.named("restored"));
+    Servers empty = testbed.start(Setup.PLAIN.named("restored"));
     times.row("`ctl restore` into a new cluster", empty.ctl("restore", backup, "--timeout=60s"));
     requireAll(empty);
-    empty.site.clear();
+    empty.scope.clear();
 
-    Side alone = lab.driver.alone(store, Load.PUT_FEW);
+    Side alone = testbed.driver.alone(store, Load.PUT_FEW);
     Side deleting = new Side("range deletes", store.pids(), seconds -> delete());
     Table writer = EventParts.writerTable();
     EventParts.addWriter(
         writer,
         "beside a range delete",
-        lab.driver.compare(List.of(alone, deleting), TurnSchedule.ofRates(0, 0.5, 20)));
+        testbed.driver.compare(List.of(alone, deleting), TurnSchedule.ofRates(0, 0.5, 20)));
     Side expiring = new Side("expiries", store.pids(), seconds -> expire());
     EventParts.addWriter(
         writer,
         "beside expiring keys",
-        lab.driver.compare(List.of(alone, expiring), TurnSchedule.ofRates(0, 0.5, 25)));
+        testbed.driver.compare(List.of(alone, expiring), TurnSchedule.ofRates(0, 0.5, 25)));
     times.row(
-        "delete a range of " + Text.of(lab.sized(DELETED_KEYS)) + " keys, beside the writer",
+        "delete a range of " + Text.of(testbed.sized(DELETED_KEYS)) + " keys, beside the writer",
         Quantiles.median().compute(deletes));
     times.row(
-        "remove " + Text.of(lab.sized(EXPIRING_KEYS)) + " expired keys, beside the writer",
+        "remove " + Text.of(testbed.sized(EXPIRING_KEYS)) + " expired keys, beside the writer",
         Quantiles.median().compute(expiries));
     section.add(times);
     section.add(writer);
@@ -87,15 +87,15 @@ final class BulkPart {
   }
 
   private Turn delete() throws Exception {
-    if (end < 2 * lab.sized(DELETED_KEYS)) {
-      end = lab.sized(KEYS);
+    if (end < 2 * testbed.sized(DELETED_KEYS)) {
+      end = testbed.sized(KEYS);
       new LargeKeySet(end, LoadConfig.VALUE_BYTES_DEFAULT).into(cluster.store());
     }
-    return lab.driver.during(this::deleteLastKeys, cluster.store(), Load.PUT_FEW).asOne();
+    return testbed.driver.during(this::deleteLastKeys, cluster.store(), Load.PUT_FEW).asOne();
   }
 
   private void deleteLastKeys() throws IOException {
-    int count = lab.sized(DELETED_KEYS);
+    int count = testbed.sized(DELETED_KEYS);
     Range range = Range.all().from(LargeKeySet.key(end - count)).to(LargeKeySet.key(end));
     end -= count;
     long start = System.nanoTime();
@@ -108,7 +108,7 @@ final class BulkPart {
 
   /** Writes keys that are all due within a moment, and runs the writer from that moment on. */
   private Turn expire() throws Exception {
-    int keys = lab.sized(EXPIRING_KEYS);
+    int keys = testbed.sized(EXPIRING_KEYS);
     Instant due;
     do {
       Instant start = Instant.now();
@@ -126,12 +126,12 @@ final class BulkPart {
     } while (Instant.now().isAfter(due));
     Thread.sleep(Math.max(0, Duration.between(Instant.now(), due).toMillis()));
     Driver.Event removal = () -> expiries.add(Driver.secondsOf(() -> awaitRemoval(keys)));
-    return lab.driver.during(removal, cluster.store(), Load.PUT_FEW).asOne();
+    return testbed.driver.during(removal, cluster.store(), Load.PUT_FEW).asOne();
   }
 
   /** It asks for the keys that are due last. A stale read shows a key until it is removed. */
   private void awaitRemoval(int keys) throws Exception {
-    cluster.site.await(
+    cluster.scope.await(
         "the keys are removed",
         () ->
             IntStream.range(keys - 100, keys)

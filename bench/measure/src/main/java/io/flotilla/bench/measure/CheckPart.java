@@ -30,12 +30,12 @@ final class CheckPart {
     }
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    Store first = lab.start(SETUP.named("first")).store();
-    Store second = lab.start(SETUP.named("second")).store();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Store first = testbed.start(SETUP.named("first")).store();
+    Store second = testbed.start(SETUP.named("second")).store();
     Store slower = second.through("slower", new Slower(second.client(), new AtomicLong()));
     List<Turns> turns =
-        lab.driver.compare(
+        testbed.driver.compare(
             List.of(first, second, slower), Load.PUT_MANY, TurnSchedule.ofRates(21, 0.5, 70));
     Table table = new Table("the second store", "true ratio of the puts", "measured");
     table.row("is equal to the first", "1", turns.get(1).over(turns.get(0)));

@@ -14,17 +14,17 @@ final class ClientsPart {
 
   private ClientsPart() {}
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    int count = lab.sized(CLIENTS);
+  static void measure(Testbed testbed, Section section) throws Exception {
+    int count = testbed.sized(CLIENTS);
     List<Store> stores =
         List.of(
-            lab.cluster().connect(lab.site(), "Flotilla", Protocol.LIBRARY, count),
-            Peers.etcd(lab, lab.site(), count));
+            testbed.cluster().connect(testbed.scope(), "Flotilla", Protocol.LIBRARY, count),
+            Peers.etcd(testbed, testbed.scope(), count));
     for (Store store : stores) {
-      lab.driver.preload(store, Load.PUT_MANY);
-      lab.site().await("all clients are connected", () -> areConnected(store));
+      testbed.driver.preload(store, Load.PUT_MANY);
+      testbed.scope().await("all clients are connected", () -> areConnected(store));
     }
-    section.add(PeersPart.rates(lab, stores, count, 20));
+    section.add(PeersPart.rates(testbed, stores, count, 20));
   }
 
   /**

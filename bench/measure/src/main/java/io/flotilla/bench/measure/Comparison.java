@@ -68,7 +68,7 @@ final class Comparison {
 
   private final Machine machine;
   private final List<Side> sides;
-  private final TurnSchedule plan;
+  private final TurnSchedule schedule;
   private final BiPredicate<String, Driver.Event> attempt;
   private final Map<Side, List<Account>> accounts = new HashMap<>();
   private final Multiset<Side> failures = HashMultiset.create();
@@ -84,11 +84,11 @@ final class Comparison {
   Comparison(
       Machine machine,
       List<Side> sides,
-      TurnSchedule plan,
+      TurnSchedule schedule,
       BiPredicate<String, Driver.Event> attempt) {
     this.machine = machine;
     this.sides = sides;
-    this.plan = plan;
+    this.schedule = schedule;
     this.attempt = attempt;
   }
 
@@ -106,7 +106,7 @@ final class Comparison {
       passes += 2;
       elapsed = machine.seconds() - start;
     } while (passes < PASSES_MIN
-        || (!isNarrow() && elapsed / passes * (passes + 2) <= plan.limit()));
+        || (!isNarrow() && elapsed / passes * (passes + 2) <= schedule.limit()));
     rest(OUTER_REST_TURNS_MAX);
     return sides.stream().map(this::turnsOf).toList();
   }
@@ -126,7 +126,7 @@ final class Comparison {
   private Optional<Account> turn(Side side) throws Exception {
     double before = machine.cpuSeconds(side.pids());
     cpuAtLook.remove(side.pids());
-    Turn turn = side.step().run(plan.turn());
+    Turn turn = side.step().run(schedule.turn());
     Account account = new Account(turn, machine.cpuSeconds(side.pids()) - before);
     lastOfServers.put(side.pids(), account);
     turns++;
@@ -138,9 +138,9 @@ final class Comparison {
   }
 
   private void rest(int turnsMax) throws InterruptedException {
-    double end = machine.seconds() + turnsMax * plan.turn();
+    double end = machine.seconds() + turnsMax * schedule.turn();
     do {
-      machine.sleep(Math.min(POLL_SECONDS, plan.turn()));
+      machine.sleep(Math.min(POLL_SECONDS, schedule.turn()));
     } while (look() && machine.seconds() < end);
   }
 
@@ -164,7 +164,7 @@ final class Comparison {
   private boolean isNarrow() {
     List<Turns> sound =
         sides.stream().map(this::turnsOf).filter(turns -> !turns.all().isEmpty()).toList();
-    return sound.stream().allMatch(each -> each.over(sound.get(0), plan.figure()).isNarrow());
+    return sound.stream().allMatch(each -> each.over(sound.get(0), schedule.figure()).isNarrow());
   }
 
   private Turns turnsOf(Side side) {

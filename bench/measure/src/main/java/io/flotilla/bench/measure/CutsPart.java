@@ -20,17 +20,17 @@ final class CutsPart {
   private static final long BETWEEN_MILLIS = 200;
   private static final String PAUSE = "flotilla_cut_pause_seconds_sum";
 
-  private final Testbed lab;
+  private final Testbed testbed;
   private final Servers cluster;
 
-  private CutsPart(Testbed lab) throws Exception {
-    this.lab = lab;
-    this.cluster = lab.cluster();
+  private CutsPart(Testbed testbed) throws Exception {
+    this.testbed = testbed;
+    this.cluster = testbed.cluster();
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    CutsPart part = new CutsPart(lab);
-    Driver.fill(lab.sized(100), 1, cut -> part.cluster.client.cut());
+  static void measure(Testbed testbed, Section section) throws Exception {
+    CutsPart part = new CutsPart(testbed);
+    Driver.fill(testbed.sized(100), 1, cut -> part.cluster.client.cut());
     Table table =
         new Table(
             "load",
@@ -47,8 +47,8 @@ final class CutsPart {
 
   /** Compares puts on a cluster that keeps its history on disk with those on the shared one. */
   private Table withFeeds() throws Exception {
-    Servers feeding = lab.cluster(Setup.HISTORY);
-    Driver driver = lab.driver;
+    Servers feeding = testbed.cluster(Setup.HISTORY);
+    Driver driver = testbed.driver;
     List<Turns> all =
         driver.compare(
             List.of(
@@ -68,7 +68,7 @@ final class CutsPart {
     try (Feed feed = feeding.client.feed(FeedSpec.all()).get()) {
       Future<?> reader = Driver.start("feed", () -> readUntil(feed, last));
       long start = System.nanoTime();
-      Turn turn = lab.driver.run(feeding.store(), Load.PUT_MANY, seconds);
+      Turn turn = testbed.driver.run(feeding.store(), Load.PUT_MANY, seconds);
       double loaded = Driver.secondsSince(start);
       feeding.client.put(last, last).join();
       reader.get(1, TimeUnit.MINUTES);
@@ -86,20 +86,20 @@ final class CutsPart {
   }
 
   private void underLoad(Load load, Table table) throws Exception {
-    lab.driver.warm(lab.driver.side(cluster.store(), load), 6);
+    testbed.driver.warm(testbed.driver.side(cluster.store(), load), 6);
     double failures = failures();
     List<Double> pauses = new ArrayList<>();
     Map<Integer, Double> paused = new TreeMap<>();
     longestPauseMillis(paused);
     Driver.Event cuts =
         () -> {
-          for (int cut = 0; cut < lab.sized(CUTS); cut++) {
+          for (int cut = 0; cut < testbed.sized(CUTS); cut++) {
             Thread.sleep(BETWEEN_MILLIS);
             cluster.client.cut().join();
             pauses.add(longestPauseMillis(paused));
           }
         };
-    Turns turns = lab.driver.during(cuts, cluster.store(), load);
+    Turns turns = testbed.driver.during(cuts, cluster.store(), load);
     table.row(
         load,
         pauses.size(),

@@ -72,24 +72,24 @@ final class Driver {
   }
 
   /** The same load on each store. */
-  List<Turns> compare(List<Store> stores, Load load, TurnSchedule plan)
+  List<Turns> compare(List<Store> stores, Load load, TurnSchedule schedule)
       throws InterruptedException {
-    return compare(stores.stream().map(store -> side(store, load)).toList(), plan);
+    return compare(stores.stream().map(store -> side(store, load)).toList(), schedule);
   }
 
   /** Warms the sides up, and then lets them take turns for the rest of the plan's time. */
-  List<Turns> compare(List<Side> sides, TurnSchedule plan) throws InterruptedException {
+  List<Turns> compare(List<Side> sides, TurnSchedule schedule) throws InterruptedException {
     long start = System.nanoTime();
-    for (Side side : plan.warm() > 0 ? sides : List.<Side>of()) {
-      attempt("The warm-up of " + side.name(), () -> warm(side, plan.warm()));
+    for (Side side : schedule.warm() > 0 ? sides : List.<Side>of()) {
+      attempt("The warm-up of " + side.name(), () -> warm(side, schedule.warm()));
     }
-    double left = plan.limit() * scale * patience - secondsSince(start);
-    TurnSchedule scaled = new TurnSchedule(0, plan.turn() * scale, left, plan.figure());
+    double left = schedule.limit() * scale * patience - secondsSince(start);
+    TurnSchedule scaled = new TurnSchedule(0, schedule.turn() * scale, left, schedule.figure());
     List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, this::attempt).run();
     for (int i = 0; i < sides.size(); i++) {
       List<String> figures =
           all.get(i).all().stream()
-              .map(turn -> Text.of(plan.figure().applyAsDouble(turn)))
+              .map(turn -> Text.of(schedule.figure().applyAsDouble(turn)))
               .toList();
       Text.say("%s: %s", sides.get(i).name(), String.join("  ", figures));
     }

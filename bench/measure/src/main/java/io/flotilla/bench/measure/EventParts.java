@@ -23,10 +23,10 @@ final class EventParts {
 
   private EventParts() {}
 
-  static void moves(Testbed lab, Section section) throws Exception {
-    Servers cluster = lab.cluster();
+  static void moves(Testbed testbed, Section section) throws Exception {
+    Servers cluster = testbed.cluster();
     Driver.fill(
-        lab.sized(MOVED_VALUES),
+        testbed.sized(MOVED_VALUES),
         FILL_OUTSTANDING,
         i ->
             cluster.client.put(
@@ -34,11 +34,11 @@ final class EventParts {
     List<Double> durations = new ArrayList<>();
     Driver.Event change =
         () -> durations.add(Driver.secondsOf(() -> joinOrLeave(cluster, durations.size())));
-    Side moving = lab.driver.beside("moves", cluster.store(), Load.PUT_FEW, seconds -> change);
+    Side moving = testbed.driver.beside("moves", cluster.store(), Load.PUT_FEW, seconds -> change);
     // The number of turns is even, so the group has left at the end.
     List<Turns> all =
-        lab.driver.compare(
-            List.of(lab.driver.alone(cluster.store(), Load.PUT_FEW), moving),
+        testbed.driver.compare(
+            List.of(testbed.driver.alone(cluster.store(), Load.PUT_FEW), moving),
             TurnSchedule.ofRates(0, 1, 40));
     Table table = writerTable();
     addWriter(table, "while shards move", all);
@@ -61,17 +61,17 @@ final class EventParts {
   }
 
   /** Restarts a node of the shared cluster, doubles that cluster, and kills one of its nodes. */
-  static void nodes(Testbed lab, Section section) throws Exception {
-    Servers cluster = lab.cluster();
+  static void nodes(Testbed testbed, Section section) throws Exception {
+    Servers cluster = testbed.cluster();
     int count = cluster.ids().size();
     Map<String, Driver.Event> events = new LinkedHashMap<>();
-    events.put("Nothing happens.", lab.pause(10));
+    events.put("Nothing happens.", testbed.pause(10));
     events.put(
         "A node is stopped and started again.",
         () -> {
           cluster.stop(count);
           cluster.launch(count);
-          cluster.site.await("the node is ready", () -> cluster.isReady(count));
+          cluster.scope.await("the node is ready", () -> cluster.isReady(count));
           cluster.awaitBalance();
         });
     events.put(
@@ -86,10 +86,10 @@ final class EventParts {
         "A node is killed with `kill -9`.",
         () -> {
           cluster.kill(1);
-          lab.pause(4).run();
+          testbed.pause(4).run();
         });
     // A paced load takes the code down other paths than a full one.
-    lab.driver.warm(lab.driver.side(cluster.store(), Load.PUT_PACED), 6);
+    testbed.driver.warm(testbed.driver.side(cluster.store(), Load.PUT_PACED), 6);
     Table table =
         new Table(
             "event",
@@ -101,7 +101,7 @@ final class EventParts {
     for (Map.Entry<String, Driver.Event> event : events.entrySet()) {
       Text.say("%s", event.getKey());
       long start = System.nanoTime();
-      Turns turns = lab.driver.during(event.getValue(), cluster.store(), Load.PUT_PACED);
+      Turns turns = testbed.driver.during(event.getValue(), cluster.store(), Load.PUT_PACED);
       table.row(
           event.getKey(),
           Driver.secondsSince(start),
@@ -110,7 +110,7 @@ final class EventParts {
           turns.highest(Turn::longestMillis),
           turns.failed());
     }
-    lab.discard(Setup.PLAIN);
+    testbed.discard(Setup.PLAIN);
     section.add("A client starts {} puts a second, answered or not:", Load.PUT_PACED.rate());
     section.add(table);
   }
@@ -137,6 +137,6 @@ final class EventParts {
     } else {
       cluster.client.admin().leave(LeaveRequest.newBuilder().addGids(gid).build()).join();
     }
-    cluster.site.await("the shards have moved", cluster::hasSettledShards);
+    cluster.scope.await("the shards have moved", cluster::hasSettledShards);
   }
 }

@@ -12,14 +12,14 @@ final class FleetPart {
 
   private FleetPart() {}
 
-  static void measure(Testbed lab, Section section) throws IOException {
-    lab.discardClusters();
-    int nodes = lab.options.isSmoke ? SMOKE_NODES : lab.options.nodes;
+  static void measure(Testbed testbed, Section section) throws IOException {
+    testbed.discardClusters();
+    int nodes = testbed.options.isSmoke ? SMOKE_NODES : testbed.options.nodes;
     Table leader = new Table("event", "lasts, s", "calls", "MB", "CPU, s", "longest task, ms");
     Table others =
         new Table(
             "event", "node's calls", "node's kB", "node's frames", "client's calls", "client's kB");
-    FleetReport report = new FleetReport(nodes, lab.options.isSmoke ? 256 : KeySlot.SLOTS);
+    FleetReport report = new FleetReport(nodes, testbed.options.isSmoke ? 256 : KeySlot.SLOTS);
     FleetReport.Cuts cuts = report.takeCuts(CUTS);
     for (FleetEvent event : FleetEvent.values()) {
       String name = nameOf(event);

@@ -30,15 +30,15 @@ record Footprint(double heap, double process, double files, double cached) {
   /**
    * Collects the garbage of the servers, so nothing should be timed after it.
    *
-   * @param site holds only this store
+   * @param scope holds only this store
    */
-  static Footprint of(ProcessScope site, Store store) throws IOException, InterruptedException {
+  static Footprint of(ProcessScope scope, Store store) throws IOException, InterruptedException {
     double each = 1e6 * store.pids().size();
     List<String> words = new ArrayList<>(List.of(FINCORE, "-b", "-n", "-r", "-o", "SIZE,RES"));
-    dataFiles(site).forEach(file -> words.add(file.toString()));
+    dataFiles(scope).forEach(file -> words.add(file.toString()));
     double files = 0;
     double cached = 0;
-    for (Matcher file = CACHED_FILE.matcher(site.output(words.toArray(String[]::new)));
+    for (Matcher file = CACHED_FILE.matcher(scope.output(words.toArray(String[]::new)));
         file.find(); ) {
       long size = Long.parseLong(file.group(1));
       files += size;
@@ -48,27 +48,27 @@ record Footprint(double heap, double process, double files, double cached) {
     double process = 0;
     for (long pid : store.pids()) {
       process += Linux.ownBytes(pid);
-      heap += store.name().equals(Peers.ETCD) ? Double.NaN : liveHeapBytes(site, pid);
+      heap += store.name().equals(Peers.ETCD) ? Double.NaN : liveHeapBytes(scope, pid);
     }
     return new Footprint(heap / each, process / each, files / each, cached / each);
   }
 
   /** Reads the data files, because some machines take the pages of idle files back. */
-  static void cache(ProcessScope site) throws IOException {
-    for (File file : dataFiles(site)) {
+  static void cache(ProcessScope scope) throws IOException {
+    for (File file : dataFiles(scope)) {
       Linux.cache(file);
     }
   }
 
-  private static double liveHeapBytes(ProcessScope site, long pid)
+  private static double liveHeapBytes(ProcessScope scope, long pid)
       throws IOException, InterruptedException {
     String jcmd = Path.of(ProcessScope.JAVA).resolveSibling("jcmd").toString();
-    Matcher total = HEAP_TOTAL.matcher(site.output(jcmd, "" + pid, "GC.class_histogram"));
+    Matcher total = HEAP_TOTAL.matcher(scope.output(jcmd, "" + pid, "GC.class_histogram"));
     return total.find() ? Double.parseDouble(total.group(1)) : Double.NaN;
   }
 
-  private static List<File> dataFiles(ProcessScope site) throws IOException {
-    return dataFiles(site.directory("").toFile()).toList();
+  private static List<File> dataFiles(ProcessScope scope) throws IOException {
+    return dataFiles(scope.directory("").toFile()).toList();
   }
 
   /** Unlike a walk of {@code Files}, this tolerates files that vanish meanwhile. */

@@ -48,41 +48,44 @@ final class JmhPart {
 
   private JmhPart() {}
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    lab.discardClusters();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    testbed.discardClusters();
     Table table = new Table("benchmark", "one operation", "ns", "operations a second");
     for (Row row : ROWS) {
       boolean isCluster = row.benchmark().startsWith("Cluster");
       int warmup =
-          lab.options.isSmoke ? 0 : isCluster ? CLUSTER_WARMUP_ITERATIONS : WARMUP_ITERATIONS;
+          testbed.options.isSmoke ? 0 : isCluster ? CLUSTER_WARMUP_ITERATIONS : WARMUP_ITERATIONS;
       String options =
           Text.line(
               "-bm avgt -tu ns -wi %d -w 500ms -i %d -r %dms %s",
               warmup,
-              lab.options.isSmoke ? 1 : (isCluster ? 2 : 1) * ITERATIONS * lab.options.longer,
-              lab.options.isSmoke ? 20 : 500,
+              testbed.options.isSmoke
+                  ? 1
+                  : (isCluster ? 2 : 1) * ITERATIONS * testbed.options.longer,
+              testbed.options.isSmoke ? 20 : 500,
               row.options());
       JsonNode score =
-          run(lab, row.benchmark(), options).requiredAt("/primaryMetric/scorePercentiles/50.0");
+          run(testbed, row.benchmark(), options).requiredAt("/primaryMetric/scorePercentiles/50.0");
       table.row(
           "`" + row.benchmark() + "`", row.operation(), score.asDouble(), 1e9 / score.asDouble());
     }
-    JsonNode bytes = run(lab, FOOTPRINT, "").requiredAt("/secondaryMetrics/bytesOfReplica/score");
+    JsonNode bytes =
+        run(testbed, FOOTPRINT, "").requiredAt("/secondaryMetrics/bytesOfReplica/score");
     section.add(table);
     section.add(
         "In `FootprintBenchmark`, an idle replica takes {} bytes of heap.", bytes.asDouble());
   }
 
-  private static JsonNode run(Testbed lab, String benchmark, String options) throws Exception {
+  private static JsonNode run(Testbed testbed, String benchmark, String options) throws Exception {
     Text.say("%s", benchmark);
-    Path directory = lab.site().directory("jmh");
+    Path directory = testbed.scope().directory("jmh");
     Path result = directory.resolve("result.json");
-    Path jar = lab.root.resolve("bench/jmh/target/benchmarks.jar");
+    Path jar = testbed.root.resolve("bench/jmh/target/benchmarks.jar");
     List<String> command =
         new ArrayList<>(List.of(ProcessScope.JAVA, "-Djava.io.tmpdir=" + directory));
     command.addAll(List.of("-jar", jar.toString(), benchmark + "$", "-rff", result.toString()));
     command.addAll(List.of(("-rf json -foe true " + options).strip().split(" ")));
-    lab.site().run("jmh", command.toArray(String[]::new));
+    testbed.scope().run("jmh", command.toArray(String[]::new));
     return new ObjectMapper().readTree(result.toFile()).required(0);
   }
 }

@@ -24,21 +24,22 @@ final class LargePart {
   private static final int LIMITED_OUTSTANDING = 16;
   private static final double LIMITED_SECONDS = 5;
 
-  private final Testbed lab;
+  private final Testbed testbed;
   private final Servers server;
   private final File directory;
   private final long writtenAtStart = Linux.diskWrittenBytes();
   private int documents;
 
-  private LargePart(Testbed lab) throws Exception {
-    this.lab = lab;
-    this.server = lab.start(Setup.PLAIN.withNodes(1));
+  private LargePart(Testbed testbed) throws Exception {
+    this.testbed = testbed;
+    this.server = testbed.start(Setup.PLAIN.withNodes(1));
     this.directory = server.data(1).toFile();
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    lab.discardClusters();
-    int all = Math.max(10_000, lab.sized((int) (lab.options.gigabytes * GB / Documents.BYTES)));
+  static void measure(Testbed testbed, Section section) throws Exception {
+    testbed.discardClusters();
+    int all =
+        Math.max(10_000, testbed.sized((int) (testbed.options.gigabytes * GB / Documents.BYTES)));
     Table table =
         new Table(
             "documents, GB",
@@ -49,7 +50,7 @@ final class LargePart {
             "read by the cold start, MB",
             "cold start, s",
             "random gets a second");
-    LargePart part = new LargePart(lab);
+    LargePart part = new LargePart(testbed);
     part.growTo(all / 10, table);
     part.growTo(all, table);
     section.add(table);
@@ -76,7 +77,7 @@ final class LargePart {
     rest();
     long writtenBytes = Linux.diskWrittenBytes() - writtenAtStart;
     Linux.cache(directory);
-    lab.driver.warm(gets(OUTSTANDING), 60);
+    testbed.driver.warm(gets(OUTSTANDING), 60);
     table.row(
         (double) count * Documents.BYTES / GB,
         rate,
@@ -85,7 +86,7 @@ final class LargePart {
         logBytes / MB,
         startBytes / MB,
         startSeconds,
-        gets(OUTSTANDING).step().run(lab.seconds(GET_SECONDS)).rate());
+        gets(OUTSTANDING).step().run(testbed.seconds(GET_SECONDS)).rate());
   }
 
   /** Starts the node again with a tenth of its files as memory. */
@@ -94,7 +95,7 @@ final class LargePart {
     long bytes = Math.max(LIMIT_BYTES_MIN, diskBytes / 10);
     ControlGroup limit;
     try {
-      limit = lab.site().ownAfterProcesses(new ControlGroup("memory", "large"));
+      limit = testbed.scope().ownAfterProcesses(new ControlGroup("memory", "large"));
       limit.limitMemory(bytes);
     } catch (IOException refused) {
       section.add("Gets with little memory were not measured: {}.", Text.reason(refused));
@@ -105,8 +106,8 @@ final class LargePart {
     awaitService();
     Side.Step gets = gets(LIMITED_OUTSTANDING).step();
     // This warms up the code and fills the memory.
-    gets.run(lab.seconds(2 * LIMITED_SECONDS));
-    Turn turn = gets.run(lab.seconds(LIMITED_SECONDS));
+    gets.run(testbed.seconds(2 * LIMITED_SECONDS));
+    Turn turn = gets.run(testbed.seconds(LIMITED_SECONDS));
     section.add(
         """
         With {} MB of memory for the server and its page cache, and files of {} times that size, it did
@@ -121,18 +122,18 @@ final class LargePart {
 
   private void crash() throws IOException, InterruptedException {
     server.kill(1);
-    Linux.evict(lab.site(), directory.toPath());
+    Linux.evict(testbed.scope(), directory.toPath());
   }
 
   private void awaitService() throws Exception {
-    server.site.await("the server is ready", () -> server.isReady(1));
+    server.scope.await("the server is ready", () -> server.isReady(1));
     server.client.get(Documents.key(0)).join();
   }
 
   /** Waits until the node has stopped writing. */
   private void rest() throws InterruptedException {
     long pid = server.store().pids().get(0);
-    for (int quiet = 0; quiet < lab.seconds(REST_SECONDS); ) {
+    for (int quiet = 0; quiet < testbed.seconds(REST_SECONDS); ) {
       long before = Linux.writtenBytes(pid);
       Thread.sleep(1_000);
       quiet = Linux.writtenBytes(pid) - before > RESTING_BYTES_MAX ? 0 : quiet + 1;
@@ -141,7 +142,7 @@ final class LargePart {
 
   private Side gets(int outstanding) {
     Store store = server.store();
-    return lab.driver.side(
+    return testbed.driver.side(
         store.through("documents", Documents.byNumber(store.client())),
         Load.of(Workload.GET, outstanding).over(documents));
   }

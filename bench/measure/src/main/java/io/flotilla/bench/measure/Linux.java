@@ -99,10 +99,10 @@ final class Linux {
   }
 
   /** Drops the files of a stopped store from the page cache, and no others. */
-  static void evict(ProcessScope site, Path directory) throws IOException, InterruptedException {
+  static void evict(ProcessScope scope, Path directory) throws IOException, InterruptedException {
     String each =
         "for file; do sync \"$file\" && dd if=\"$file\" iflag=nocache count=0 status=none || exit; done";
-    site.run(
+    scope.run(
         "evict", "find", "" + directory, "-type", "f", "-exec", "sh", "-c", each, "sh", "{}", "+");
   }
 

@@ -21,16 +21,16 @@ final class LocksPart {
 
   private LocksPart() {}
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    Servers cluster = lab.cluster();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Servers cluster = testbed.cluster();
     LocksPart part = new LocksPart();
     while (part.clients.size() < 2) {
-      part.clients.add(lab.site().own(FlotillaClient.connect(cluster.config)));
+      part.clients.add(testbed.scope().own(FlotillaClient.connect(cluster.config)));
     }
     Side passes = new Side("passes of a lock", cluster.store().pids(), part::passes);
     List<Turns> all =
-        lab.driver.compare(
-            List.of(passes, lab.driver.side(cluster.store(), Load.PUT_ONE)),
+        testbed.driver.compare(
+            List.of(passes, testbed.driver.side(cluster.store(), Load.PUT_ONE)),
             TurnSchedule.ofLatencies(6, 15));
     part.queue.forEach(lock -> lock.join().close());
     Table table = new Table("waiters", "pass, p50, ms", "times a put's p50");

@@ -68,21 +68,22 @@ public final class Measure implements Callable<Integer> {
       return fail(USAGE, wrong);
     }
     List<Part> failed = new ArrayList<>();
-    try (Testbed lab = new Testbed(root, options)) {
+    try (Testbed testbed = new Testbed(root, options)) {
       ManualWriter manual =
-          new ManualWriter(root, out.orElse(options.isSmoke ? lab.work.resolve("smoke") : root));
-      Runtime.getRuntime().addShutdownHook(new Thread(lab::close));
+          new ManualWriter(
+              root, out.orElse(options.isSmoke ? testbed.work.resolve("smoke") : root));
+      Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
       for (Part part : parts) {
-        if (!lab.isClosed() && !measure(part, lab, manual)) {
+        if (!testbed.isClosed() && !measure(part, testbed, manual)) {
           failed.add(part);
         }
       }
-      if (!failed.isEmpty() && !lab.isClosed()) {
-        Text.say("bench/run: %s failed; the servers' logs are in %s", failed, lab.logs);
-      } else if (lab.driver.hasGaps() && !lab.isClosed()) {
-        Text.say("bench/run: some figures are missing; the servers' logs are in %s", lab.logs);
+      if (!failed.isEmpty() && !testbed.isClosed()) {
+        Text.say("bench/run: %s failed; the servers' logs are in %s", failed, testbed.logs);
+      } else if (testbed.driver.hasGaps() && !testbed.isClosed()) {
+        Text.say("bench/run: some figures are missing; the servers' logs are in %s", testbed.logs);
       }
-      return failed.isEmpty() && !lab.driver.hasGaps() ? 0 : FAILED;
+      return failed.isEmpty() && !testbed.driver.hasGaps() ? 0 : FAILED;
     }
   }
 
@@ -97,12 +98,12 @@ public final class Measure implements Callable<Integer> {
     parts.forEach(part -> part.programs().forEach(Peers::requireInstalled));
   }
 
-  private static boolean measure(Part part, Testbed lab, ManualWriter manual) {
+  private static boolean measure(Part part, Testbed testbed, ManualWriter manual) {
     long start = System.nanoTime();
     Text.say("== %s", part);
     try {
-      Section section = lab.run(part);
-      if (lab.isClosed()) {
+      Section section = testbed.run(part);
+      if (testbed.isClosed()) {
         return false;
       }
       // A comparison with another release is for its reader, and not for the manual.
@@ -112,7 +113,7 @@ public final class Measure implements Callable<Integer> {
       Text.say("== %s took %d s", part, (System.nanoTime() - start) / 1_000_000_000);
       return true;
     } catch (Exception | LinkageError failure) {
-      if (!lab.isClosed()) {
+      if (!testbed.isClosed()) {
         Text.say("bench/run: %s failed: %s", part, Text.reason(failure));
       }
       return false;

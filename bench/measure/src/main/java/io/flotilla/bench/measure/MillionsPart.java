@@ -38,67 +38,68 @@ final class MillionsPart {
   private static final int SCANS_OUTSTANDING = 16;
   private static final double SCAN_LAYOUT_SECONDS = 10;
 
-  private final Testbed lab;
+  private final Testbed testbed;
   private final long start = System.nanoTime();
 
   /** Whole hundreds, so that every scanned prefix is full. */
   private final int keys;
 
-  private final Map<Store, ProcessScope> sites = new LinkedHashMap<>();
+  private final Map<Store, ProcessScope> scopes = new LinkedHashMap<>();
   private final Map<Store, Long> readBytes = new HashMap<>();
   private final Map<ProcessScope, Long> cachedAt = new HashMap<>();
   private final Table ratios =
       new Table("call", "Flotilla, a second", "times RheaKV", "times etcd");
   private final Table rates = new Table("call", "store", "a second", "p99, ms", "server CPU, µs");
 
-  private MillionsPart(Testbed lab) {
-    this.lab = lab;
-    this.keys = Math.max(1_000, lab.sized(lab.options.keys) / 100 * 100);
+  private MillionsPart(Testbed testbed) {
+    this.testbed = testbed;
+    this.keys = Math.max(1_000, testbed.sized(testbed.options.keys) / 100 * 100);
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    new MillionsPart(lab).measure(section);
+  static void measure(Testbed testbed, Section section) throws Exception {
+    new MillionsPart(testbed).measure(section);
   }
 
   private void measure(Section section) throws Exception {
-    Servers servers = lab.start(Setup.PLAIN.withHeap(HEAP_MIB));
+    Servers servers = testbed.start(Setup.PLAIN.withHeap(HEAP_MIB));
     Store ours = servers.store();
-    sites.put(ours, servers.site);
+    scopes.put(ours, servers.scope);
     startPeers();
     String memory = limitMemory();
     fill();
-    if (!sites.containsKey(ours)) {
+    if (!scopes.containsKey(ours)) {
       throw new IOException("Flotilla has not taken its keys");
     }
-    Store unary = servers.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
+    Store unary = servers.connect(testbed.scope(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
     compareWithUnary("put", unary, Load.PUT_MANY, TurnSchedule.ofRates(21, 1, 250));
     prepareReads();
-    sites.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
+    scopes.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
     compareWithUnary("get", unary, Load.GET_MANY, TurnSchedule.ofRates(12, 0.5, 90));
-    sites
+    scopes
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
     // The first scans make Flotilla merge its files, which takes longer than compiling them.
-    lab.driver.attempt(
+    testbed.driver.attempt(
         "The first scans",
-        () -> lab.driver.run(scanning(ours, 2), scans(), lab.seconds(SCAN_LAYOUT_SECONDS)));
+        () -> testbed.driver.run(scanning(ours, 2), scans(), testbed.seconds(SCAN_LAYOUT_SECONDS)));
     compareScans("short scan of 100 rows", 2);
     compareScans("prefix of 10 rows", 1);
     write(section, memory);
   }
 
   private void startPeers() {
-    ProcessScope rheaKv = lab.site().child();
-    ProcessScope etcd = lab.site().child();
-    lab.driver.attempt(
-        "The start of RheaKV", () -> sites.put(Peers.rheaKv(lab, rheaKv, HEAP_MIB), rheaKv));
-    lab.driver.attempt("The start of etcd", () -> sites.put(Peers.etcd(lab, etcd, 1), etcd));
+    ProcessScope rheaKv = testbed.scope().child();
+    ProcessScope etcd = testbed.scope().child();
+    testbed.driver.attempt(
+        "The start of RheaKV", () -> scopes.put(Peers.rheaKv(testbed, rheaKv, HEAP_MIB), rheaKv));
+    testbed.driver.attempt(
+        "The start of etcd", () -> scopes.put(Peers.etcd(testbed, etcd, 1), etcd));
   }
 
   /** Returns the sentence that says how the memory is limited. */
   private String limitMemory() {
     try {
-      for (Map.Entry<Store, ProcessScope> each : sites.entrySet()) {
+      for (Map.Entry<Store, ProcessScope> each : scopes.entrySet()) {
         for (long pid : each.getKey().pids()) {
           ControlGroup group =
               each.getValue().ownAfterProcesses(new ControlGroup("memory", "" + pid));
@@ -114,65 +115,68 @@ final class MillionsPart {
 
   /** The stores load at the same time, so that one works while another waits for the disk. */
   private void fill() throws InterruptedException {
-    LargeKeySet filling = new LargeKeySet(keys, VALUE_BYTES);
+    LargeKeySet keySet = new LargeKeySet(keys, VALUE_BYTES);
     Map<Store, Future<?>> loads = new LinkedHashMap<>();
-    sites
+    scopes
         .keySet()
-        .forEach(store -> loads.put(store, Driver.start("fill", () -> filling.into(store))));
+        .forEach(store -> loads.put(store, Driver.start("fill", () -> keySet.into(store))));
     loads.forEach(
         (store, load) -> {
-          if (!lab.driver.attempt("The load of " + store.name(), load::get)) {
-            Objects.requireNonNull(sites.remove(store)).clear();
+          if (!testbed.driver.attempt("The load of " + store.name(), load::get)) {
+            Objects.requireNonNull(scopes.remove(store)).clear();
           }
         });
   }
 
   private void prepareReads() {
-    for (Store store : sites.keySet()) {
-      lab.driver.attempt("Preparing the reads of " + store.name(), () -> Peers.prepareReads(store));
+    for (Store store : scopes.keySet()) {
+      testbed.driver.attempt(
+          "Preparing the reads of " + store.name(), () -> Peers.prepareReads(store));
     }
   }
 
   /** A side whose files are in the page cache when its turn begins, as those of its rivals are. */
   private Side cached(Store store, Load load) {
-    ProcessScope site =
-        sites.entrySet().stream()
+    ProcessScope scope =
+        scopes.entrySet().stream()
             .filter(each -> each.getKey().pids().equals(store.pids()))
             .findAny()
             .orElseThrow()
             .getValue();
-    Side side = lab.driver.side(store, load);
+    Side side = testbed.driver.side(store, load);
     return new Side(
         side.name(),
         side.pids(),
         seconds -> {
-          if (Driver.secondsSince(cachedAt.getOrDefault(site, start)) > CACHE_SECONDS) {
-            Footprint.cache(site);
-            cachedAt.put(site, System.nanoTime());
+          if (Driver.secondsSince(cachedAt.getOrDefault(scope, start)) > CACHE_SECONDS) {
+            Footprint.cache(scope);
+            cachedAt.put(scope, System.nanoTime());
           }
           return side.step().run(seconds);
         });
   }
 
-  private void compareWithUnary(String call, Store unary, Load load, TurnSchedule plan)
+  private void compareWithUnary(String call, Store unary, Load load, TurnSchedule schedule)
       throws Exception {
-    List<Store> stores = new ArrayList<>(sites.keySet());
+    List<Store> stores = new ArrayList<>(scopes.keySet());
     stores.add(unary);
-    Map<String, Turns> turns = compare(call, stores, load.over(keys, VALUE_BYTES), plan);
+    Map<String, Turns> turns = compare(call, stores, load.over(keys, VALUE_BYTES), schedule);
     Turns ours = of(turns, unary.name());
     ratios.row(call + ", one gRPC request each", ours.rate(), "", ours.over(of(turns, Peers.ETCD)));
   }
 
   private void compareScans(String call, int digits) throws Exception {
-    List<Store> stores = sites.keySet().stream().map(store -> scanning(store, digits)).toList();
+    List<Store> stores = scopes.keySet().stream().map(store -> scanning(store, digits)).toList();
     compare(call, stores, scans(), TurnSchedule.ofRates(6, 0.4, 45));
   }
 
-  private Map<String, Turns> compare(String call, List<Store> stores, Load load, TurnSchedule plan)
+  private Map<String, Turns> compare(
+      String call, List<Store> stores, Load load, TurnSchedule schedule)
       throws InterruptedException {
     Text.say("%s, %.0f s after the start", call, Driver.secondsSince(start));
     List<Turns> all =
-        lab.driver.compare(stores.stream().map(store -> cached(store, load)).toList(), plan);
+        testbed.driver.compare(
+            stores.stream().map(store -> cached(store, load)).toList(), schedule);
     Map<String, Turns> byName = new HashMap<>();
     for (int i = 0; i < stores.size(); i++) {
       Turns turns = all.get(i);
@@ -195,12 +199,12 @@ final class MillionsPart {
             "of these in the page cache",
             "read from the disk during the gets");
     List<String> uncached = new ArrayList<>();
-    sites.forEach(
-        (store, site) ->
-            lab.driver.attempt(
+    scopes.forEach(
+        (store, scope) ->
+            testbed.driver.attempt(
                 "Measuring the memory of " + store.name(),
                 () -> {
-                  Footprint its = Footprint.of(site, store);
+                  Footprint its = Footprint.of(scope, store);
                   double read = readBytes.getOrDefault(store, 0L) / 1e6 / store.pids().size();
                   held.row(
                       store.name(), its.heap(), its.process(), its.files(), its.cached(), read);

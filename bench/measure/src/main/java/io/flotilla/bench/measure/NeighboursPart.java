@@ -35,39 +35,39 @@ final class NeighboursPart {
   /** A node paces its scans only while it also serves single keys. */
   private static final Load FEW_GETS = new Load(Workload.GET, 16, Load.KEYS, 0, 300);
 
-  private final Testbed lab;
+  private final Testbed testbed;
   private final Servers cluster;
   private final Store modest;
   private final Store greedy;
   private final RatioTable rows = new RatioTable();
   private final AtomicLong failed = new AtomicLong();
 
-  private NeighboursPart(Testbed lab) throws Exception {
-    this.lab = lab;
-    this.cluster = lab.cluster();
+  private NeighboursPart(Testbed testbed) throws Exception {
+    this.testbed = testbed;
+    this.cluster = testbed.cluster();
     this.modest = cluster.store();
-    this.greedy = cluster.connect(lab.site(), "the neighbour", Protocol.LIBRARY, 1);
+    this.greedy = cluster.connect(testbed.scope(), "the neighbour", Protocol.LIBRARY, 1);
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    new NeighboursPart(lab).measure(section);
+  static void measure(Testbed testbed, Section section) throws Exception {
+    new NeighboursPart(testbed).measure(section);
   }
 
   private void measure(Section section) throws Exception {
-    WornStore worn = new WornStore(lab, cluster, rows);
-    UserOrders orders = new UserOrders(lab, cluster, rows, lab.sized(USERS));
+    WornStore worn = new WornStore(testbed, cluster, rows);
+    UserOrders orders = new UserOrders(testbed, cluster, rows, testbed.sized(USERS));
     fill();
     worn.fill();
     orders.fill();
     // The rows of an old store are in files. The floods come later, because they cause merges.
     cluster.ctl("compact", "--wait");
-    lab.driver.attempt("Measuring the queues", worn::compareHeads);
-    lab.driver.attempt("Measuring the prefixes", orders::compare);
+    testbed.driver.attempt("Measuring the queues", worn::compareHeads);
+    testbed.driver.attempt("Measuring the prefixes", orders::compare);
     compareScans();
     compareWriters();
     compareFloods(Load.PUT_ONE);
     compareFloods(Load.GET_ONE);
-    lab.driver.attempt("Measuring the removals", worn::compareRemovals);
+    testbed.driver.attempt("Measuring the removals", worn::compareRemovals);
     section.add(rows.table());
     section.add("{} calls of the neighbours failed.", failed.get());
   }
@@ -76,7 +76,7 @@ final class NeighboursPart {
     Target client = modest.client();
     client.put(SETTINGS, SETTINGS).join();
     Driver.fill(
-        lab.sized(IMAGE_ROWS),
+        testbed.sized(IMAGE_ROWS),
         256,
         i -> client.put(IMAGES.concat(LargeKeySet.key(i)), Driver.value(IMAGE_BYTES, i)));
     Driver.fill(VIDEOS, 4, i -> client.put(video(i), Driver.value(VIDEO_BYTES, i)));
@@ -84,10 +84,11 @@ final class NeighboursPart {
 
   private void compareScans() throws InterruptedException {
     Store one = PrefixReader.of("a scan of one row", modest, () -> SETTINGS, 1, 1);
-    Side gets = lab.driver.side(greedy, FEW_GETS);
+    Side gets = testbed.driver.side(greedy, FEW_GETS);
     Side alone = beside("alone", one, Load.GET_ONE, gets);
     Side crowded = beside("beside pages", one, Load.GET_ONE, gets, pages(() -> IMAGES, 64));
-    List<Turns> all = lab.driver.compare(List.of(alone, crowded), TurnSchedule.ofLatencies(0, 15));
+    List<Turns> all =
+        testbed.driver.compare(List.of(alone, crowded), TurnSchedule.ofLatencies(0, 15));
     rows.add(
         "a scan of one row beside 64 large pages", "alone", RatioTable.P50, all.get(1), all.get(0));
   }
@@ -97,7 +98,8 @@ final class NeighboursPart {
     Side alone = beside("alone", modest, Load.PUT_FEW);
     Side crowded = beside("beside scans", modest, Load.PUT_FEW, videos);
     List<Turns> all =
-        lab.driver.compare(List.of(alone, crowded), new TurnSchedule(4, 1, 36, Turn::p99Millis));
+        testbed.driver.compare(
+            List.of(alone, crowded), new TurnSchedule(4, 1, 36, Turn::p99Millis));
     rows.add(
         "8 puts beside 200 scans of 1 MB values", "alone", RatioTable.P99, all.get(1), all.get(0));
   }
@@ -106,7 +108,8 @@ final class NeighboursPart {
     Side usual = beside("beside 256 puts", modest, load, flood(greedy, Workload.PUT, 256));
     Side crowded = beside("beside 8,000 puts", modest, load, flood(greedy, Workload.PUT, 8_000));
     List<Turns> all =
-        lab.driver.compare(List.of(usual, crowded), new TurnSchedule(0, 1, 24, Turn::p50Millis));
+        testbed.driver.compare(
+            List.of(usual, crowded), new TurnSchedule(0, 1, 24, Turn::p50Millis));
     String call = "a " + load.workload().word() + " beside 8,000 outstanding puts";
     rows.add(call, "beside 256", RatioTable.P50, all.get(1), all.get(0));
   }
@@ -116,7 +119,7 @@ final class NeighboursPart {
   }
 
   private Side flood(Store store, Workload workload, int outstanding) {
-    return lab.driver.side(store, Load.of(workload, outstanding).at(UNLIMITED));
+    return testbed.driver.side(store, Load.of(workload, outstanding).at(UNLIMITED));
   }
 
   private Side beside(String name, Store store, Load load, Side... neighbours) {
@@ -140,7 +143,7 @@ final class NeighboursPart {
     try {
       Linux.MACHINE.sleep(HEAD_START_SECONDS);
       // A slow call that began in a ramp would fill the whole turn without being counted.
-      return lab.driver.run(store, load, 0, seconds);
+      return testbed.driver.run(store, load, 0, seconds);
     } finally {
       isOver.set(true);
       for (Future<?> each : running) {

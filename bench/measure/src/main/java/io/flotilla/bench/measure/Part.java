@@ -42,32 +42,32 @@ enum Part {
   }
 
   /** Measures, and adds the results to {@code section}. */
-  void measure(Testbed lab, Section section) throws Exception {
+  void measure(Testbed testbed, Section section) throws Exception {
     switch (this) {
-      case MILLIONS -> MillionsPart.measure(lab, section);
-      case CHECK -> CheckPart.measure(lab, section);
-      case START -> StartPart.measure(lab, section);
-      case PEERS -> PeersPart.measure(lab, section);
-      case RELEASE -> TwinParts.release(lab, section);
-      case TRANSACTIONS -> TransactionsPart.measure(lab, section);
-      case WATCHES -> WatchesPart.measure(lab, section);
-      case LOCKS -> LocksPart.measure(lab, section);
-      case BLOCKING -> BlockingPart.measure(lab, section);
-      case CLIENTS -> ClientsPart.measure(lab, section);
-      case REDIS -> RedisPart.measure(lab, section);
-      case TLS -> TwinParts.tls(lab, section);
-      case CUTS -> CutsPart.measure(lab, section);
-      case STANDBY -> StandbyPart.measure(lab, section);
-      case MOVES -> EventParts.moves(lab, section);
-      case SIZES -> SizesPart.measure(lab, section);
-      case NEIGHBOURS -> NeighboursPart.measure(lab, section);
-      case BULK -> BulkPart.measure(lab, section);
-      case EVENTS -> EventParts.nodes(lab, section);
-      case ZONES -> ZonesPart.measure(lab, section);
-      case SCALE_OUT -> ScaleOutPart.measure(lab, section);
-      case FLEET -> FleetPart.measure(lab, section);
-      case LARGE -> LargePart.measure(lab, section);
-      case JMH -> JmhPart.measure(lab, section);
+      case MILLIONS -> MillionsPart.measure(testbed, section);
+      case CHECK -> CheckPart.measure(testbed, section);
+      case START -> StartPart.measure(testbed, section);
+      case PEERS -> PeersPart.measure(testbed, section);
+      case RELEASE -> TwinParts.release(testbed, section);
+      case TRANSACTIONS -> TransactionsPart.measure(testbed, section);
+      case WATCHES -> WatchesPart.measure(testbed, section);
+      case LOCKS -> LocksPart.measure(testbed, section);
+      case BLOCKING -> BlockingPart.measure(testbed, section);
+      case CLIENTS -> ClientsPart.measure(testbed, section);
+      case REDIS -> RedisPart.measure(testbed, section);
+      case TLS -> TwinParts.tls(testbed, section);
+      case CUTS -> CutsPart.measure(testbed, section);
+      case STANDBY -> StandbyPart.measure(testbed, section);
+      case MOVES -> EventParts.moves(testbed, section);
+      case SIZES -> SizesPart.measure(testbed, section);
+      case NEIGHBOURS -> NeighboursPart.measure(testbed, section);
+      case BULK -> BulkPart.measure(testbed, section);
+      case EVENTS -> EventParts.nodes(testbed, section);
+      case ZONES -> ZonesPart.measure(testbed, section);
+      case SCALE_OUT -> ScaleOutPart.measure(testbed, section);
+      case FLEET -> FleetPart.measure(testbed, section);
+      case LARGE -> LargePart.measure(testbed, section);
+      case JMH -> JmhPart.measure(testbed, section);
     }
   }
 

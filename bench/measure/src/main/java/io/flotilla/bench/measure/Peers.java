@@ -54,14 +54,14 @@ final class Peers {
     }
   }
 
-  static Store etcd(Testbed lab, ProcessScope site, int clients) throws Exception {
-    return etcd(lab, site, clients, UnaryOperator.identity());
+  static Store etcd(Testbed testbed, ProcessScope scope, int clients) throws Exception {
+    return etcd(testbed, scope, clients, UnaryOperator.identity());
   }
 
   /** The same, whose members call each other at the addresses that {@code links} gives. */
-  static Store etcd(Testbed lab, ProcessScope site, int clients, UnaryOperator<String> links)
+  static Store etcd(Testbed testbed, ProcessScope scope, int clients, UnaryOperator<String> links)
       throws Exception {
-    lab.uses("etcd " + version(site.output(ETCD, "--version")));
+    testbed.uses("etcd " + version(scope.output(ETCD, "--version")));
     int base = ProcessScope.freeBase(0, 1, 2, 3, 4, 5);
     List<String> addresses = addresses(base);
     List<String> peers = addresses(base + SERVERS);
@@ -75,7 +75,7 @@ final class Peers {
           new ProcessBuilder(
               ETCD,
               "--name=etcd" + i,
-              "--data-dir=" + site.directory("etcd").resolve("etcd" + i),
+              "--data-dir=" + scope.directory("etcd").resolve("etcd" + i),
               ETCD_URLS + addresses.get(i),
               "--advertise-client-urls=http://" + addresses.get(i),
               "--listen-peer-urls=http://" + peers.get(i),
@@ -86,10 +86,10 @@ final class Peers {
               // quota.
               "--snapshot-count=10000",
               "--quota-backend-bytes=" + (8L << 30));
-      servers.add(site.start("etcd" + i, command).pid());
+      servers.add(scope.start("etcd" + i, command).pid());
     }
-    Crowd crowd = site.own(new Crowd(clients, Protocol.ETCD, ClientConfig.of(addresses)));
-    return ready(site, new Store(ETCD, servers, crowd.targets()));
+    Crowd crowd = scope.own(new Crowd(clients, Protocol.ETCD, ClientConfig.of(addresses)));
+    return ready(scope, new Store(ETCD, servers, crowd.targets()));
   }
 
   /**
@@ -123,23 +123,23 @@ final class Peers {
         .toList();
   }
 
-  static Store redis(Testbed lab) throws Exception {
-    List<Path> classPath = build(lab);
-    ProcessScope site = lab.site();
+  static Store redis(Testbed testbed) throws Exception {
+    List<Path> classPath = build(testbed);
+    ProcessScope scope = testbed.scope();
     List<Long> servers = new ArrayList<>();
-    String primary = redisServers(lab, servers);
+    String primary = redisServers(testbed, servers);
     Target client =
-        site.own(new IsolatedClient(classPath, "io.flotilla.peers.RedisCalls", primary));
-    return ready(site, new Store("Redis", servers, List.of(client)));
+        scope.own(new IsolatedClient(classPath, "io.flotilla.peers.RedisCalls", primary));
+    return ready(scope, new Store("Redis", servers, List.of(client)));
   }
 
   /** Starts Redis with two replicas, adds them to {@code servers}, and returns its address. */
-  static String redisServers(Testbed lab, List<Long> servers) throws Exception {
-    ProcessScope site = lab.site();
-    lab.uses("Redis " + version(site.output(REDIS, "--version")));
+  static String redisServers(Testbed testbed, List<Long> servers) throws Exception {
+    ProcessScope scope = testbed.scope();
+    testbed.uses("Redis " + version(scope.output(REDIS, "--version")));
     int base = ProcessScope.freeBase(0, 1, 2);
     for (int i = 0; i < SERVERS; i++) {
-      Path home = site.directory("redis" + i);
+      Path home = scope.directory("redis" + i);
       Path config = home.resolve("redis.conf");
       Files.write(
           config,
@@ -152,22 +152,22 @@ final class Peers {
               "repl-diskless-sync-delay 0",
               i == 0 ? "" : "replicaof " + ProcessScope.HOST + " " + base));
       ProcessBuilder command = new ProcessBuilder(REDIS, config.toString());
-      servers.add(site.start("redis" + i, command.directory(home.toFile())).pid());
+      servers.add(scope.start("redis" + i, command.directory(home.toFile())).pid());
       int port = base + i;
-      site.await("Redis listens", () -> ProcessScope.isListening(port));
+      scope.await("Redis listens", () -> ProcessScope.isListening(port));
     }
     return addresses(base).get(0);
   }
 
-  static Store rheaKv(Testbed lab, ProcessScope site, int heapMib) throws Exception {
-    List<Path> classPath = build(lab);
+  static Store rheaKv(Testbed testbed, ProcessScope scope, int heapMib) throws Exception {
+    List<Path> classPath = build(testbed);
     String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(":"));
-    lab.uses("RheaKV " + version(jars.substring(jars.indexOf("jraft-rheakv-core"))));
+    testbed.uses("RheaKV " + version(jars.substring(jars.indexOf("jraft-rheakv-core"))));
     int base = ProcessScope.freeBase(0, 1, 2);
     String all = String.join(",", addresses(base));
     List<Long> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
-      Path home = site.directory("rheakv" + i);
+      Path home = scope.directory("rheakv" + i);
       ProcessBuilder command =
           new ProcessBuilder(ProcessScope.JAVA, "-Xmx" + heapMib + "m", "-XX:+UseSerialGC");
       List<String> words = command.command();
@@ -175,32 +175,32 @@ final class Peers {
           .filter(option -> option.matches("--add-opens.*|.*CompilerThreads|-Dsofa.*"))
           .forEach(words::add);
       // It unpacks RocksDB's library there, which is none of its data.
-      Path temporary = lab.site().directory("rheakv-tmp");
+      Path temporary = testbed.scope().directory("rheakv-tmp");
       words.addAll(List.of("-Duser.home=" + home, "-Djava.io.tmpdir=" + temporary, "-cp", jars));
       words.addAll(
           List.of("io.flotilla.peers.RheaServer", addresses(base).get(i), all, home.toString()));
-      servers.add(site.start("rheakv" + i, command.directory(home.toFile())).pid());
+      servers.add(scope.start("rheakv" + i, command.directory(home.toFile())).pid());
     }
-    site.await(
+    scope.await(
         "RheaKV listens",
         () -> IntStream.range(base, base + SERVERS).allMatch(ProcessScope::isListening));
-    Target client = site.own(new IsolatedClient(classPath, "io.flotilla.peers.RheaCalls", all));
-    return ready(site, new Store(RHEA_KV, servers, List.of(client)));
+    Target client = scope.own(new IsolatedClient(classPath, "io.flotilla.peers.RheaCalls", all));
+    return ready(scope, new Store(RHEA_KV, servers, List.of(client)));
   }
 
   /** Builds the project with the code that calls other stores, and returns its class path. */
-  private static List<Path> build(Testbed lab) throws IOException, InterruptedException {
-    Path project = lab.root.resolve("bench/measure/peers");
-    ProcessScope site = lab.site();
-    site.run("mvn", "mvn", "-B", "-f", "" + project, "compile", "dependency:copy-dependencies");
+  private static List<Path> build(Testbed testbed) throws IOException, InterruptedException {
+    Path project = testbed.root.resolve("bench/measure/peers");
+    ProcessScope scope = testbed.scope();
+    scope.run("mvn", "mvn", "-B", "-f", "" + project, "compile", "dependency:copy-dependencies");
     return IsolatedClient.classPath(
         project.resolve("target/classes"), project.resolve("target/dependency"));
   }
 
   /** Waits until as many puts in a row succeed as there are servers to take them in turn. */
-  private static Store ready(ProcessScope site, Store store) throws Exception {
+  private static Store ready(ProcessScope scope, Store store) throws Exception {
     Target client = store.client();
-    site.await(
+    scope.await(
         store.name() + " serves",
         () ->
             Stream.generate(() -> client.put(PROBE, PROBE).orTimeout(1, TimeUnit.MINUTES))

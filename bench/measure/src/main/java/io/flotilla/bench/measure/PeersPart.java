@@ -8,18 +8,18 @@ import java.util.List;
 final class PeersPart {
   private PeersPart() {}
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    Servers cluster = lab.cluster();
-    Store unary = cluster.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
-    Store etcd = Peers.etcd(lab, lab.site(), 1);
-    List<Store> stores = List.of(cluster.store(), unary, etcd, Peers.redis(lab));
-    stores.forEach(store -> lab.driver.preload(store, Load.PUT_MANY));
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Servers cluster = testbed.cluster();
+    Store unary = cluster.connect(testbed.scope(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
+    Store etcd = Peers.etcd(testbed, testbed.scope(), 1);
+    List<Store> stores = List.of(cluster.store(), unary, etcd, Peers.redis(testbed));
+    stores.forEach(store -> testbed.driver.preload(store, Load.PUT_MANY));
     section.add("With 256 calls outstanding:");
-    section.add(rates(lab, stores, Load.PUT_MANY.outstanding(), 32));
+    section.add(rates(testbed, stores, Load.PUT_MANY.outstanding(), 32));
 
     Table table = new Table("call", "store", "p50, ms", "p99, ms", "p50, times Flotilla's");
     for (Load load : List.of(Load.GET_ONE, Load.PUT_ONE)) {
-      List<Turns> all = lab.driver.compare(stores, load, TurnSchedule.ofLatencies(3, 18));
+      List<Turns> all = testbed.driver.compare(stores, load, TurnSchedule.ofLatencies(3, 18));
       for (int i = 0; i < stores.size(); i++) {
         Turns turns = all.get(i);
         table.row(
@@ -35,7 +35,7 @@ final class PeersPart {
   }
 
   /** Compares puts and then gets, each for so many seconds. The first store is Flotilla. */
-  static Table rates(Testbed lab, List<Store> stores, int outstanding, double seconds)
+  static Table rates(Testbed testbed, List<Store> stores, int outstanding, double seconds)
       throws Exception {
     Table table =
         new Table("call", "store", "a second", "server CPU, µs", "Flotilla, times that rate");
@@ -44,7 +44,7 @@ final class PeersPart {
         Peers.prepareReads(store);
       }
       List<Turns> all =
-          lab.driver.compare(
+          testbed.driver.compare(
               stores, Load.of(workload, outstanding), TurnSchedule.ofRates(18, 0.4, seconds));
       for (int i = 0; i < stores.size(); i++) {
         Turns turns = all.get(i);

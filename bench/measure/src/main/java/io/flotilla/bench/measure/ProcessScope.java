@@ -78,9 +78,9 @@ final class ProcessScope implements AutoCloseable {
     return Files.createDirectories(directory.resolve(name));
   }
 
-  /** A site that ends with this one. A process that ends there fails no wait of another site. */
+  /** A scope that ends with this one. A process that ends there fails no wait of another scope. */
   synchronized ProcessScope child() {
-    ProcessScope child = new ProcessScope(directory.resolve("site" + children.size()), logs);
+    ProcessScope child = new ProcessScope(directory.resolve("scope" + children.size()), logs);
     child.isClosed = isClosed;
     children.add(child);
     return child;
@@ -147,7 +147,7 @@ final class ProcessScope implements AutoCloseable {
     }
   }
 
-  /** Ends everything and deletes the directory. The site can be used again. */
+  /** Ends everything and deletes the directory. The scope can be used again. */
   synchronized void clear() {
     children.forEach(isClosed ? ProcessScope::close : ProcessScope::clear);
     children.clear();

@@ -22,13 +22,13 @@ final class RedisPart {
   private final List<Long> redisPids = new ArrayList<>();
   private final HostPort redis;
 
-  private RedisPart(Testbed lab) throws Exception {
-    this.cluster = lab.cluster();
-    this.redis = HostPort.parse(Peers.redisServers(lab, redisPids));
+  private RedisPart(Testbed testbed) throws Exception {
+    this.cluster = testbed.cluster();
+    this.redis = HostPort.parse(Peers.redisServers(testbed, redisPids));
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    RedisPart part = new RedisPart(lab);
+  static void measure(Testbed testbed, Section section) throws Exception {
+    RedisPart part = new RedisPart(testbed);
     part.loadLimiter();
     Table table =
         new Table(
@@ -40,12 +40,12 @@ final class RedisPart {
               side("Redis, " + call.title, part.redisPids, () -> part.ofRedis(call)),
               side("standalone, " + call.title, pids, () -> part.ofStandalone(call)),
               side("cluster mode, " + call.title, pids, () -> part.ofClusterMode(call)));
-      List<Turns> all = lab.driver.compare(sides, TurnSchedule.ofRates(12, 0.3, 18));
+      List<Turns> all = testbed.driver.compare(sides, TurnSchedule.ofRates(12, 0.3, 18));
       Turns theirs = all.get(0);
       table.row(call.title, theirs.rate(), all.get(2).over(theirs), all.get(1).over(theirs));
     }
     section.add(table);
-    section.add(CollectionSizes.measure(lab.driver, part.cluster, lab.options.isSmoke));
+    section.add(CollectionSizes.measure(testbed.driver, part.cluster, testbed.options.isSmoke));
   }
 
   /** Each turn asks for its servers anew, because placement may have moved a leader. */

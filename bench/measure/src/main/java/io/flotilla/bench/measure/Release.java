@@ -30,8 +30,8 @@ record Release(Path command) {
   }
 
   /** The command of a checkout builds it first, if necessary. */
-  String version(ProcessScope site) throws IOException, InterruptedException {
-    String said = site.output(words("--version"));
+  String version(ProcessScope scope) throws IOException, InterruptedException {
+    String said = scope.output(words("--version"));
     Matcher version = Pattern.compile("(?m)^flotilla (\\d\\S+)$").matcher(said);
     if (!version.find()) {
       throw new IOException(command + " does not run: " + said);

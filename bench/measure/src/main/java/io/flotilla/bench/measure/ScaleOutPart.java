@@ -26,21 +26,21 @@ final class ScaleOutPart {
 
   private ScaleOutPart() {}
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    lab.discardClusters();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    testbed.discardClusters();
     // A machine that cannot limit the nodes says so before anything starts.
     new ControlGroup("cpu", "trial").close();
     List<Store> stores = new ArrayList<>();
     for (int nodes : SIZES) {
-      Store store = lab.start(SETUP.withNodes(nodes).named(nodes + " nodes")).store();
-      lab.driver.preload(store, Load.PUT_MANY);
+      Store store = testbed.start(SETUP.withNodes(nodes).named(nodes + " nodes")).store();
+      testbed.driver.preload(store, Load.PUT_MANY);
       // With only its share of a core, a node would compile for many minutes.
-      lab.driver.warm(side(lab, store, Workload.GET), nodes * GET_WARM_SECONDS_A_NODE);
-      lab.driver.warm(side(lab, store, Workload.PUT), nodes * PUT_WARM_SECONDS_A_NODE);
+      testbed.driver.warm(side(testbed, store, Workload.GET), nodes * GET_WARM_SECONDS_A_NODE);
+      testbed.driver.warm(side(testbed, store, Workload.PUT), nodes * PUT_WARM_SECONDS_A_NODE);
       stores.add(store);
     }
     for (long pid : stores.stream().flatMap(store -> store.pids().stream()).toList()) {
-      ControlGroup share = lab.site().ownAfterProcesses(new ControlGroup("cpu", "" + pid));
+      ControlGroup share = testbed.scope().ownAfterProcesses(new ControlGroup("cpu", "" + pid));
       share.add(pid);
       share.limitCpu(CORES_A_NODE);
     }
@@ -48,9 +48,9 @@ final class ScaleOutPart {
 
     Table growth = new Table("calls a second, times those of 3 nodes", "6 nodes", "9 nodes");
     for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
-      List<Side> sides = stores.stream().map(store -> side(lab, store, workload)).toList();
+      List<Side> sides = stores.stream().map(store -> side(testbed, store, workload)).toList();
       List<Turns> all =
-          lab.driver.compare(
+          testbed.driver.compare(
               sides, TurnSchedule.ofRates(1, 1.5, workload == Workload.PUT ? 150 : 70));
 
       growth.row(workload.word(), all.get(1).over(all.get(0)), all.get(2).over(all.get(0)));
@@ -66,7 +66,7 @@ final class ScaleOutPart {
     section.add(growth);
   }
 
-  private static Side side(Testbed lab, Store store, Workload workload) {
-    return lab.driver.side(store, Load.of(workload, store.pids().size() * OUTSTANDING_A_NODE));
+  private static Side side(Testbed testbed, Store store, Workload workload) {
+    return testbed.driver.side(store, Load.of(workload, store.pids().size() * OUTSTANDING_A_NODE));
   }
 }

@@ -40,7 +40,7 @@ final class Servers {
   private static final long POLL_MILLIS = 400;
 
   /** It holds nothing but these servers, so they can fail and end without others. */
-  final ProcessScope site;
+  final ProcessScope scope;
 
   final ClientConfig config;
 
@@ -63,7 +63,7 @@ final class Servers {
   Servers(ProcessScope owner, Release release, Setup setup, Optional<Zones> zones)
       throws Exception {
     this.zones = zones;
-    this.site = owner.child();
+    this.scope = owner.child();
     this.release = release;
     this.setup = setup;
     List<String> init = new ArrayList<>(List.of("init", "--controllers=" + controllers()));
@@ -86,12 +86,12 @@ final class Servers {
     for (int node = 1; node <= setup.nodes(); node++) {
       launch(node);
     }
-    site.await(
+    scope.await(
         "the servers listen",
         () -> ids().stream().allMatch(id -> ProcessScope.isListening(base + id)));
     run(init.toArray(String[]::new));
-    client = site.own(FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(3))));
-    target = site.own(new Crowd(1, Protocol.LIBRARY, config)).targets().get(0);
+    client = scope.own(FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(3))));
+    target = scope.own(new Crowd(1, Protocol.LIBRARY, config)).targets().get(0);
     awaitBalance();
   }
 
@@ -123,7 +123,7 @@ final class Servers {
   }
 
   Path data(int node) throws IOException {
-    return site.directory("node" + node).toAbsolutePath().resolve("data");
+    return scope.directory("node" + node).toAbsolutePath().resolve("data");
   }
 
   /** Runs {@code flotilla ctl} on this cluster, and returns the seconds that it took. */
@@ -165,24 +165,24 @@ final class Servers {
     command.environment().merge("JDK_JAVA_OPTIONS", " -Xmx" + heapMib + "m", String::concat);
     zones.ifPresent(all -> all.place(node, command, address(node), address(PEER_PORTS + node)));
     String log = setup.name().replace(' ', '-') + "-" + node;
-    Process process = site.start(nodes.containsKey(node) ? log + "-again" : log, command);
+    Process process = scope.start(nodes.containsKey(node) ? log + "-again" : log, command);
     nodes.put(node, process);
     return process;
   }
 
   /** Stops a node as a service manager does. */
   void stop(int node) throws InterruptedException {
-    site.stop(Objects.requireNonNull(nodes.get(node)));
+    scope.stop(Objects.requireNonNull(nodes.get(node)));
   }
 
   /** Ends a node as a crash does. */
   void kill(int node) throws InterruptedException {
-    site.kill(Objects.requireNonNull(nodes.get(node)));
+    scope.kill(Objects.requireNonNull(nodes.get(node)));
   }
 
   /** Waits until all nodes lead that should, and neither replicas nor shards are left to move. */
   void awaitBalance() throws Exception {
-    site.await(
+    scope.await(
         "the cluster is balanced",
         () -> {
           Thread.sleep(POLL_MILLIS);
@@ -227,7 +227,7 @@ final class Servers {
   }
 
   private void makeCertificates() throws IOException, InterruptedException {
-    String directory = "--dir=" + site.directory("certs").toAbsolutePath();
+    String directory = "--dir=" + scope.directory("certs").toAbsolutePath();
     run("certs", "ca", directory);
     run("certs", "user", "admin", directory);
     for (int node = 1; node <= setup.nodes(); node++) {
@@ -236,11 +236,11 @@ final class Servers {
   }
 
   private Path cert(String name) throws IOException {
-    return site.directory("certs").toAbsolutePath().resolve(name);
+    return scope.directory("certs").toAbsolutePath().resolve(name);
   }
 
   private void run(String... arguments) throws IOException, InterruptedException {
-    site.run(arguments[0], release.words(arguments));
+    scope.run(arguments[0], release.words(arguments));
   }
 
   private IntStream founders() {

@@ -30,8 +30,8 @@ final class SizesPart {
     }
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    Store shared = lab.cluster().store();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Store shared = testbed.cluster().store();
     Table table =
         new Table("call", "value bytes", "MB a second", "calls, times those of 128 bytes");
     for (Load load : List.of(Load.PUT_MANY, Load.GET_MANY)) {
@@ -39,13 +39,13 @@ final class SizesPart {
       for (int bytes : SIZES) {
         Apart client = new Apart(shared.client(), ByteString.copyFromUtf8("/" + bytes));
         Store store = shared.through(bytes + " bytes", client);
-        Load sized = load.over(lab.sized(KEYS), bytes);
+        Load sized = load.over(testbed.sized(KEYS), bytes);
         if (load.workload() == Workload.PUT) {
-          lab.driver.preload(store, sized);
+          testbed.driver.preload(store, sized);
         }
-        sides.add(lab.driver.side(store, sized));
+        sides.add(testbed.driver.side(store, sized));
       }
-      List<Turns> all = lab.driver.compare(sides, TurnSchedule.ofRates(1, 0.4, 20));
+      List<Turns> all = testbed.driver.compare(sides, TurnSchedule.ofRates(1, 0.4, 20));
       for (int i = 1; i < SIZES.size(); i++) {
         Turns turns = all.get(i);
         table.row(

@@ -28,37 +28,37 @@ final class StandbyPart {
   private static final long SAMPLE_MILLIS = 100;
   private static final double MEGA = 1e6;
 
-  private final Testbed lab;
-  private final ProcessScope site;
+  private final Testbed testbed;
+  private final ProcessScope scope;
   private final Servers first;
   private final Servers second;
 
   /** It follows each switch, and shares no queue with the load. */
   private final FlotillaClient application;
 
-  private StandbyPart(Testbed lab) throws Exception {
-    this.lab = lab;
-    this.site = lab.site();
-    this.first = lab.cluster(Setup.HISTORY);
-    this.second = lab.start(Setup.HISTORY.named("standby"));
-    this.application = site.own(FlotillaClient.connect(first.config));
+  private StandbyPart(Testbed testbed) throws Exception {
+    this.testbed = testbed;
+    this.scope = testbed.scope();
+    this.first = testbed.cluster(Setup.HISTORY);
+    this.second = testbed.start(Setup.HISTORY.named("standby"));
+    this.application = scope.own(FlotillaClient.connect(first.config));
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    new StandbyPart(lab).measure(section);
-    lab.discard(Setup.HISTORY);
+  static void measure(Testbed testbed, Section section) throws Exception {
+    new StandbyPart(testbed).measure(section);
+    testbed.discard(Setup.HISTORY);
   }
 
   private void measure(Section section) throws Exception {
-    lab.driver.run(second.store(), Load.PUT_MANY, lab.seconds(WARM_SECONDS));
+    testbed.driver.run(second.store(), Load.PUT_MANY, testbed.seconds(WARM_SECONDS));
     second.client.deleteEverything().join();
     fill(application, "data/", KEYS, VALUE_BYTES);
-    Process mirror = site.start("mirror", mirror(first, second));
+    Process mirror = scope.start("mirror", mirror(first, second));
     catchUp(second);
-    lab.driver.during(lab.pause(WARM_SECONDS), first.store(), LOAD);
+    testbed.driver.during(testbed.pause(WARM_SECONDS), first.store(), LOAD);
     catchUp(second);
     List<Double> lags = new ArrayList<>();
-    lab.driver.during(() -> sampleLag(lags), first.store(), LOAD);
+    testbed.driver.during(() -> sampleLag(lags), first.store(), LOAD);
     section.add(
         "Under {} puts a second, the standby was {} s behind in the median, and at most {} s.",
         LOAD.rate(),
@@ -71,7 +71,7 @@ final class StandbyPart {
     measureSwitch("back", second, first, pauses);
     section.add(pauses);
     catchUp(second);
-    site.kill(mirror);
+    scope.kill(mirror);
     wayBack(section);
   }
 
@@ -80,11 +80,12 @@ final class StandbyPart {
     do {
       long moment = moment(second);
       if (moment == 0) {
-        throw new IOException("the mirror has met a gap; see " + lab.logs.resolve("mirror.log"));
+        throw new IOException(
+            "the mirror has met a gap; see " + testbed.logs.resolve("mirror.log"));
       }
       lags.add((System.currentTimeMillis() - moment) / 1e3);
       Thread.sleep(SAMPLE_MILLIS);
-    } while (Driver.secondsSince(start) < lab.seconds(LAG_SECONDS));
+    } while (Driver.secondsSince(start) < testbed.seconds(LAG_SECONDS));
   }
 
   private void measureSwitch(String way, Servers from, Servers to, Table table) throws Exception {
@@ -103,7 +104,7 @@ final class StandbyPart {
         };
     List<Double> took = new ArrayList<>();
     Turns turns =
-        lab.driver.during(() -> took.add(Driver.secondsOf(switchOver)), first.store(), LOAD);
+        testbed.driver.during(() -> took.add(Driver.secondsOf(switchOver)), first.store(), LOAD);
     table.row(
         way,
         Collections.max(waits),
@@ -117,10 +118,10 @@ final class StandbyPart {
     long differing = fill(application, "lost/", DIFFERING_KEYS, DIFFERING_VALUE_BYTES);
     double promotion = second.ctl("promote");
     differing += fill(second.client, "new/", DIFFERING_KEYS, DIFFERING_VALUE_BYTES);
-    CountingRelay relay = site.own(new CountingRelay());
+    CountingRelay relay = scope.own(new CountingRelay());
     ProcessBuilder mirror = relay.carry(mirror(second, first));
-    mirror.command().add("--lost-writes=" + site.directory("lost").resolve("writes.jsonl"));
-    site.start("way-back", mirror);
+    mirror.command().add("--lost-writes=" + scope.directory("lost").resolve("writes.jsonl"));
+    scope.start("way-back", mirror);
     // A cut is recorded before it is applied, so only the next one shows that all is done.
     catchUp(first);
     catchUp(first);
@@ -138,7 +139,7 @@ final class StandbyPart {
   /** Returns the bytes of the keys and values. */
   private long fill(FlotillaClient client, String prefix, int keys, int valueBytes) {
     IntFunction<ByteString> key = number -> ByteString.copyFromUtf8(prefix + number);
-    int count = lab.sized(keys);
+    int count = testbed.sized(keys);
     Driver.fill(
         count, FILL_OUTSTANDING, at -> client.put(key.apply(at), Driver.value(valueBytes, at)));
     return IntStream.range(0, count)
@@ -148,7 +149,7 @@ final class StandbyPart {
 
   private void catchUp(Servers standby) throws Exception {
     long now = System.currentTimeMillis();
-    site.await("the standby has caught up", () -> moment(standby) >= now);
+    scope.await("the standby has caught up", () -> moment(standby) >= now);
   }
 
   /** The moment of its primary that a standby has recorded; 0 during a full copy. */
@@ -158,6 +159,7 @@ final class StandbyPart {
 
   private ProcessBuilder mirror(Servers from, Servers to) {
     return new ProcessBuilder(
-        lab.release.words("mirror", "--from=" + from.endpoints(), "--endpoints=" + to.endpoints()));
+        testbed.release.words(
+            "mirror", "--from=" + from.endpoints(), "--endpoints=" + to.endpoints()));
   }
 }

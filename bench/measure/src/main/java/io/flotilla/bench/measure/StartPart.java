@@ -7,15 +7,15 @@ final class StartPart {
 
   private StartPart() {}
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    lab.discard(Setup.PLAIN);
-    Store store = lab.coldCluster(Setup.PLAIN).store();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    testbed.discard(Setup.PLAIN);
+    Store store = testbed.coldCluster(Setup.PLAIN).store();
     Table table =
         new Table("seconds of load", "puts a second", "p99, ms", "cores used by compilers");
     for (int from = 0; from < SECONDS; from += STEP_SECONDS) {
       long start = System.nanoTime();
       double compiled = Linux.compilerSeconds(store.pids());
-      Turn turn = lab.driver.run(store, Load.PUT_MANY, lab.seconds(STEP_SECONDS));
+      Turn turn = testbed.driver.run(store, Load.PUT_MANY, testbed.seconds(STEP_SECONDS));
       double cores = (Linux.compilerSeconds(store.pids()) - compiled) / Driver.secondsSince(start);
       table.row(from + " to " + (from + STEP_SECONDS), turn.rate(), turn.p99Millis(), cores);
     }

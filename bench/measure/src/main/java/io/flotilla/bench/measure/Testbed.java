@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a part works with. One thread runs the parts, and any thread may close the lab. */
+/** What a part works with. One thread runs the parts, and any thread may close it. */
 final class Testbed implements AutoCloseable {
   private static final int SMOKE_DIVISOR = 20;
   private static final int PUT_WARM_SECONDS_MAX = 36;
@@ -66,7 +66,7 @@ final class Testbed implements AutoCloseable {
   }
 
   /** Whatever is started here ends with the part. */
-  ProcessScope site() {
+  ProcessScope scope() {
     return own;
   }
 
@@ -107,7 +107,7 @@ final class Testbed implements AutoCloseable {
   }
 
   void discard(Setup setup) {
-    Optional.ofNullable(clusters.remove(setup)).ifPresent(servers -> servers.site.clear());
+    Optional.ofNullable(clusters.remove(setup)).ifPresent(servers -> servers.scope.clear());
   }
 
   void discardClusters() {

@@ -11,11 +11,12 @@ final class TransactionsPart {
 
   private TransactionsPart() {}
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    Store ours = lab.cluster().store();
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Store ours = testbed.cluster().store();
     List<Turns> many =
-        lab.driver.compare(sides(lab, ours, OUTSTANDING), TurnSchedule.ofRates(9, 0.4, 30));
-    List<Turns> one = lab.driver.compare(sides(lab, ours, 1), TurnSchedule.ofLatencies(0, 10));
+        testbed.driver.compare(sides(testbed, ours, OUTSTANDING), TurnSchedule.ofRates(9, 0.4, 30));
+    List<Turns> one =
+        testbed.driver.compare(sides(testbed, ours, 1), TurnSchedule.ofLatencies(0, 10));
     Table costs =
         new Table("two keys in", "latency, in puts", "transactions a second", "cost, in puts");
     for (int groups = 1; groups <= 2; groups++) {
@@ -27,17 +28,17 @@ final class TransactionsPart {
     }
     section.add(costs);
 
-    List<Store> stores = List.of(ours, Peers.etcd(lab, lab.site(), 1));
-    stores.forEach(store -> lab.driver.preload(store, TRANSFERS));
-    List<Turns> turns = lab.driver.compare(stores, TRANSFERS, TurnSchedule.ofRates(6, 0.4, 18));
+    List<Store> stores = List.of(ours, Peers.etcd(testbed, testbed.scope(), 1));
+    stores.forEach(store -> testbed.driver.preload(store, TRANSFERS));
+    List<Turns> turns = testbed.driver.compare(stores, TRANSFERS, TurnSchedule.ofRates(6, 0.4, 18));
     Table transfers = new Table("transfers a second", "with etcd", "times etcd");
     transfers.row(turns.get(0).rate(), turns.get(1).rate(), turns.get(0).over(turns.get(1)));
     section.add(transfers);
   }
 
-  private static List<Side> sides(Testbed lab, Store store, int outstanding) {
+  private static List<Side> sides(Testbed testbed, Store store, int outstanding) {
     return Stream.of(Workload.PUT, Workload.TXN_LOCAL, Workload.TXN_CROSS)
-        .map(workload -> lab.driver.side(store, Load.of(workload, outstanding)))
+        .map(workload -> testbed.driver.side(store, Load.of(workload, outstanding)))
         .toList();
   }
 }

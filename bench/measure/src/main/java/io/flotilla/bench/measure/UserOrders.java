@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** What the ten orders of one user cost: below a plain prefix, below a hash tag, and in etcd. */
-record UserOrders(Testbed lab, Servers cluster, RatioTable rows, int users) {
+record UserOrders(Testbed testbed, Servers cluster, RatioTable rows, int users) {
   private static final int ORDERS = 10;
   private static final int ORDER_BYTES = 128;
 
@@ -28,19 +28,19 @@ record UserOrders(Testbed lab, Servers cluster, RatioTable rows, int users) {
 
   void compare() throws Exception {
     write(ORDERS_IN_FILES * users, ORDERS * users);
-    ProcessScope site = lab.site().child();
+    ProcessScope scope = testbed.scope().child();
     try {
       List<Store> stores =
           List.of(
               reader("a prefix", cluster.store(), UserOrders::plain),
               reader("a tag", cluster.store(), UserOrders::tagged),
-              reader(Peers.ETCD, filledEtcd(site), UserOrders::plain));
-      List<Turns> all = lab.driver.compare(stores, SCANS, TurnSchedule.ofRates(14, 0.4, 45));
+              reader(Peers.ETCD, filledEtcd(scope), UserOrders::plain));
+      List<Turns> all = testbed.driver.compare(stores, SCANS, TurnSchedule.ofRates(14, 0.4, 45));
       String name = "ten rows of a prefix without a tag";
       rows.add(name, "with a tag", RatioTable.CPU, all.get(0), all.get(1));
       rows.add(name, Peers.ETCD, RatioTable.RATE, all.get(0), all.get(2));
     } finally {
-      site.clear();
+      scope.clear();
     }
   }
 
@@ -55,8 +55,8 @@ record UserOrders(Testbed lab, Servers cluster, RatioTable rows, int users) {
     }
   }
 
-  private Store filledEtcd(ProcessScope site) throws Exception {
-    Store etcd = Peers.etcd(lab, site, 1);
+  private Store filledEtcd(ProcessScope scope) throws Exception {
+    Store etcd = Peers.etcd(testbed, scope, 1);
     Driver.fill(
         ORDERS * users / TRANSACTION_PUTS,
         OUTSTANDING / TRANSACTION_PUTS,

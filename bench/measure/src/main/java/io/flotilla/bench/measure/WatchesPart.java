@@ -28,9 +28,9 @@ final class WatchesPart {
     }
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
-    Store store = lab.cluster().store();
-    FlotillaClient reader = lab.site().own(FlotillaClient.connect(lab.cluster().config));
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Store store = testbed.cluster().store();
+    FlotillaClient reader = testbed.scope().own(FlotillaClient.connect(testbed.cluster().config));
     // The tag puts all three keys into one group.
     List<Store> stores = new ArrayList<>();
     stores.add(
@@ -38,10 +38,10 @@ final class WatchesPart {
     for (String name : List.of("a key", "a prefix")) {
       WatchSpec spec =
           name.equals("a key") ? WatchSpec.key(key(name)) : WatchSpec.prefix(key(name));
-      Watch watch = lab.site().own(reader.watch(spec).join());
+      Watch watch = testbed.scope().own(reader.watch(spec).join());
       stores.add(store.through(name, new Watched(store.client(), key(name), Optional.of(watch))));
     }
-    List<Turns> all = lab.driver.compare(stores, Load.PUT_ONE, TurnSchedule.ofLatencies(3, 18));
+    List<Turns> all = testbed.driver.compare(stores, Load.PUT_ONE, TurnSchedule.ofLatencies(3, 18));
     Table table = new Table("watch of", "p50, ms", "p99, ms", "p50, times a put's");
     for (int i = 1; i < stores.size(); i++) {
       Turns turns = all.get(i);

@@ -20,7 +20,7 @@ final class WornStore {
   private static final String EXPIRED = NeighboursPart.TAG + "expired/";
   private static final long SPREAD_MILLIS = 1_000;
 
-  private final Testbed lab;
+  private final Testbed testbed;
   private final Servers cluster;
   private final RatioTable rows;
   private final int jobs;
@@ -30,11 +30,11 @@ final class WornStore {
 
   private int removals;
 
-  WornStore(Testbed lab, Servers cluster, RatioTable rows) {
-    this.lab = lab;
+  WornStore(Testbed testbed, Servers cluster, RatioTable rows) {
+    this.testbed = testbed;
     this.cluster = cluster;
     this.rows = rows;
-    this.jobs = lab.sized(JOBS);
+    this.jobs = testbed.sized(JOBS);
   }
 
   /** Each queue has one more job, which stays. */
@@ -51,7 +51,8 @@ final class WornStore {
     awaitRemoval(EXPIRED);
     List<Store> heads = Stream.of(FULL, DELETED, EXPIRED).map(this::head).toList();
     List<Turns> all =
-        lab.driver.compare(heads, Load.GET_ONE, new TurnSchedule(3, 0.3, 16, Turn::serverMicros));
+        testbed.driver.compare(
+            heads, Load.GET_ONE, new TurnSchedule(3, 0.3, 16, Turn::serverMicros));
     String name = "the head of a queue after " + Text.of(jobs) + " jobs ";
     rows.add(name + "were deleted", "a full queue", RatioTable.CPU, all.get(1), all.get(0));
     rows.add(name + "expired", "a full queue", RatioTable.CPU, all.get(2), all.get(0));
@@ -62,7 +63,8 @@ final class WornStore {
     Side spread = new Side("spread deadlines", pids, seconds -> remove(SPREAD_MILLIS));
     Side one = new Side("one deadline", pids, seconds -> remove(0));
     List<Turns> all =
-        lab.driver.compare(List.of(spread, one), new TurnSchedule(0, 0.25, 50, Turn::serverMicros));
+        testbed.driver.compare(
+            List.of(spread, one), new TurnSchedule(0, 0.25, 50, Turn::serverMicros));
     String name = "removing one of " + Text.of(jobs) + " keys with one deadline";
     rows.add(name, "spread deadlines", RatioTable.CPU, all.get(1), all.get(0));
   }
@@ -99,7 +101,7 @@ final class WornStore {
    */
   private void awaitRemoval(String prefix) throws Exception {
     Range last = Range.prefix(key(prefix, jobs - 1));
-    cluster.site.await(
+    cluster.scope.await(
         "the keys are removed",
         () ->
             cluster.client.scan(last).join().rows().isEmpty()

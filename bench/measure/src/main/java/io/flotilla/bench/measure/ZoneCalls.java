@@ -40,12 +40,12 @@ final class ZoneCalls {
   /** A kind of call, on the key with a number. */
   interface Call extends BiFunction<Target, Integer, CompletableFuture<?>> {}
 
-  private final Testbed lab;
+  private final Testbed testbed;
   private final ShardMap map;
   private int used;
 
-  ZoneCalls(Testbed lab, ShardMap map) {
-    this.lab = lab;
+  ZoneCalls(Testbed testbed, ShardMap map) {
+    this.testbed = testbed;
     this.map = map;
   }
 
@@ -68,14 +68,14 @@ final class ZoneCalls {
   }
 
   void burst(Target client, Call call) {
-    Driver.fill(lab.sized(WARM_CALLS), OUTSTANDING, any -> call.apply(client, unused()));
+    Driver.fill(testbed.sized(WARM_CALLS), OUTSTANDING, any -> call.apply(client, unused()));
   }
 
   /** The median time of one call after another. A burst first makes connections and sessions. */
   double seconds(Target client, Call call) throws Exception {
     burst(client, call);
     List<Double> times = new ArrayList<>();
-    for (int i = 0; i < (lab.options.isSmoke ? SMOKE_SAMPLES : SAMPLES); i++) {
+    for (int i = 0; i < (testbed.options.isSmoke ? SMOKE_SAMPLES : SAMPLES); i++) {
       times.add(Driver.secondsOf(() -> call.apply(client, unused()).get(1, TimeUnit.MINUTES)));
     }
     return Quantiles.median().compute(times);

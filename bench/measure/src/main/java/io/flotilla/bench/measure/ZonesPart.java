@@ -32,8 +32,8 @@ final class ZonesPart {
   /** Placement numbers its own groups from 9001. */
   private static final int GID = 1;
 
-  private final Testbed lab;
-  private final ProcessScope site;
+  private final Testbed testbed;
+  private final ProcessScope scope;
   private final Zones zones;
   private final Servers cluster;
   private final ZoneCalls calls;
@@ -44,12 +44,12 @@ final class ZonesPart {
     static final Copies UNKNOWN = new Copies(0, Double.NaN, Double.NaN);
   }
 
-  private ZonesPart(Testbed lab, String name, Duration roundTrip) throws Exception {
-    this.lab = lab;
-    this.site = lab.site().child();
-    this.zones = site.ownAfterProcesses(new Zones(roundTrip));
-    this.cluster = new Servers(site, lab.release, Setup.PLAIN.named(name), Optional.of(zones));
-    this.calls = new ZoneCalls(lab, cluster.map());
+  private ZonesPart(Testbed testbed, String name, Duration roundTrip) throws Exception {
+    this.testbed = testbed;
+    this.scope = testbed.scope().child();
+    this.zones = scope.ownAfterProcesses(new Zones(roundTrip));
+    this.cluster = new Servers(scope, testbed.release, Setup.PLAIN.named(name), Optional.of(zones));
+    this.calls = new ZoneCalls(testbed, cluster.map());
     this.near = clientIn(LEADERS, cluster.config.withZone(LEADERS));
     calls.fill(near);
     // A cold node can lose elections in its first bursts, and a distant leader costs a round trip.
@@ -57,22 +57,22 @@ final class ZonesPart {
     cluster.awaitBalance();
   }
 
-  static void measure(Testbed lab, Section section) throws Exception {
+  static void measure(Testbed testbed, Section section) throws Exception {
     // A smoke run saves a third of its time, because the second cluster would try nothing new.
-    Copies undelayed = lab.options.isSmoke ? Copies.UNKNOWN : copyWithoutDelay(lab);
-    new ZonesPart(lab, "zones", ROUND_TRIP).measure(section, undelayed);
+    Copies undelayed = testbed.options.isSmoke ? Copies.UNKNOWN : copyWithoutDelay(testbed);
+    new ZonesPart(testbed, "zones", ROUND_TRIP).measure(section, undelayed);
   }
 
-  private static Copies copyWithoutDelay(Testbed lab) throws Exception {
-    ZonesPart plain = new ZonesPart(lab, "zones without delay", Duration.ZERO);
+  private static Copies copyWithoutDelay(Testbed testbed) throws Exception {
+    ZonesPart plain = new ZonesPart(testbed, "zones without delay", Duration.ZERO);
     Copies undelayed = plain.copy();
-    plain.site.clear();
+    plain.scope.clear();
     return undelayed;
   }
 
   private void measure(Section section, Copies undelayed) throws Exception {
-    ProcessScope etcdSite = site.child();
-    Store etcd = Peers.etcd(lab, etcdSite, 1, zones::fromAfar);
+    ProcessScope etcdScope = scope.child();
+    Store etcd = Peers.etcd(testbed, etcdScope, 1, zones::fromAfar);
     List<String> members = Peers.etcdAddresses(etcd);
     calls.fill(etcd.client());
     int leader = leaderAmong(members);
@@ -93,7 +93,7 @@ final class ZonesPart {
         calls.shareBetween(zones, unaware),
         calls.shareBetween(zones, etcdFar));
     double etcdPause = calls.pauseAfter(() -> silence(etcd.pids().get(leader)), etcdFar);
-    etcdSite.clear();
+    etcdScope.clear();
     Copies delayed = copy();
     cluster.awaitBalance();
     double pause = calls.pauseAfter(() -> silence(cluster.store().pids().get(0)), far);
@@ -130,7 +130,7 @@ final class ZonesPart {
         delayed.move() / undelayed.move());
     table.row(
         "a node with "
-            + lab.sized(DRAINED_VALUES) * DRAINED_VALUE_BYTES / 1_000_000
+            + testbed.sized(DRAINED_VALUES) * DRAINED_VALUE_BYTES / 1_000_000
             + " MB is drained",
         delayed.drain(),
         undelayed.drain(),
@@ -144,19 +144,19 @@ final class ZonesPart {
     JoinGroup.Builder group = JoinGroup.newBuilder().setGid(GID).addAllNodes(cluster.ids());
     long joined = System.nanoTime();
     admin.join(JoinRequest.newBuilder().addGroups(group).build()).join();
-    site.await("the shards have moved", cluster::hasSettledShards);
+    scope.await("the shards have moved", cluster::hasSettledShards);
     double move = Driver.secondsSince(joined);
     Driver.fill(
-        lab.sized(DRAINED_VALUES),
+        testbed.sized(DRAINED_VALUES),
         FILL_OUTSTANDING,
         i ->
             near.put(
                 ByteString.copyFromUtf8("drained/" + i), Driver.value(DRAINED_VALUE_BYTES, i)));
     cluster.launch(SPARE);
-    site.await("the new node is known", () -> admin.nodes().join().getNodesCount() == SPARE);
+    scope.await("the new node is known", () -> admin.nodes().join().getNodesCount() == SPARE);
     long drained = System.nanoTime();
     admin.drain(DRAINED).join();
-    site.await("the node is drained", this::isDrained);
+    scope.await("the node is drained", this::isDrained);
     double drain = Driver.secondsSince(drained);
     long shards = cluster.map().shards().stream().filter(shard -> shard.owner() == GID).count();
     Text.say("%s: the move took %.1f s, and the drain %.1f s", cluster.store().name(), move, drain);
@@ -171,16 +171,19 @@ final class ZonesPart {
 
   /** A lost zone is silent. The kernel would close the connections of a killed process. */
   private void silence(long pid) throws IOException, InterruptedException {
-    site.run("silence", "kill", "-STOP", Long.toString(pid));
+    scope.run("silence", "kill", "-STOP", Long.toString(pid));
   }
 
   private Target clientIn(String zone, ClientConfig config) {
-    return site.own(new Crowd(1, Protocol.LIBRARY, config, zones.from(zone))).targets().get(0);
+    return scope.own(new Crowd(1, Protocol.LIBRARY, config, zones.from(zone))).targets().get(0);
   }
 
   /** It calls only the member in its own zone. */
   private Target etcdClient(String member) {
-    return site.own(new Crowd(1, Protocol.ETCD, ClientConfig.of(List.of(member)))).targets().get(0);
+    return scope
+        .own(new Crowd(1, Protocol.ETCD, ClientConfig.of(List.of(member))))
+        .targets()
+        .get(0);
   }
 
   private static int leaderAmong(List<String> members) throws IOException {

@@ -52,8 +52,8 @@ final class ComparisonTest {
           });
     }
 
-    List<Turns> compare(TurnSchedule plan, Side... sides) throws InterruptedException {
-      return new Comparison(this, List.of(sides), plan, new Driver(1, 1)::attempt).run();
+    List<Turns> compare(TurnSchedule schedule, Side... sides) throws InterruptedException {
+      return new Comparison(this, List.of(sides), schedule, new Driver(1, 1)::attempt).run();
     }
 
     @Override

@@ -9,35 +9,35 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No process and no file outlives its site. */
+/** No process and no file outlives its scope. */
 @Tag("process")
 final class ProcessScopeTest {
   @TempDir Path temp;
 
   @Test
   void closingEndsChildrenOfChildrenAndRefusesNewProcesses() throws Exception {
-    ProcessScope site = new ProcessScope(temp.resolve("data"), temp.resolve("logs"));
+    ProcessScope scope = new ProcessScope(temp.resolve("data"), temp.resolve("logs"));
     Process shell;
     ProcessHandle child;
-    try (site) {
-      Files.writeString(site.directory("node").resolve("file"), "data");
-      shell = site.start("shell", new ProcessBuilder("sh", "-c", "sleep 600 & wait"));
-      site.await("it has a child", () -> shell.children().findAny().isPresent());
+    try (scope) {
+      Files.writeString(scope.directory("node").resolve("file"), "data");
+      shell = scope.start("shell", new ProcessBuilder("sh", "-c", "sleep 600 & wait"));
+      scope.await("it has a child", () -> shell.children().findAny().isPresent());
       child = shell.children().findAny().orElseThrow();
     }
 
     assertThat(shell.toHandle().isAlive()).isFalse();
     assertThat(child.info().command()).isEmpty();
     assertThat(temp.resolve("data")).doesNotExist();
-    assertThatThrownBy(() -> site.run("late", "true")).hasMessage("the run was stopped");
+    assertThatThrownBy(() -> scope.run("late", "true")).hasMessage("the run was stopped");
   }
 
   @Test
   void aWaitEndsWhenItsServerDoesAndNamesTheLog() throws Exception {
-    try (ProcessScope site = new ProcessScope(temp.resolve("data"), temp)) {
-      site.start("server", new ProcessBuilder("false"));
+    try (ProcessScope scope = new ProcessScope(temp.resolve("data"), temp)) {
+      scope.start("server", new ProcessBuilder("false"));
 
-      assertThatThrownBy(() -> site.await("it serves", () -> false))
+      assertThatThrownBy(() -> scope.await("it serves", () -> false))
           .hasMessageEndingWith("server.log");
     }
   }

@@ -48,7 +48,7 @@ public final class LastingFault {
     List<ClusterNode> nodes = new ArrayList<>(cluster.nodes());
     SimNode one = nodes.remove(random.nextInt(nodes.size())).process();
     SimNode other = nodes.get(random.nextInt(nodes.size())).process();
-    RequiredProgress demands = new RequiredProgress(cluster, truth, kind.label(), areClocksRight);
+    RequiredProgress required = new RequiredProgress(cluster, truth, kind.label(), areClocksRight);
     SimNetwork network = cluster.simulation().network();
     switch (kind) {
       case DEAD_LINK -> network.partition(List.of(one), List.of(other));
@@ -56,7 +56,7 @@ public final class LastingFault {
       case DEAD_NODE -> one.crash(random.nextBoolean());
     }
     cluster.simulation().runFor(random.nextBoolean() ? 0 : random.nextLong(DELAY_NANOS_MAX));
-    demands.require();
+    required.require();
     return kind;
   }
 }

@@ -10,7 +10,7 @@
  * MoveStepTrigger, MoveStep           a fault at a chosen step of a move
  * StarvedMajority                     starves a majority, which must still serve
  * LastingFault                        a dead link or node that is never repaired
- * └ Demands                           what the cluster must get done beside it
+ * └ RequiredProgress                  what the cluster must get done beside it
  * ZoneLeaders                         judges that leaders go to their zones, and rest there
  * Timeline                            the faults of a run and what followed, as text
  * </pre>

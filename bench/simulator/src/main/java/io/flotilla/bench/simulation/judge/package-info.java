@@ -24,17 +24,17 @@
  * │ └ SnapshotBehindCommit                           checkpoints hold only committed entries
  * ├ (moves)
  * │ ├ OneOwner, DecidedOwner                         at most one owner, named by the controller
- * │ ├ Fences, Counters                               fences and modification counters never fall
+ * │ ├ FencesGrow, CountersGrow                       fences and modification counters never fall
  * │ ├ FrozenUnchanged                                a frozen shard does not change
  * │ ├ ExactCopy                                      the copy equals the source up to the cursor
  * │ ├ CompleteCopy, ReadyMatchesSource               a finished copy has the source's counts
  * │ ├ OneEnd, MoveCanFinish                          a move ends once, and can always end
  * │ ├ NothingLeft                                    a released shard leaves no rows
- * │ └ Undisturbed                                    other shards stay in service
+ * │ └ OtherShardsServe                               other shards stay in service
  * ├ CutExisted                                       a cut is the state at one moment of its call
  * └ (sessions)
  *   ├ OneAnswer                                      an operation has the same answer everywhere
- *   └ Watermarks                                     an expired session stays expired
+ *   └ SessionsStayExpired                            an expired session stays expired
  * </pre>
  */
 package io.flotilla.bench.simulation.judge;

@@ -7,14 +7,10 @@ import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Truth;
-import io.flotilla.bench.simulation.mix.features.Placement;
-import io.flotilla.bench.simulation.mix.features.Ttls;
-import io.flotilla.bench.simulation.model.ClockDoubts;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.Recorder;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -121,44 +117,6 @@ public final class Run {
    */
   public static FlotillaClient patient(FlotillaClient client) {
     return client.withDeadline(DEFAULT_DEADLINE);
-  }
-
-  /** Turns placement on, and waits until it has no step left. */
-  public void placeUntilBalanced() {
-    undrainIfTooFewAreLeft();
-    await(Placement.enable(this, true));
-    awaitSlowly(
-        "placement comes to rest",
-        () -> await(cluster.operator().admin().placement()).getBalanced());
-  }
-
-  /** Faults can keep the mover from undoing its drains, and replicas then have nowhere to go. */
-  private void undrainIfTooFewAreLeft() {
-    ControllerState state = truth.controller().orElseThrow();
-    Set<Integer> drained = state.replacements().drained();
-    long left =
-        state.nodes().keySet().stream()
-            .filter(node -> !drained.contains(node))
-            .map(state::processOf)
-            .distinct()
-            .count();
-    if (left < Placement.REPLICAS) {
-      List.copyOf(drained).forEach(node -> await(cluster.operator().admin().undrain(node)));
-    }
-  }
-
-  /**
-   * Gives a repaired cluster the time to correct the deadlines that a wrong clock has left, and
-   * lets them pass.
-   */
-  public void outlastProvisionalDeadlines() {
-    ClockDoubts clocks = applied.allowances().clocks();
-    if (clocks.hadDispute()) {
-      liveness.awaitNoTransactions();
-      clocks.calmFrom(cluster.trueMillis());
-      long endMillis = clocks.restartedByMillis() + Ttls.MILLIS_MAX;
-      simulation.runFor((endMillis - cluster.trueMillis()) * 1_000_000);
-    }
   }
 
   /** Continues in an event of its own, because a future would swallow a failed check. */

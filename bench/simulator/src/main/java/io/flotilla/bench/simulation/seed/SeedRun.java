@@ -29,6 +29,9 @@ import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.mix.TimeDoubts;
 import io.flotilla.bench.simulation.mix.ending.DiskRollback;
 import io.flotilla.bench.simulation.mix.ending.KeyRewrites;
+import io.flotilla.bench.simulation.mix.features.Activities;
+import io.flotilla.bench.simulation.mix.features.Placement;
+import io.flotilla.bench.simulation.mix.features.Ttls;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Moment;
 import io.flotilla.bench.simulation.model.ReferenceModel;
@@ -120,7 +123,7 @@ public final class SeedRun {
     this.simulation = new Simulation(seed);
     this.exclusions = exclusions;
     RandomGenerator random = simulation.random("cluster");
-    this.activities = Feature.drawn(simulation, mix, exclusions);
+    this.activities = Activities.drawn(simulation, mix, exclusions);
     ClusterConfig config = ClusterConfig.drawn(random);
     for (Activity activity : activities.values()) {
       config = activity.configure(config);
@@ -256,7 +259,7 @@ public final class SeedRun {
     Part part = random.nextBoolean() ? Part.DISK : Part.LINK;
     boolean isPlaced = random.nextBoolean();
     if (isPlaced) {
-      run.placeUntilBalanced();
+      Placement.placeUntilBalanced(run);
     }
     new SlowNode(cluster, part).judge();
     run.reached("slow node under placement", isPlaced ? 1 : 0);
@@ -319,7 +322,7 @@ public final class SeedRun {
 
   private void judge() {
     Ledger ledger = run.applied.ledger();
-    run.outlastProvisionalDeadlines();
+    Ttls.outlastProvisionalDeadlines(run);
     Moment calm = ledger.now();
     simulation.runFor(REAPED_NANOS);
     run.liveness.awaitNoTransactions();

@@ -8,8 +8,8 @@
  * │ └ SideScenes                  endings in which the answers of one part are predicted
  * │   ├ SmallStore, StoreRows     a store against a sorted map
  * │   ├ RedisPipelines            the Redis port against a RedisModel
- * │   ├ MembershipFaults               lost changes of members, and broken snapshots
- * │   └ RefusedAttempts               a client whose attempts are refused or unanswered
+ * │   ├ MembershipFaults          lost changes of members, and broken snapshots
+ * │   └ RefusedAttempts           a client whose attempts are refused or unanswered
  * ├ ScenarioRun, Scenario, Scene  one scripted run, its script, its cluster
  * ├ SeedResult, Failure           the result and the violated rule
  * ├ Coverage                      the rare states that a run has reached

@@ -18,7 +18,7 @@ record Disasters(
     RandomGenerator random,
     SitesJudge judge,
     Operator operator,
-    SiteFaults troubles,
+    SiteFaults siteFaults,
     Applications applications,
     List<Situation> reached) {
   /** About how often a command changes the reservations. */
@@ -44,7 +44,7 @@ record Disasters(
     RarelyWrittenKeys settings = applications.newSettings(operator, random);
     operator.awaitCut(operator.keepMirror());
     begin();
-    troubles.awaitStep(operator.keepMirror(), INTERVAL_STEPS);
+    siteFaults.awaitStep(operator.keepMirror(), INTERVAL_STEPS);
     long comparisons = operator.comparisons();
     settings.change();
     Set<Site.Change> ofStandby = new LinkedHashSet<>(successor.changes());
@@ -55,7 +55,7 @@ record Disasters(
       // Unless it keeps its history on disk, it forgets the changes before its last checkpoint.
       befall(old, Fate.DEAD);
     }
-    troubles.repair();
+    siteFaults.repair();
     if (operator.runningMirror().isPresent() && !old.isClosed()) {
       operator.await("the mirror fences the old primary", old::isClosed);
       reached.add(Situation.OLD_PRIMARY_FENCED_BY_THE_MIRROR);
@@ -103,10 +103,10 @@ record Disasters(
     applications.load().hurry();
     Job<?> first = operator.promote(successor, false);
     befall(old, fate);
-    troubles.awaitStep(first, PROMOTION_STEPS);
-    troubles.strike(first, successor);
+    siteFaults.awaitStep(first, PROMOTION_STEPS);
+    siteFaults.strike(first, successor);
     operator.awaitEnd(first);
-    troubles.revive(successor);
+    siteFaults.revive(successor);
     // This attempt must end, also if a slow primary fails to give its last writes in time.
     Job<Optional<Promotion.Reached>> second =
         fate == Fate.HEALTHY
@@ -126,7 +126,7 @@ record Disasters(
     if (fate == Fate.DEAD) {
       site.machines().forEach(machine -> machine.crash(true));
     } else if (fate == Fate.CUT_OFF) {
-      troubles.cutLink(site);
+      siteFaults.cutLink(site);
     }
   }
 
@@ -137,7 +137,7 @@ record Disasters(
     begin();
     Job<?> job = operator.switchOver(old);
     operator.await("the primary is demoted", old::isDemoted);
-    troubles.awaitStep(job, HAND_OVER_STEPS, successor::isOpen);
+    siteFaults.awaitStep(job, HAND_OVER_STEPS, successor::isOpen);
     job.kill();
     befall(successor, Fate.DEAD);
     Check.that(
@@ -147,7 +147,7 @@ record Disasters(
     operator.require(operator.promote(old, true));
     Check.that(old.isOpen(), "liveness: force does not lead back to a writable cluster");
     SitesJudge.requireAhead(operator.counters(old), successor.changes());
-    troubles.repair();
+    siteFaults.repair();
     goBack(old);
     reached.add(Situation.LOST_SUCCESSOR_OVERRULED);
   }
@@ -164,9 +164,9 @@ record Disasters(
     operator.killAll();
     applications.load().hurry();
     Job<?> first = operator.mirror(survivor, Optional.of(losses.file()));
-    troubles.awaitStep(first, WAY_BACK_STEPS);
-    troubles.strike(first, troubles.anySite());
-    troubles.repair();
+    siteFaults.awaitStep(first, WAY_BACK_STEPS);
+    siteFaults.strike(first, siteFaults.anySite());
+    siteFaults.repair();
     first.kill();
     operator.awaitCut(operator.mirror(survivor, Optional.of(losses.file())));
     judge.endDisaster(survivor);

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** The episode in which somebody promotes a standby without space, beside a healthy primary. */
 record FullStandby(
-    SitesJudge judge, Operator operator, SiteFaults troubles, List<Situation> reached) {
+    SitesJudge judge, Operator operator, SiteFaults siteFaults, List<Situation> reached) {
   private static final long MARGIN_BYTES = 16 << 20;
 
   /** The promotion and its dry run must refuse, and leave both sites in their roles. */
@@ -21,7 +21,7 @@ record FullStandby(
       node.configureMore(config -> config.withQuota(new DiskQuota("/data", MARGIN_BYTES)));
       node.process().crash(false);
     }
-    troubles.repair();
+    siteFaults.repair();
     for (ClusterNode node : nodes) {
       SimDisk disk = node.process().disk();
       disk.capacity(disk.used() + MARGIN_BYTES / 2);
@@ -40,7 +40,7 @@ record FullStandby(
             && primary.isOpen()
             && standby.isClosed(),
         "promotion: a full standby has replaced a healthy primary");
-    troubles.repair();
+    siteFaults.repair();
     Liveness.awaitSpace(standby.cluster);
     operator.awaitCut(operator.keepMirror());
     reached.add(Situation.PROMOTION_OF_A_FULL_STANDBY_REFUSED);

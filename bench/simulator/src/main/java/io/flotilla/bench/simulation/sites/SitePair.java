@@ -36,7 +36,7 @@ public final class SitePair {
   private final Site home;
   private final SitesJudge judge;
   private final Operator operator;
-  private final SiteFaults troubles;
+  private final SiteFaults siteFaults;
   private Optional<Job<?>> patient = Optional.empty();
   private long endedPromotions;
 
@@ -47,7 +47,7 @@ public final class SitePair {
     this.home = new Site(primary, /* isPrimary= */ true);
     this.judge = new SitesJudge(home, new Site(standby.cluster(), /* isPrimary= */ false));
     this.operator = new Operator(standby, judge, Duration.ofMillis(random.nextLong(300, 1_500)));
-    this.troubles = new SiteFaults(simulation, random, judge, operator);
+    this.siteFaults = new SiteFaults(simulation, random, judge, operator);
   }
 
   /** Starts or kills a mirror, or harms the standby. The primary has faults of its own. */
@@ -61,11 +61,11 @@ public final class SitePair {
     } else if (choice == 1) {
       operator.killAll();
     } else if (choice == 2) {
-      troubles.crashNode(judge.standby());
+      siteFaults.crashNode(judge.standby());
     } else if (choice <= 4) {
-      troubles.moveShard(judge.standby());
+      siteFaults.moveShard(judge.standby());
     } else if (choice == 5) {
-      troubles.failDisks(judge.standby());
+      siteFaults.failDisks(judge.standby());
     }
   }
 
@@ -106,7 +106,7 @@ public final class SitePair {
   public void detach() {
     Site copy = judge.standby();
     rest();
-    troubles.revive(copy);
+    siteFaults.revive(copy);
     Job<Optional<Promotion.Reached>> job = operator.detach(copy);
     // Only a standby that lacks its first copy is refused.
     if (!operator.succeeds(job)) {
@@ -143,13 +143,13 @@ public final class SitePair {
    * @param counter gets each situation, and how often it was reached
    */
   public void play(List<FlotillaClient> clients, ObjLongConsumer<String> counter) {
-    troubles.repair();
+    siteFaults.repair();
     operator.awaitCut(operator.keepMirror());
     judge.watchRoles();
     Applications applications = new Applications(simulation, clients);
     List<Situation> reached = new ArrayList<>();
-    Switches switches = new Switches(random, judge, operator, troubles, applications, reached);
-    Disasters disasters = new Disasters(random, judge, operator, troubles, applications, reached);
+    Switches switches = new Switches(random, judge, operator, siteFaults, applications, reached);
+    Disasters disasters = new Disasters(random, judge, operator, siteFaults, applications, reached);
     // These draws depend on the seed alone, so that no other change makes their episodes rare.
     RandomGenerator plan = simulation.random("episodes of sites");
     boolean promotesBesideTheLiving = plan.nextInt(100) < LIVING_PRIMARY_PERCENT;
@@ -186,10 +186,10 @@ public final class SitePair {
       switches.calm();
     }
     if (isStandbyFilled) {
-      new FullStandby(judge, operator, troubles, reached).play();
+      new FullStandby(judge, operator, siteFaults, reached).play();
     }
     applications.finish();
-    troubles.repair();
+    siteFaults.repair();
     rest();
     judge.standby().machines().forEach(machine -> machine.crash(false));
     for (Situation situation : Situation.values()) {
@@ -207,7 +207,7 @@ public final class SitePair {
       site.cluster.nodes().forEach(node -> node.keepHistoryInMemory(ROOMY_HISTORY_BYTES));
       site.machines().forEach(machine -> machine.crash(false));
     }
-    troubles.repair();
+    siteFaults.repair();
     operator.awaitCut(operator.keepMirror());
   }
 }

@@ -11,7 +11,7 @@ record Switches(
     RandomGenerator random,
     SitesJudge judge,
     Operator operator,
-    SiteFaults troubles,
+    SiteFaults siteFaults,
     Applications applications,
     List<Situation> reached) {
   /** About how often a command changes the reservations. */
@@ -38,8 +38,8 @@ record Switches(
   /** A fault meets a switch-over. */
   void troubled() {
     Job<?> job = switchOver(judge.primary());
-    troubles.awaitStep(job, SWITCH_STEPS);
-    troubles.strike(job, troubles.anySite());
+    siteFaults.awaitStep(job, SWITCH_STEPS);
+    siteFaults.strike(job, siteFaults.anySite());
     operator.awaitEnd(job);
     leadBack();
   }
@@ -48,8 +48,8 @@ record Switches(
   void contested() {
     Site from = judge.primary();
     Job<?> job = switchOver(from);
-    troubles.awaitStep(job, SWITCH_STEPS);
-    troubles.stall(job);
+    siteFaults.awaitStep(job, SWITCH_STEPS);
+    siteFaults.stall(job);
     boolean undoes = from.isDemoted() && judge.other(from).isClosed() && random.nextInt(3) > 0;
     Job<?> rival =
         undoes
@@ -65,8 +65,8 @@ record Switches(
   void demoted() {
     applications.load().hurry();
     Job<?> job = operator.demote(judge.primary());
-    troubles.awaitStep(job, DEMOTION_STEPS);
-    troubles.strike(job, judge.primary());
+    siteFaults.awaitStep(job, DEMOTION_STEPS);
+    siteFaults.strike(job, judge.primary());
     operator.awaitEnd(job);
     leadBack();
   }
@@ -75,7 +75,7 @@ record Switches(
    * If no site takes all writes, the operator goes on or back. Only one of the two may be refused.
    */
   private void leadBack() {
-    troubles.repair();
+    siteFaults.repair();
     if (judge.primary().isOpen()) {
       return;
     }

@@ -1,5 +1,6 @@
 /**
  * The clients and the operator of a simulated cluster. Their history alone is enough to judge them.
+ * The clients of the Redis port are in {@code redis}.
  *
  * <pre>
  * Workload                                       the plain calls of every seed
@@ -14,16 +15,8 @@
  * ├ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
  * └ LateSteps                                    their delayed and repeated steps
  * FollowingLoad                                  the same calls, by clients that follow a successor
- * RedisMessages, RedisInbox                      pub/sub on the Redis port, and its judge
- * RedisWorkload                                  clients of the Redis port
- * ├ RedisClient                                  one of them, at any node and face
- * ├ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
- * ├ RedisEvents                                  commands on a stream, and their judge
- * └ RedisCollections, RedisTokens, RedisPages    commands on collections, and their judges
  * PlainStore                                     all unary calls, behind the library's interface
  * PlainChanges, PlainResponses                   watches and feeds without the library
- * RedisWorkers                                   clients that wait for jobs with blocking pops
- * PagedRows                                      the rows of collections, without the Redis port
  * Mover                                          moves shards and replicas all the time
  * ViewLoss                                       when a view may end without a fault
  * ReadsAtFreeze                                  a frozen shard answers no read

@@ -237,7 +237,7 @@ final class Restores {
     Restore.Options options =
         new Restore.Options(
             mode, prefix, into, EnumSet.allOf(RestoreRisk.class), /* withUsers= */ false);
-    MergingRestores repairs = new MergingRestores(options, originals, CopiedRows.read(run, target));
+    MergingRestores merging = new MergingRestores(options, originals, CopiedRows.read(run, target));
     SortedMap<ByteString, RestorePreview.Effect> shown = new TreeMap<>(KeyOrder.UNSIGNED);
     complete(
         "dry run",
@@ -248,8 +248,8 @@ final class Restores {
                   Check.that(shown.put(key, effect) == null, "dry run: %s twice", key));
           restore.to(moment, place);
         });
-    repairs.requirePreview(shown, CopiedRows.read(run, target));
-    run.reached("key in a dry run", repairs.effects());
+    merging.requirePreview(shown, CopiedRows.read(run, target));
+    run.reached("key in a dry run", merging.effects());
     if (mode != Restore.Mode.REPLACE) {
       Series.Work work =
           (command, place) ->
@@ -259,7 +259,7 @@ final class Restores {
         interrupt(target.nodes().get(0), work);
       }
       complete("repair", work);
-      repairs.requireAdded(CopiedRows.read(run, target));
+      merging.requireAdded(CopiedRows.read(run, target));
     }
   }
 

@@ -11,7 +11,7 @@ import io.flotilla.internal.v1.CompactRequest;
 import java.util.random.RandomGenerator;
 
 /** Asks nodes to free their space at once, as {@code ctl compact} does. No answer may change. */
-public record Compactions(RandomGenerator random) implements Activity {
+record Compactions(RandomGenerator random) implements Activity {
   private static final long SECOND = 1_000_000_000L;
   private static final String REACHED = "compaction begun";
 

@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  * all the while, so their keys move with their shards. docs/guarantees.md: "A scan or count shows
  * every write that was acknowledged before it began."
  */
-public final class Counts implements Activity {
+final class Counts implements Activity {
   private static final long PAUSE_NANOS_MAX = 1_000_000_000L;
   private static final int LOCKS = 4;
   private static final String AFTER_MOVE = "count after the key of a lock has moved";
@@ -43,7 +43,7 @@ public final class Counts implements Activity {
   private boolean isOver;
   private int busy;
 
-  public Counts(RandomGenerator random) {
+  Counts(RandomGenerator random) {
     this.random = random;
   }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Clients take cuts while {@link CutFaults} disturbs them, and {@link CutExisted} judges each.
  * After the repair, a cut must succeed beside transactions that never rest.
  */
-public final class CutTakers implements Activity {
+final class CutTakers implements Activity {
   private static final int TAKERS = 3;
   private static final int WRITERS = 3;
   private static final int HOT_KEYS = 6;
@@ -37,7 +37,7 @@ public final class CutTakers implements Activity {
   private long taken;
   private boolean isWriting;
 
-  public CutTakers(RandomGenerator random) {
+  CutTakers(RandomGenerator random) {
     this.random = random;
   }
 

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * features. On the repaired cluster, a modest client must then pass such a burst.
  * docs/run/resources.md: "So a small call passes the large ones of another connection."
  */
-public final class Flood implements Activity {
+final class Flood implements Activity {
   private static final long MILLI = 1_000_000;
   private static final String LARGE = "{flood}/large";
   private static final String SMALL = "{flood}/small";
@@ -33,7 +33,7 @@ public final class Flood implements Activity {
   private int pages;
   private int pending;
 
-  public Flood(RandomGenerator random) {
+  Flood(RandomGenerator random) {
     this.random = random;
   }
 

@@ -7,7 +7,7 @@ import io.flotilla.bench.simulation.model.ReferenceModel;
 import java.util.random.RandomGenerator;
 
 /** Clients and nodes send their batches as frames. Some lives of a node do not accept them. */
-public record Frames(RandomGenerator random) implements Activity {
+record Frames(RandomGenerator random) implements Activity {
   private static final int FOREIGN_SHARE = 3;
 
   @Override

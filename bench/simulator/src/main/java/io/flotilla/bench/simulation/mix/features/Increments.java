@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * Increments, with a TTL if the seed has those, and deletes by version, which came with them. Some
  * increments are in transactions, with bounds, and with reports of their sums and versions.
  */
-public record Increments(RandomGenerator random) implements Activity {
+record Increments(RandomGenerator random) implements Activity {
   @Override
   public void prepare(Run run) {
     run.load.offer(

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  * Makes nodes fall behind, and interrupts their snapshots halfway: it kills the receiver, and may
  * give the group another leader.
  */
-public final class InterruptedSnapshots implements Activity {
+final class InterruptedSnapshots implements Activity {
   private static final long SECOND = 1_000_000_000L;
   private static final String REACHED = "snapshot interrupted halfway";
   private static final String OVERLAP = "snapshot chunk sent ahead";
@@ -27,7 +27,7 @@ public final class InterruptedSnapshots implements Activity {
   private long endNanos;
   private long nextStrikeNanos;
 
-  public InterruptedSnapshots(RandomGenerator random) {
+  InterruptedSnapshots(RandomGenerator random) {
     this.random = random;
   }
 

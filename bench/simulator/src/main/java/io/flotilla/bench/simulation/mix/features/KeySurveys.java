@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * Asks as {@code ctl top} and {@code ctl usage} do. During faults, the answers must be consistent
  * in themselves. On the settled cluster they must be exact.
  */
-public record KeySurveys(RandomGenerator random) implements Activity {
+record KeySurveys(RandomGenerator random) implements Activity {
   private static final long SECOND = 1_000_000_000L;
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final ByteString SEPARATORS = ByteString.copyFromUtf8(UsageSurvey.SEPARATORS);

@@ -37,7 +37,7 @@ import java.util.random.RandomGenerator;
  * and some arrive after their call has failed. Meanwhile the fullest shard moves, and a writer adds
  * keys.
  */
-public final class LargeDeletes implements Activity {
+final class LargeDeletes implements Activity {
   private static final long MILLI = 1_000_000;
   private static final String PREFIX = "bulk/";
   private static final String TAGGED = PREFIX + "{many}";
@@ -61,7 +61,7 @@ public final class LargeDeletes implements Activity {
   private long endNanos;
   private boolean isDeleting;
 
-  public LargeDeletes(RandomGenerator random) {
+  LargeDeletes(RandomGenerator random) {
     this.random = random;
     this.prefix = bytes(random.nextBoolean() ? PREFIX : TAGGED);
   }

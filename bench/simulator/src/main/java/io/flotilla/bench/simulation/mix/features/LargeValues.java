@@ -6,7 +6,7 @@ import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.sim.SimDisk;
 
 /** Values that are too large for a table, so that merges leave them in their own files. */
-public record LargeValues() implements Activity {
+record LargeValues() implements Activity {
   private static final int INLINE_BYTES_MAX = 3 << 10;
   private static final long LOOK_NANOS = 500_000_000;
   private static final String REACHED = "values file that outlives its table";

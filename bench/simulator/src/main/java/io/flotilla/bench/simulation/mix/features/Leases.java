@@ -16,14 +16,14 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** Grants, renews and revokes one lease for each tag, and puts keys under it. */
-public final class Leases implements Activity {
+final class Leases implements Activity {
   private static final long TTL_MILLIS_MIN = 100;
 
   private final RandomGenerator random;
   private final long ttlMillisMax;
   private final Map<String, LeaseId> newest = new TreeMap<>();
 
-  public Leases(RandomGenerator random) {
+  Leases(RandomGenerator random) {
     this.random = random;
     this.ttlMillisMax = TTL_MILLIS_MIN << random.nextInt(2, 6);
   }

@@ -8,7 +8,7 @@ import io.flotilla.bench.simulation.workload.TransactionWorkload;
 import java.util.Optional;
 
 /** The {@link TransactionWorkload}, whose history is judged without a look into the replicas. */
-public final class ListTransactions implements Activity {
+final class ListTransactions implements Activity {
   private Optional<TransactionWorkload> lists = Optional.empty();
 
   @Override

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * One node announces an older feature level, until it is upgraded in the middle of the faults. From
  * another moment on, which may be too early, an operator tries to finish the upgrade.
  */
-public final class OldLevel implements Activity {
+final class OldLevel implements Activity {
   private static final long RETRY_NANOS = 500_000_000L;
 
   private final RandomGenerator random;
@@ -30,7 +30,7 @@ public final class OldLevel implements Activity {
   private Optional<Moment> upgrade = Optional.empty();
   private Optional<Moment> firstFinish = Optional.empty();
 
-  public OldLevel(RandomGenerator random) {
+  OldLevel(RandomGenerator random) {
     this.random = random;
   }
 

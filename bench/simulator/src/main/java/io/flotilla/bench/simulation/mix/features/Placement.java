@@ -12,7 +12,9 @@ import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.SetPlacementRequest;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -25,7 +27,7 @@ import java.util.stream.Stream;
  * one by one.
  */
 public record Placement(RandomGenerator random) implements Activity {
-  public static final int REPLICAS = 3;
+  private static final int REPLICAS = 3;
 
   private static final long SECOND = 1_000_000_000L;
 
@@ -116,7 +118,31 @@ public record Placement(RandomGenerator random) implements Activity {
     run.await(enable(run, false));
   }
 
-  public static CompletableFuture<?> enable(Run run, boolean isOn) {
+  /** Turns placement on, and waits until it has no step left. */
+  public static void placeUntilBalanced(Run run) {
+    undrainIfTooFewAreLeft(run);
+    run.await(enable(run, true));
+    run.awaitSlowly(
+        "placement comes to rest",
+        () -> run.await(run.cluster.operator().admin().placement()).getBalanced());
+  }
+
+  /** Faults can keep the mover from undoing its drains, and replicas then have nowhere to go. */
+  private static void undrainIfTooFewAreLeft(Run run) {
+    ControllerState state = run.truth.controller().orElseThrow();
+    Set<Integer> drained = state.replacements().drained();
+    long left =
+        state.nodes().keySet().stream()
+            .filter(node -> !drained.contains(node))
+            .map(state::processOf)
+            .distinct()
+            .count();
+    if (left < REPLICAS) {
+      List.copyOf(drained).forEach(node -> run.await(run.cluster.operator().admin().undrain(node)));
+    }
+  }
+
+  private static CompletableFuture<?> enable(Run run, boolean isOn) {
     return run.cluster
         .operator()
         .admin()

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /**
  * Nodes have a quota. For a while, one disk is so small that it is above that, but not yet full.
  */
-public record Quota(RandomGenerator random) implements Activity {
+record Quota(RandomGenerator random) implements Activity {
   private static final long MARGIN_BYTES = 256 << 10;
   private static final long STAY_NANOS_MAX = 4_000_000_000L;
   private static final long ENDLESS = 1L << 40;

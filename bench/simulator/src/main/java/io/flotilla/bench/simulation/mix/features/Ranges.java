@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  * Range deletes, and transactions that compare a range or increment keys. The ranges are within one
  * tag and small, so the model takes each delete for atomic.
  */
-public record Ranges(RandomGenerator random) implements Activity {
+record Ranges(RandomGenerator random) implements Activity {
   @Override
   public void prepare(Run run) {
     MixedKeys keys = run.load.keys;

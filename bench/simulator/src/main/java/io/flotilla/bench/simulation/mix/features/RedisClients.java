@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * Every node has a Redis port, on which the {@link RedisWorkload}, the {@link RedisWorkers} and the
  * {@link RedisMessages} run. The nodes that commit for others meet {@link ForwardedCommitFaults}.
  */
-public final class RedisClients implements Activity {
+final class RedisClients implements Activity {
   private static final int UNORDERED_OF = 4;
   private static final long SWEEP_PAUSE_NANOS = 700_000_000L;
   private static final int MISHAP_OF = 8;
@@ -33,7 +33,7 @@ public final class RedisClients implements Activity {
   private long killsEndNanos;
   private int kills;
 
-  public RedisClients(RandomGenerator random) {
+  RedisClients(RandomGenerator random) {
     this.random = random;
   }
 
@@ -44,9 +44,9 @@ public final class RedisClients implements Activity {
     run.cluster
         .nodes()
         .forEach(node -> node.useRedisPages(64 << random.nextInt(3), SWEEP_PAUSE_NANOS));
-    ForwardedCommitFaults mishaps =
+    ForwardedCommitFaults commitFaults =
         new ForwardedCommitFaults(run.simulation, step -> fateOf(run, step));
-    run.cluster.nodes().forEach(mishaps::install);
+    run.cluster.nodes().forEach(commitFaults::install);
   }
 
   /** Streams also fail after the repair, when more commands get through. Nodes die only before. */

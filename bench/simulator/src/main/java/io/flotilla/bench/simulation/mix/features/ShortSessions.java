@@ -8,7 +8,7 @@ import io.flotilla.shardctrler.service.ControllerConfig;
 import java.util.random.RandomGenerator;
 
 /** Sessions live for a few seconds, so they expire while their calls are still retried. */
-public record ShortSessions(RandomGenerator random) implements Activity {
+record ShortSessions(RandomGenerator random) implements Activity {
   private static final long SECOND = 1_000_000_000L;
 
   @Override

@@ -10,7 +10,7 @@ import io.flotilla.raft.RaftConfig;
 import java.util.random.RandomGenerator;
 
 /** Small windows and queues of Raft, and a log tail from nothing to more than a run writes. */
-public record TightLimits(RandomGenerator random) implements Activity {
+record TightLimits(RandomGenerator random) implements Activity {
   private static final int KIB = 1 << 10;
   private static final int PROBE_ROUNDS = 3;
 

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Transact} with an operation id. It repeats a call at any node until it is answered, and sometimes
  * after that. Each key must hold every number once.
  */
-public final class TransactIds implements Activity {
+final class TransactIds implements Activity {
   private static final long SECOND = 1_000_000_000L;
   private static final List<ByteString> KEYS =
       Stream.of("z-1", "z-2", "z-3").map(ByteString::copyFromUtf8).toList();
@@ -38,7 +38,7 @@ public final class TransactIds implements Activity {
   private long answered;
   private long repeated;
 
-  public TransactIds(RandomGenerator random) {
+  TransactIds(RandomGenerator random) {
     this.random = random;
   }
 

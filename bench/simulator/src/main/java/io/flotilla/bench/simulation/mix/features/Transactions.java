@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Random compares, reads and writes over up to four shards, with the lifetimes of the seed. */
-public final class Transactions implements Activity {
+final class Transactions implements Activity {
   private static final long JITTER_NANOS_MIN = 4_000_000;
   private static final int READ_ONLY_OF = 5;
 
@@ -31,7 +31,7 @@ public final class Transactions implements Activity {
 
   private final boolean usesPastDeadlines;
 
-  public Transactions(RandomGenerator random) {
+  Transactions(RandomGenerator random) {
     this.random = random;
     this.writesTwice = random.nextInt(3) == 0;
     this.usesPastDeadlines = random.nextInt(3) == 0;

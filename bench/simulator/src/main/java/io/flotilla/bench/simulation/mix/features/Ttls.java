@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.mix.features;
 import io.flotilla.bench.simulation.mix.Activity;
 import io.flotilla.bench.simulation.mix.MixedKeys;
 import io.flotilla.bench.simulation.mix.Run;
+import io.flotilla.bench.simulation.model.ClockDoubts;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
@@ -18,7 +19,7 @@ public record Ttls(RandomGenerator random) implements Activity {
   private static final int DOUBLINGS_MAX = 12;
 
   /** No key or lease of the mixed load has a longer TTL. */
-  public static final long MILLIS_MAX = 1L << DOUBLINGS_MAX;
+  static final long MILLIS_MAX = 1L << DOUBLINGS_MAX;
 
   /** Short and long times are equally likely. */
   static long millis(RandomGenerator random) {
@@ -45,5 +46,19 @@ public record Ttls(RandomGenerator random) implements Activity {
     run.reached("lifetime kept", call -> call.isAnswered() && TimedRequests.keepsLifetime(call));
     run.reached("key touched", call -> call.outcome().getTouch().getStored());
     run.reached("key expired", run.simulation.meter().counted("flotilla_expiry_keys_total"));
+  }
+
+  /**
+   * Gives a repaired cluster the time to correct the deadlines that a wrong clock has left, and
+   * lets them pass.
+   */
+  public static void outlastProvisionalDeadlines(Run run) {
+    ClockDoubts clocks = run.applied.allowances().clocks();
+    if (clocks.hadDispute()) {
+      run.liveness.awaitNoTransactions();
+      clocks.calmFrom(run.cluster.trueMillis());
+      long endMillis = clocks.restartedByMillis() + MILLIS_MAX;
+      run.simulation.runFor((endMillis - run.cluster.trueMillis()) * 1_000_000);
+    }
   }
 }

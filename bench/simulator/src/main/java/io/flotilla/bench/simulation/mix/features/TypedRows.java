@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * Writes heads and pages, and makes native calls on the keys of the heads. A value shows which type
  * it was written with. The judges of moves, scans, feeds and copies meet these rows too.
  */
-public final class TypedRows implements Activity {
+final class TypedRows implements Activity {
   private static final ByteString PREFIX = copyFromUtf8("typed/");
   private static final List<String> NAMES = List.of("a", "b", "{c}", "{d", "e}{}");
   private static final int WRITERS = 2;
@@ -34,7 +34,7 @@ public final class TypedRows implements Activity {
   private final RandomGenerator random;
   private int running;
 
-  public TypedRows(RandomGenerator random) {
+  TypedRows(RandomGenerator random) {
     this.random = random;
   }
 

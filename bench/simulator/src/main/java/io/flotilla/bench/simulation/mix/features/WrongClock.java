@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  * The wall clock of one node is set again and again, by up to a day in either direction. Sometimes
  * another node dies meanwhile, so that no majority outvotes it.
  */
-public final class WrongClock implements Activity {
+final class WrongClock implements Activity {
   private static final long STAY_NANOS_MAX = 4_000_000_000L;
   private static final long IGNORED_STEP_MILLIS_MIN = 59_000;
   private static final long[] ERRORS_MILLIS_MAX = {200, 3_000, 25_000, 25_000, 86_400_000};
@@ -35,7 +35,7 @@ public final class WrongClock implements Activity {
   private long errorMillis;
   private int lives;
 
-  public WrongClock(RandomGenerator random) {
+  WrongClock(RandomGenerator random) {
     this.random = random;
     this.errorMillisMax = ERRORS_MILLIS_MAX[random.nextInt(ERRORS_MILLIS_MAX.length)];
   }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * The nodes and the clients are in three zones, or sometimes two, with unequal distances. Most runs
  * have leader zones, which change during the faults, and lose a whole zone.
  */
-public final class Zones implements Activity {
+final class Zones implements Activity {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;
   private static final long ROUND_TRIP_MILLIS_MAX = 150;
@@ -32,7 +32,7 @@ public final class Zones implements Activity {
   private final List<String> names;
   private LeaderZones beforeFaults = LeaderZones.NONE;
 
-  public Zones(RandomGenerator random) {
+  Zones(RandomGenerator random) {
     this.random = random;
     this.names = random.nextInt(6) == 0 ? List.of("a", "b") : List.of("a", "b", "c");
   }

@@ -45,7 +45,10 @@ public final class WideCalls implements Activity {
   /** Says how many transactions have committed, so that a late one has no effect. */
   private static final ByteString PROGRESS = copyFromUtf8("wide-progress");
 
-  /** docs/guarantees.md: "at most 1,024 keys", and "up to 1,000 keys within one {tag}". */
+  /**
+   * docs/reference/limits.md: "at most 1,024 keys". docs/guarantees.md: "up to 1,000 keys within
+   * one {tag}".
+   */
   private static final int WIDTH_MAX = 1_024;
 
   private static final int ATOMIC_KEYS_MAX = 1_000;

@@ -48,7 +48,7 @@ public final class Users implements Activity {
   private final RandomGenerator random;
   private final UserGate gate = new UserGate(USER);
   private List<ByteString> prefixes = List.of();
-  private Optional<UserQuotaLoad> hoard = Optional.empty();
+  private Optional<UserQuotaLoad> quotaLoad = Optional.empty();
   private long unaryDenials;
   private long revokingMillis = NEVER;
   private long revokedMillis = NEVER;
@@ -89,8 +89,8 @@ public final class Users implements Activity {
             grant(Grant.Role.WRITE, prefixes.get(0)),
             grant(Grant.Role.WRITE, prefixes.get(1)),
             grant(Grant.Role.READ, prefixes.get(2))));
-    hoard = Optional.of(new UserQuotaLoad(run, random, USER, gate));
-    hoard.get().prepare();
+    quotaLoad = Optional.of(new UserQuotaLoad(run, random, USER, gate));
+    quotaLoad.get().prepare();
     run.load.addClient(USER, gate::client);
   }
 
@@ -107,7 +107,7 @@ public final class Users implements Activity {
   @Override
   public void start(Run run, long nanos) {
     run.simulation.at(random.nextLong(nanos), "right revoked", () -> revoke(run));
-    hoard.orElseThrow().start(nanos);
+    quotaLoad.orElseThrow().start(nanos);
     Rpc rpc = gate.client(run.simulation.network().rpc(run.simulation.node("plain " + USER)));
     for (long at = 0; at < nanos; at += random.nextLong(400 * MILLI)) {
       run.simulation.at(at, "unary call", () -> callUnary(run, rpc));
@@ -168,7 +168,7 @@ public final class Users implements Activity {
 
   @Override
   public void finish(Run run) {
-    hoard.orElseThrow().finish();
+    quotaLoad.orElseThrow().finish();
     new ForbiddenCalls(run, prefixes.get(0), prefixes.get(2), prefixes.get(3)).commit(gate);
   }
 

@@ -1,0 +1,14 @@
+/**
+ * The clients of a drill, and the history that they record. Nothing here knows what a drill does to
+ * the cluster.
+ *
+ * <pre>
+ * RecordedLoad                   clients that read and write all the time
+ * ├ RecordedClient, GrowingKeys  one of them; the keys for its appends
+ * ├ StepMeter, StepCost          what a step of the drill costs them
+ * ├ FinalReads                   reads every key at the end
+ * └ HistoryFile                  writes the history while it grows
+ * HistoryCheck, Judgement        checks it for linearizability; the result
+ * </pre>
+ */
+package io.flotilla.bench.drill.history;
