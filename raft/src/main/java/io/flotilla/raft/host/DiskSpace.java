@@ -3,13 +3,12 @@ package io.flotilla.raft.host;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.GroupId;
-import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftGroup;
-import io.flotilla.raft.replica.GroupDisks;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.space.DiskWatermarks;
+import io.flotilla.raft.space.GroupDisks;
 import io.flotilla.raft.transport.DiskReport;
 import io.flotilla.raft.transport.PeerLinks;
 import java.util.Locale;
@@ -18,9 +17,8 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * Watches this node's free space, reports it to the peers, and hands leaderships to nodes with more
- * room. A node without a {@link DiskQuota} measures nothing, and notices only a log that waits for
- * space. Owned by the loop.
+ * Watches this node's free space, and reports it to the peers. A node without a {@link DiskQuota}
+ * measures nothing, and notices only a log that waits for space. Owned by the loop.
  */
 public final class DiskSpace {
   private static final long SECOND = 1_000_000_000L;
@@ -28,17 +26,6 @@ public final class DiskSpace {
 
   /** With less headroom than this many margins, the space is measured at every tick. */
   private static final int MARGINS_NEAR = 64;
-
-  /**
-   * Nodes that hold the same data fill within moments of each other. So a leader waits this long
-   * before it believes that another has more room, and again after each attempt to hand over.
-   */
-  private static final long HAND_OVER_NANOS = 2 * SECOND;
-
-  /**
-   * A node whose log still grows waits longer, because trimming the log often ends its shortage.
-   */
-  private static final long ABOVE_QUOTA_NANOS = 6 * SECOND;
 
   /** Free space that limits nothing and cannot overflow. */
   private static final long AMPLE_BYTES = Long.MAX_VALUE / 2;
@@ -54,7 +41,6 @@ public final class DiskSpace {
   private DiskState state = DiskState.ROOM;
   private long changedNanos;
   private long surveyNanos;
-  private long handOverNanos;
   private long freeBytes = AMPLE_BYTES;
   private long workBytes;
 
@@ -206,10 +192,6 @@ public final class DiskSpace {
     if (next != state) {
       state = next;
       changedNanos = now;
-      handOverNanos = now + (next.canWrite() ? ABOVE_QUOTA_NANOS : HAND_OVER_NANOS);
-    } else if (state != DiskState.ROOM && now - handOverNanos >= 0) {
-      handOverNanos = now + HAND_OVER_NANOS;
-      replicas.values().forEach(this::handOver);
     }
     return hasChanged;
   }
@@ -250,14 +232,6 @@ public final class DiskSpace {
       // The last measurement stays. The next write reports the fault.
     }
     seams.loop().execute(() -> isMeasuring = false);
-  }
-
-  /** Quiescent leaders hand over too: they could not write the checkpoint for a backup. */
-  private void handOver(GroupRunner<?> replica) {
-    GroupStatus status = replica.status();
-    if (status.isLeader()) {
-      replica.handOver(disksOf(status.membership()).roomier(node, replica.successors()), () -> {});
-    }
   }
 
   private String describe(int member) {

@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.base.runtime.Countdown;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.raft.Entry;
@@ -14,8 +15,8 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.leadership.LeaderMover;
 import io.flotilla.raft.leadership.SlownessDetector;
-import io.flotilla.raft.leadership.ZoneWatch;
 import io.flotilla.raft.loop.LoopTurn;
 import io.flotilla.raft.loop.PendingAcks;
 import io.flotilla.raft.loop.QuiescentReplicas;
@@ -47,6 +48,8 @@ import java.util.function.Consumer;
 
 /** The replicas of one node: opens and removes them, and gives each its turn. Owned by the loop. */
 public final class RaftHost {
+  private static final long SECOND = 1_000_000_000L;
+
   private final int node;
   private final Seams seams;
   private final ReplicaFactory factory;
@@ -62,7 +65,7 @@ public final class RaftHost {
   private final DiskSpace space;
   private final SpaceReclaimer reclaimer;
   private final SlownessDetector slow;
-  private final ZoneWatch zones;
+  private final LeaderMover leaders;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
 
   /** The same replicas for the lookup of each message, where a tree costs many cache misses. */
@@ -77,6 +80,7 @@ public final class RaftHost {
   private HostObserver observer = HostObserver.NONE;
   private SortedSet<Integer> linksDown = Collections.emptySortedSet();
   private SortedSet<Integer> cutOff = Collections.emptySortedSet();
+  private long sampledNanos;
   private boolean isLatched;
 
   /**
@@ -111,16 +115,16 @@ public final class RaftHost {
     long freshNanos = LinkHealth.DOWN_ROUNDS * config.electionMaxNanos();
     this.slow =
         new SlownessDetector(node, settings.zone(), freshNanos, seams.loop(), wal, delay, links);
-    this.zones = new ZoneWatch(seams.loop(), settings.zone(), slow::zoneOf);
+    this.sampledNanos = seams.loop().nanoTime();
     long tickNanos = config.heartbeatNanos() / 2;
+    this.leaders = new LeaderMover(node, tickNanos, links, slow, space::disksOf);
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
     this.ticks = new Ticker(seams.loop(), tickNanos, this::tick);
     this.factory =
         new ReplicaFactory(
             settings,
             seams,
-            new ReplicaFactory.Shared(
-                wal, links, turns, ticks, delay, budget, space, slow, zones, () -> observer));
+            new ReplicaFactory.Shared(wal, links, turns, ticks, budget, () -> observer));
     links.listen(seams.loop(), new Incoming());
   }
 
@@ -148,6 +152,7 @@ public final class RaftHost {
     peers = Optional.empty();
     quiescent.turned(runner);
     space.opened();
+    leaders.opened(runner, spec.home());
     runner.repair(recovery);
     return runner.group();
   }
@@ -200,6 +205,7 @@ public final class RaftHost {
     if (runner != null) {
       byId.remove(id);
       quiescent.closed(id);
+      leaders.closed(id);
       links.replicaClosed();
     }
     return Optional.ofNullable(runner);
@@ -309,7 +315,7 @@ public final class RaftHost {
 
   /** Sets the zones to which the leaders of this node hand their groups. */
   public void preferLeaders(LeaderZones preferred) {
-    zones.prefer(preferred);
+    leaders.prefer(preferred);
   }
 
   /**
@@ -393,10 +399,8 @@ public final class RaftHost {
    * the disk holds is unknown. Only a restart ends this.
    */
   public void latch(DiskException failure) {
-    isLatched = true;
     seams.meter().count("flotilla_wal_broken_total", 1);
-    ticks.stop();
-    closeAll();
+    stop();
   }
 
   /** Sets whether the log is waiting for free space. */
@@ -409,21 +413,19 @@ public final class RaftHost {
     Optional.ofNullable(byId.get(id)).orElseThrow().group().readAnywhere(callback);
   }
 
-  /** Runs the {@link GracefulShutdown}, then calls {@code then}. */
+  /** Hands the leaderships over, and then writes checkpoints to shorten the next replay. */
   void prepareShutdown(Runnable then) {
     // The next turn appends the compaction records; this empty append waits for them.
     Runnable settled = () -> wal.append(List.of(), seams.loop(), then);
-    GracefulShutdown.of(List.copyOf(runners.values()), () -> seams.loop().execute(settled));
+    Runnable written = () -> seams.loop().execute(settled);
+    List<GroupRunner<?>> open = List.copyOf(runners.values());
+    leaders.leaveAll(() -> Countdown.forEach(open, GroupRunner::checkpointForShutdown, written));
   }
 
   /** Stops all replicas; what was proposed and not seen applied is answered as unknown. */
   void stop() {
     isLatched = true;
     ticks.stop();
-    closeAll();
-  }
-
-  private void closeAll() {
     notes.close();
     List<GroupRunner<?>> open = new ArrayList<>(runners.values());
     runners.clear();
@@ -466,10 +468,12 @@ public final class RaftHost {
     if (space.tick()) {
       peers().forEach(links::pulse);
     }
-    slow.tick(
-        runners.values(),
-        () -> peers().stream().filter(peer -> !linksDown.contains(peer)).toList());
-    zones.tick(runners.values());
+    // A late second counts once, so that a pause makes nobody slow.
+    if (seams.loop().nanoTime() - sampledNanos >= SECOND) {
+      sampledNanos = seams.loop().nanoTime();
+      slow.sample(peers().stream().filter(peer -> !linksDown.contains(peer)).toList());
+      leaders.check();
+    }
     quiescent.tick(nowNanos);
     seams.meter().gauge("flotilla_raft_groups_asleep", quiescent.count());
     if (!turns.isTurnComing()) {

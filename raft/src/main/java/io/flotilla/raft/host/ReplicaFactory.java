@@ -6,18 +6,14 @@ import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.raft.core.RaftCore;
-import io.flotilla.raft.leadership.SlownessDetector;
-import io.flotilla.raft.leadership.ZoneWatch;
 import io.flotilla.raft.loop.Ticker;
 import io.flotilla.raft.loop.TurnQueue;
 import io.flotilla.raft.replica.GroupRecovery;
 import io.flotilla.raft.replica.GroupRunner;
-import io.flotilla.raft.replica.LeaderPlacement;
 import io.flotilla.raft.replica.Lease;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.replica.ReplicaPorts;
 import io.flotilla.raft.replica.StallGuard;
-import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.wal.Wal;
@@ -41,11 +37,7 @@ final class ReplicaFactory {
       PeerLinks links,
       TurnQueue turns,
       Ticker ticks,
-      WriteDelay delay,
       LogBudget budget,
-      DiskSpace space,
-      SlownessDetector slow,
-      ZoneWatch zones,
       Supplier<HostObserver> observer) {}
 
   ReplicaFactory(NodeConfig settings, Seams seams, Shared shared) {
@@ -92,24 +84,16 @@ final class ReplicaFactory {
 
   private ReplicaPorts portsOf(GroupSpec spec) {
     PeerLinks links = shared.links;
-    WriteDelay delay = shared.delay;
     Supplier<HostObserver> observer = shared.observer;
     return new ReplicaPorts(
         links,
         snapshotLoops,
         seams.meter(),
         new Lease(config.leaseNanos(), seams.loop()::nanoTime),
-        new LeaderPlacement(
-            spec.home(),
-            shared.slow::isSlow,
-            shared.zones::rankOf,
-            links,
-            shared.space::disksOf,
-            config.heartbeatNanos() / 2),
         new StallGuard(
             config,
             config.heartbeatNanos() / 2,
-            member -> member == node ? delay.millis() : links.writeDelayMillisOf(member),
+            links::writeDelayMillisOf,
             state -> observer.get().stalled(spec.id(), state)),
         shared.budget,
         shared.wal::keepAfter,

@@ -18,10 +18,9 @@
  * ├ ReplicaFactory              assembles a replica
  * ├ HostObserver                elections and transfers of all replicas
  * ├ ClosedReplicas              log state of replicas that are not open
- * ├ DiskSpace, DiskQuota        reports a full disk; hands leaderships over
+ * ├ DiskSpace, DiskQuota        measure the free space and report a full disk
  * ├ CompactService              frees the space of dead data on request
- * ├ CatchUp                     reports when a restarted node is up to date
- * └ GracefulShutdown            transfers leadership before a stop
+ * └ CatchUp                     reports when a restarted node is up to date
  * ReplicaReports                replica state for a controller rebuild
  * VoterChanges                  answers the controller's requests for voters
  * </pre>

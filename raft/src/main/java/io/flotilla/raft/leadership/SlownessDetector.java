@@ -5,29 +5,22 @@ import io.flotilla.internal.v1.SpeedReport;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.Slowness.Part;
-import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.PeerSpeeds;
 import io.flotilla.raft.wal.Wal;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
- * Compares this node's disk and link with those of its peers, reports the verdict to them, and
- * hands a slow node's groups to healthier voters. Owned by the loop.
+ * Compares this node's disk and link with those of its peers, and reports the verdict to them.
+ * Owned by the loop.
  *
  * <p>Each node judges only itself, so that its peers, the controller and the operator all get one
  * verdict. Elections ignore it, because a slow node may have the only complete log.
  */
 public final class SlownessDetector {
-  private static final long SECOND = 1_000_000_000L;
   private static final int SLOW_LINK_MILLIS = 100;
-
-  /** A failed transfer keeps writers out for an election timeout, so the next one waits. */
-  private static final int HAND_OVER_SECONDS = 10;
 
   private final EventLoop loop;
   private final String zone;
@@ -38,8 +31,6 @@ public final class SlownessDetector {
   private final PeerSpeeds speeds;
   private final SlownessVerdict disk = new SlownessVerdict(Part.DISK, WriteDelay.SLOW_MILLIS);
   private final SlownessVerdict link = new SlownessVerdict(Part.LINK, SLOW_LINK_MILLIS);
-  private long sampleNanos;
-  private long slowSeconds;
 
   /** The average stays high for a while after the log has waited for space. */
   private boolean isAverageFromFullDisk;
@@ -60,7 +51,6 @@ public final class SlownessDetector {
     this.delay = delay;
     this.links = links;
     this.speeds = links.carrySpeeds(loop, freshNanos);
-    this.sampleNanos = loop.nanoTime();
     report(0, 0);
   }
 
@@ -72,32 +62,27 @@ public final class SlownessDetector {
     return speeds.farthestNanos();
   }
 
-  /** A peer of an older release has no verdict, but its frames show a slow disk. */
-  public boolean isSlow(int peer) {
+  /**
+   * Also for this node. A peer of an older release has no verdict, but its frames show a slow disk.
+   */
+  boolean isSlow(int peer) {
+    if (peer == node) {
+      return slowness().isPresent();
+    }
     return speeds
         .of(peer)
         .map(report -> report.getDiskSlow() || report.getLinkSlow())
         .orElse(links.writeDelayMillisOf(peer) >= WriteDelay.SLOW_MILLIS);
   }
 
-  /** The zone that a peer reports; empty if it has none or is silent. */
-  public String zoneOf(int peer) {
-    return speeds.of(peer).map(SpeedReport::getZone).orElse("");
+  /** The zone of this node or of a peer; empty if it has none or is silent. */
+  String zoneOf(int peer) {
+    return peer == node ? zone : speeds.of(peer).map(SpeedReport::getZone).orElse("");
   }
 
-  /** Takes a sample each second. A late one counts once, so that a pause makes nobody slow. */
-  public void tick(Collection<GroupRunner<?>> replicas, Supplier<List<Integer>> reachable) {
-    if (loop.nanoTime() - sampleNanos < SECOND) {
-      return;
-    }
-    sampleNanos = loop.nanoTime();
-    List<Integer> peers = reachable.get();
+  /** Called each second, with the peers that answer. */
+  public void sample(List<Integer> peers) {
     report(sampleDisk(peers), sampleLink(peers));
-    if (slowness().isEmpty()) {
-      slowSeconds = 0;
-    } else if (slowSeconds++ % HAND_OVER_SECONDS == 0) {
-      replicas.forEach(GroupRunner::handToHealthier);
-    }
   }
 
   private int sampleDisk(List<Integer> peers) {

@@ -21,17 +21,19 @@ final class ChangeRequests {
   private static final int TICKS_WITHOUT_LEADER = 100;
 
   private final RaftCore core;
-  private final LeaderPlacement placement;
   private final Meter meter;
   private final IntConsumer onTransfer;
   private Optional<ChangeCallback> change = Optional.empty();
   private Optional<TransferCallback> transfer = Optional.empty();
   private long termOfTransfer;
   private int ticksWithoutLeader;
+  private long ticksLed;
+
+  /** The last term in which this leader was asked for by name. */
+  private long chosenTerm;
 
   ChangeRequests(RaftCore core, ReplicaPorts ports) {
     this.core = core;
-    this.placement = ports.placement();
     this.meter = ports.meter();
     this.onTransfer = ports.onTransfer();
   }
@@ -55,7 +57,7 @@ final class ChangeRequests {
     Optional<TransferResult> end = core.transferTo(node);
     if (end.isPresent()) {
       if (end.get() instanceof TransferResult.Done) {
-        placement.stay(core.status().term());
+        chosenTerm = core.term();
       }
       callback.onResult(end.get());
       return false;
@@ -86,6 +88,7 @@ final class ChangeRequests {
         ended(new TransferResult.TimedOut()); // The target lost its election.
       }
     } else {
+      ticksLed = 0;
       ended(new ChangeResult.Unknown());
       if (status.leader() != 0) {
         ended(new TransferResult.Done(status.leader()));
@@ -98,13 +101,16 @@ final class ChangeRequests {
     return transfer.isEmpty();
   }
 
-  /** Checks timeouts and leader placement; returns whether that started a transfer. */
-  boolean tick() {
-    boolean isLeader = core.status().isLeader();
-    if (transfer.isPresent() && !isLeader && ++ticksWithoutLeader >= TICKS_WITHOUT_LEADER) {
+  void tick() {
+    if (core.isLeader()) {
+      ticksLed++;
+    } else if (transfer.isPresent() && ++ticksWithoutLeader >= TICKS_WITHOUT_LEADER) {
       ended(new TransferResult.Unknown());
     }
-    return placement.tick(core).filter(node -> begin(node, result -> {})).isPresent();
+  }
+
+  long ticksSinceElected() {
+    return chosenTerm == core.term() ? 0 : ticksLed;
   }
 
   /** Ends the pending requests as unknown. */

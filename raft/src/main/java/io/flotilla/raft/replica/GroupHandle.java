@@ -209,9 +209,11 @@ final class GroupHandle<R> implements RaftGroup<R> {
   /** Advances the timeouts of pending requests. */
   void tick() {
     reads.tick();
-    if (changes.tick()) {
-      wake.run();
-    }
+    changes.tick();
+  }
+
+  long ticksSinceElected() {
+    return changes.ticksSinceElected();
   }
 
   /** Call after applying the turn's committed entries, so that their results are not lost. */

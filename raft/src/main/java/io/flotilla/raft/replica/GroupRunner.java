@@ -50,7 +50,6 @@ public final class GroupRunner<R>
   private final RetainedLog retained;
   private final TurnRecords records;
   private final StallGuard stalls;
-  private final LeaderPlacement placement;
   private long reportedLogBytes;
   private long reportedAppliedBytes;
   private boolean isSuspect;
@@ -82,7 +81,6 @@ public final class GroupRunner<R>
     this.onWork = onWork;
     this.meter = ports.meter();
     this.stalls = ports.stalls();
-    this.placement = ports.placement();
     Proposals<R> proposals = new Proposals<>();
     this.applier = new Applier<>(machine, proposals, machine.recovered().position(), this::wake);
     this.checkpoints =
@@ -264,27 +262,9 @@ public final class GroupRunner<R>
     return core.successors();
   }
 
-  /**
-   * Hands the group to the best of {@code nodes}, if there is any, and then calls {@code ended}.
-   */
-  public void handOver(List<Integer> nodes, Runnable ended) {
-    placement
-        .best(id.gid(), nodes)
-        .ifPresentOrElse(node -> handle.transferLeader(node, result -> ended.run()), ended);
-  }
-
-  /** Hands the group to a voter that is not slow, if this replica leads and there is one. */
-  public void handToHealthier() {
-    if (core.isLeader()) {
-      placement
-          .healthier(id.gid(), core)
-          .ifPresent(node -> handle.transferLeader(node, result -> {}));
-    }
-  }
-
-  /** A voter in a better leader zone that could take over, if this replica leads. */
-  public Optional<Integer> betterPlaced() {
-    return core.isLeader() ? placement.betterPlaced(id.gid(), core) : Optional.empty();
+  /** The ticks that it got as leader; 0 if it does not lead, or was asked to lead by name. */
+  public long ticksSinceElected() {
+    return handle.ticksSinceElected();
   }
 
   /** See {@link RaftCore#awaitsSnapshot}. */

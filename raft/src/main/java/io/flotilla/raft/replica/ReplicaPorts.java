@@ -17,7 +17,6 @@ import java.util.random.RandomGenerator;
  * @param snapshotLoops where snapshot transfers run
  * @param meter records metrics
  * @param lease the leader's lease
- * @param placement decides when another replica should lead
  * @param stalls deposes a leader that makes no progress
  * @param budget bounds the size of the node's log
  * @param retainedLogs receives the index after which a group's log is retained; see {@link
@@ -31,7 +30,6 @@ public record ReplicaPorts(
     SnapshotLoops snapshotLoops,
     Meter meter,
     Lease lease,
-    LeaderPlacement placement,
     StallGuard stalls,
     LogBudget budget,
     ObjLongConsumer<GroupId> retainedLogs,

@@ -18,9 +18,7 @@
  * ├ RetainedLog                         keeps the entries after a sent snapshot
  * └ ReplicaPorts                        the node's services for a replica
  *   ├ LogBudget                         bounds the log of all replicas together
- *   ├ StallGuard                        reports and deposes a leader without progress
- *   └ LeaderPlacement, LeaderChoice     where leadership should move
- *     ├ GroupDisks                      what the members' disks allow
+ *   └ StallGuard                        reports and deposes a leader without progress
  *     └ WriteDelay                      the write latency of the node's log
  * </pre>
  */

@@ -1,2 +1,2 @@
-/** Decides how full a disk is, and gives the space of dead data back to the file system. */
+/** Decides what the disks of a node and of a group allow, and frees the space of dead data. */
 package io.flotilla.raft.space;

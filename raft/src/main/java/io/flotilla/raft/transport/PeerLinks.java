@@ -151,9 +151,9 @@ public final class PeerLinks {
     return disk.state() == DiskState.ROOM && shortDisks.isEmpty();
   }
 
-  /** The last write latency that {@code node} reported; 0 if none. */
+  /** The last write latency that {@code node} reported, which may be this node; 0 if none. */
   public int writeDelayMillisOf(int node) {
-    return writeDelays.getOrDefault(node, 0);
+    return node == self.from() ? writeDelayMillis : writeDelays.getOrDefault(node, 0);
   }
 
   /** Adds a message to the frame that is being filled for the node of replica {@code to}. */

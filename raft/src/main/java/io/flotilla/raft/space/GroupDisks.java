@@ -1,16 +1,14 @@
-package io.flotilla.raft.replica;
+package io.flotilla.raft.space;
 
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /**
- * Decides from the disks of a group's members whether it takes more data, and who should lead it.
+ * Decides from the disks of a group's members whether it takes more data, and whether it can elect.
  * Pure.
  *
  * @param disks the last known state of each node's disk
@@ -54,28 +52,10 @@ public record GroupDisks(
   }
 
   /**
-   * Those of {@code candidates} whose disks are no fuller than that of {@code leader}. There are
-   * none unless a majority can store votes: the group would have no leader, and serve no reads.
+   * Whether a majority can store votes. If not, a transfer would leave no leader to serve reads.
    */
-  public List<Integer> fitToLead(int leader, List<Integer> candidates) {
-    if (!hasQuorum(node -> disks.apply(node).canWrite())) {
-      return List.of();
-    }
-    return candidates.stream()
-        .filter(node -> disks.apply(node).canWrite())
-        .filter(node -> disks.apply(node).compareTo(disks.apply(leader)) <= 0)
-        .toList();
-  }
-
-  /** The candidates that should lead instead of {@code leader}, because they have most room. */
-  public List<Integer> roomier(int leader, List<Integer> candidates) {
-    List<Integer> fit = fitToLead(leader, candidates);
-    return fit.stream()
-        .map(disks::apply)
-        .min(Comparator.naturalOrder())
-        .filter(best -> best != disks.apply(leader))
-        .map(best -> fit.stream().filter(node -> disks.apply(node) == best).toList())
-        .orElse(List.of());
+  public boolean canElect() {
+    return hasQuorum(node -> disks.apply(node).canWrite());
   }
 
   private boolean hasQuorum(IntPredicate counts) {

@@ -1,0 +1,133 @@
+package io.flotilla.raft.leadership;
+
+import io.flotilla.base.runtime.Countdown;
+import io.flotilla.base.shard.LeaderZones;
+import io.flotilla.raft.DiskState;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.Membership;
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.raft.TransferResult;
+import io.flotilla.raft.leadership.LeaderPolicy.Transfer;
+import io.flotilla.raft.leadership.LeaderPolicy.Voter;
+import io.flotilla.raft.replica.GroupRunner;
+import io.flotilla.raft.replica.WriteDelay;
+import io.flotilla.raft.space.GroupDisks;
+import io.flotilla.raft.transport.PeerLinks;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Gives each group's {@link LeaderPolicy} its facts, and begins all transfers that a node makes by
+ * itself. Owned by the loop.
+ */
+public final class LeaderMover {
+  /** A group goes home only after so much work under its elected leader. */
+  private static final long HOME_AFTER_NANOS = 30_000_000_000L;
+
+  /** No group goes home to a busier disk, for which its writers would wait in the election. */
+  private static final int HOME_DELAY_MILLIS_MAX = WriteDelay.SLOW_MILLIS / 4;
+
+  private record Group(GroupRunner<?> replica, int home, LeaderPolicy policy) {}
+
+  private final int node;
+  private final long homeAfterTicks;
+  private final PeerLinks links;
+  private final SlownessDetector slow;
+  private final Function<Membership, GroupDisks> disks;
+  private final TreeMap<GroupId, Group> groups = new TreeMap<>();
+  private LeaderZones zones = LeaderZones.NONE;
+  private long second;
+
+  public LeaderMover(
+      int node,
+      long tickNanos,
+      PeerLinks links,
+      SlownessDetector slow,
+      Function<Membership, GroupDisks> disks) {
+    this.node = node;
+    this.homeAfterTicks = HOME_AFTER_NANOS / tickNanos;
+    this.links = links;
+    this.slow = slow;
+    this.disks = disks;
+  }
+
+  /** A replica has opened, whose group prefers to be led by the node {@code home}; 0 for none. */
+  public void opened(GroupRunner<?> replica, int home) {
+    groups.put(replica.id(), new Group(replica, home, new LeaderPolicy(replica.id().gid())));
+  }
+
+  public void closed(GroupId id) {
+    groups.remove(id);
+  }
+
+  public void prefer(LeaderZones next) {
+    if (!next.equals(zones)) {
+      zones = next;
+      groups.values().forEach(group -> group.policy.forgetTries());
+    }
+  }
+
+  /**
+   * Called each second. Quiescent leaders leave a bad node too: on a full disk, they could not
+   * write the checkpoint for a backup.
+   */
+  public void check() {
+    second++;
+    Voter self = voter(node, 0);
+    boolean isIdeal = self.disk() == DiskState.ROOM && !self.isSlow() && self.zoneRank() == 0;
+    for (Group group : groups.values()) {
+      GroupRunner<?> replica = group.replica;
+      boolean mayGoHome = mayGoHome(group);
+      if ((mayGoHome || !isIdeal)
+          && replica.group().isLeader()
+          && disks.apply(replica.status().membership()).canElect()) {
+        Voter leader = voter(node, group.home);
+        Optional<Transfer> due = group.policy.check(second, leader, successors(group), mayGoHome);
+        due.ifPresent(transfer -> begin(group, transfer));
+      }
+    }
+  }
+
+  /**
+   * Hands all groups over before a stop, even to worse voters, because a vanished leader costs an
+   * election timeout. Calls {@code then} when every transfer has succeeded or failed.
+   */
+  public void leaveAll(Runnable then) {
+    Countdown.forEach(List.copyOf(groups.values()), this::leave, then);
+  }
+
+  private boolean mayGoHome(Group group) {
+    return group.replica.ticksSinceElected() >= homeAfterTicks
+        && !group.replica.isGroupQuiescent()
+        && links.writeDelayMillisOf(group.home) < HOME_DELAY_MILLIS_MAX;
+  }
+
+  private void leave(Group group, Runnable ended) {
+    RaftGroup<?> raft = group.replica.group();
+    Optional<Voter> best = group.policy.best(successors(group));
+    best.ifPresentOrElse(voter -> raft.transferLeader(voter.node(), result -> ended.run()), ended);
+  }
+
+  /** A refusal during a change of members has disturbed nobody, so it is repeated in a second. */
+  private static void begin(Group group, Transfer transfer) {
+    RaftGroup<?> raft = group.replica.group();
+    raft.transferLeader(
+        transfer.target(),
+        result -> {
+          if (!(result instanceof TransferResult.Busy)) {
+            group.policy.tried(transfer);
+          }
+        });
+  }
+
+  private List<Voter> successors(Group group) {
+    return group.replica.successors().stream().map(peer -> voter(peer, group.home)).toList();
+  }
+
+  private Voter voter(int id, int home) {
+    return new Voter(
+        id, links.diskOf(id).state(), slow.isSlow(id), zones.rank(slow.zoneOf(id)), id == home);
+  }
+}
