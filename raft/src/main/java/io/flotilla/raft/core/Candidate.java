@@ -23,16 +23,6 @@ final class Candidate implements Role {
     return GroupStatus.Role.CANDIDATE;
   }
 
-  @Override
-  public int leader() {
-    return 0;
-  }
-
-  @Override
-  public boolean sticksToLeader() {
-    return false;
-  }
-
   void ask() {
     replica.askAfterPersist(new RequestVote(replica.term(), replica.log().last(), transfer));
     count(replica.self(), true);

@@ -37,16 +37,6 @@ final class PreCandidate implements Role {
     return GroupStatus.Role.PRE_CANDIDATE;
   }
 
-  @Override
-  public int leader() {
-    return 0;
-  }
-
-  @Override
-  public boolean sticksToLeader() {
-    return false;
-  }
-
   void ask() {
     replica.askNow(new PreVote(replica.term(), replica.log().last()));
     count(replica.self(), true);

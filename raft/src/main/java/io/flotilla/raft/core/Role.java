@@ -8,13 +8,17 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   GroupStatus.Role kind();
 
   /** Node id of the term's leader, 0 if unknown. */
-  int leader();
+  default int leader() {
+    return 0;
+  }
 
   /**
    * Whether this replica knows of a live leader. If so it supports no candidate, so a partitioned
    * node rejoins without disruption (section 6; thesis 4.2.3).
    */
-  boolean sticksToLeader();
+  default boolean sticksToLeader() {
+    return false;
+  }
 
   /** Whether the replica is quiescent. */
   default boolean isQuiescent() {

@@ -101,13 +101,7 @@ public final class RaftHost {
     this.closed = new ClosedReplicas(recovered);
     this.turns = new TurnQueue(seams.loop(), this::run);
     this.acks = new PendingAcks(wal, seams.loop(), links, turns, delay);
-    this.turn =
-        new LoopTurn(
-            seams.loop(),
-            config.heartbeatNanos(),
-            links,
-            acks,
-            (group, fetch, onRead) -> wal.read(group, fetch, seams.loop(), onRead));
+    this.turn = new LoopTurn(seams.loop(), config.heartbeatNanos(), links, acks);
     this.budget = new LogBudget(config.checkpointLogBytes());
     this.space =
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);

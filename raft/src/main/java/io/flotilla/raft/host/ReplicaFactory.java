@@ -96,9 +96,9 @@ final class ReplicaFactory {
             links::writeDelayMillisOf,
             state -> observer.get().stalled(spec.id(), state)),
         shared.budget,
-        shared.wal::keepAfter,
+        shared.wal,
         seams.random(),
-        seams.loop()::nanoTime,
+        seams.loop(),
         target -> observer.get().transferStarted(spec.id(), target));
   }
 }

@@ -5,7 +5,6 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.ready.Outbound;
 import io.flotilla.raft.core.ready.Ready;
 import io.flotilla.raft.replica.GroupRunner;
-import io.flotilla.raft.replica.LogReader;
 import io.flotilla.raft.replica.TurnBudget;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.wal.WalRecord;
@@ -29,17 +28,14 @@ import java.util.Optional;
 public final class LoopTurn {
   private final PeerLinks links;
   private final PendingAcks acks;
-  private final LogReader log;
   private final TurnBudget budget;
 
   /** A replica in this turn, and what its core wants done. */
   private record Part(GroupRunner<?> runner, Ready ready, int backlog) {}
 
-  public LoopTurn(
-      EventLoop loop, long heartbeatNanos, PeerLinks links, PendingAcks acks, LogReader log) {
+  public LoopTurn(EventLoop loop, long heartbeatNanos, PeerLinks links, PendingAcks acks) {
     this.links = links;
     this.acks = acks;
-    this.log = log;
     this.budget = new TurnBudget(loop, heartbeatNanos);
   }
 
@@ -69,7 +65,7 @@ public final class LoopTurn {
       // A callback earlier in this turn may have closed this replica and its files.
       if (!part.runner().isClosed()) {
         budget.share(parts.size() - i);
-        part.runner().settle(part.ready(), log, budget);
+        part.runner().settle(part.ready(), budget);
       }
     }
     links.flush();

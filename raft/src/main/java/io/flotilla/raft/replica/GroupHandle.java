@@ -54,7 +54,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
     this.proposals = proposals;
     this.reads = reads;
     this.changes = new ChangeRequests(core, ports);
-    this.rounds = RoundTimer.ofWrites(ports.clock(), ports.meter());
+    this.rounds = RoundTimer.ofWrites(ports.loop()::nanoTime, ports.meter());
     this.checkpoints = checkpoints;
     this.logBudget = ports.budget();
     this.meter = ports.meter();

@@ -1,6 +1,5 @@
 package io.flotilla.raft.replica;
 
-import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
@@ -41,7 +40,7 @@ public final class GroupRunner<R>
   private final StateMachine<R> machine;
   private final Consumer<GroupStatus> onStatus;
   private final Consumer<GroupRunner<?>> onWork;
-  private final Meter meter;
+  private final ReplicaPorts ports;
   private final GroupHandle<R> handle;
   private final ReadRequests reads;
   private final Applier<R> applier;
@@ -49,7 +48,6 @@ public final class GroupRunner<R>
   private final SnapshotTraffic snapshots;
   private final RetainedLog retained;
   private final TurnRecords records;
-  private final StallGuard stalls;
   private long reportedLogBytes;
   private long reportedAppliedBytes;
   private boolean isSuspect;
@@ -79,8 +77,7 @@ public final class GroupRunner<R>
     this.records = new TurnRecords(id);
     this.onStatus = onStatus;
     this.onWork = onWork;
-    this.meter = ports.meter();
-    this.stalls = ports.stalls();
+    this.ports = ports;
     Proposals<R> proposals = new Proposals<>();
     this.applier = new Applier<>(machine, proposals, machine.recovered().position(), this::wake);
     this.checkpoints =
@@ -291,7 +288,7 @@ public final class GroupRunner<R>
     retained.tick();
     checkpoints.tick();
     handle.tick();
-    stalls.tick(core, applier, snapshots);
+    ports.stalls().tick(core, applier, snapshots);
     // No event signals that another group's checkpoint has freed memory, so poll.
     isOverdue = applier.hasBacklog();
     if (core.hasReady() || isOverdue) {
@@ -359,13 +356,10 @@ public final class GroupRunner<R>
   }
 
   /** Second half of a turn: the work that need not wait for its fsync. */
-  public void settle(Ready ready, LogReader log, TurnBudget budget) {
+  public void settle(Ready ready, TurnBudget budget) {
     applier.commit(ready.committed());
     reads.grant(ready.readGrants());
-    for (FetchRequest fetch : ready.fetches()) {
-      meter.count("flotilla_raft_fetches_total", 1);
-      log.read(id, fetch, entries -> fetched(fetch.peer(), fetch.fromIndex(), entries));
-    }
+    ready.fetches().forEach(this::fetch);
     ready.snapshotsTo().forEach(this::sendSnapshot);
     ready.chunks().forEach(snapshots::onChunk);
     if (!gathers(ready)) {
@@ -443,8 +437,13 @@ public final class GroupRunner<R>
     }
   }
 
-  private void fetched(int peer, long fromIndex, List<Entry> entries) {
-    core.fetched(peer, fromIndex, entries);
+  private void fetch(FetchRequest request) {
+    ports.meter().count("flotilla_raft_fetches_total", 1);
+    ports.wal().read(id, request, ports.loop(), entries -> fetched(request, entries));
+  }
+
+  private void fetched(FetchRequest request, List<Entry> entries) {
+    core.fetched(request.peer(), request.fromIndex(), entries);
     wake();
   }
 

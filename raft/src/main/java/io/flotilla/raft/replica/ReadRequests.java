@@ -36,7 +36,7 @@ final class ReadRequests {
     this.core = core;
     this.applier = applier;
     this.lease = ports.lease();
-    this.timer = RoundTimer.ofReads(ports.clock(), ports.meter());
+    this.timer = RoundTimer.ofReads(ports.loop()::nanoTime, ports.meter());
     this.ticksWithoutAnswer =
         (int)
             Math.min(

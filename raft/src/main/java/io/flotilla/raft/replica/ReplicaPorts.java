@@ -1,13 +1,11 @@
 package io.flotilla.raft.replica;
 
 import io.flotilla.base.Meter;
-import io.flotilla.raft.GroupId;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.wal.Wal;
 import java.util.function.IntConsumer;
-import java.util.function.LongSupplier;
-import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,10 +17,9 @@ import java.util.random.RandomGenerator;
  * @param lease the leader's lease
  * @param stalls deposes a leader that makes no progress
  * @param budget bounds the size of the node's log
- * @param retainedLogs receives the index after which a group's log is retained; see {@link
- *     Wal#keepAfter}
+ * @param wal the node's log, for the entries that late followers need
  * @param random the node's source of randomness
- * @param clock times the rounds
+ * @param loop runs the replica
  * @param onTransfer receives the target of each leadership transfer that begins
  */
 public record ReplicaPorts(
@@ -32,7 +29,7 @@ public record ReplicaPorts(
     Lease lease,
     StallGuard stalls,
     LogBudget budget,
-    ObjLongConsumer<GroupId> retainedLogs,
+    Wal wal,
     RandomGenerator random,
-    LongSupplier clock,
+    EventLoop loop,
     IntConsumer onTransfer) {}

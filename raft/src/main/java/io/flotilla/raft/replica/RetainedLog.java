@@ -95,7 +95,7 @@ final class RetainedLog {
     if (after != keptAfter) {
       keptAfter = after;
       // SAFETY log-behind-snapshots-stays: otherwise a follower may need snapshots forever
-      ports.retainedLogs().accept(group, after);
+      ports.wal().keepAfter(group, after);
     }
     core.compacted(from);
   }

@@ -10,7 +10,7 @@
  * │ ├ ReadRequests, ReadBatcher, Lease  reads by quorum round or by lease
  * │ ├ RoundTimer                        times the rounds of writes and reads
  * │ └ ChangeRequests                    membership changes and leadership transfers
- * ├ TurnRecords, LogReader              log records for the next turn; load old entries
+ * ├ TurnRecords                         log records for the next turn
  * ├ Applier, TurnBudget                 apply entries; bound the time for it
  * ├ Checkpoints                         schedules checkpoints
  * ├ SnapshotTraffic, SnapshotReplica    send, receive and install snapshots

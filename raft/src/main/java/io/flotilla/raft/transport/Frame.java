@@ -32,11 +32,6 @@ public record Frame(
 
   private static final int CLUSTER_CHARS_MAX = 256;
 
-  /** A frame without stamps. */
-  public Frame(FrameHeader header, List<Item> items) {
-    this(header, items, Stamps.NONE, DiskReport.ROOM, List.of(), Optional.empty());
-  }
-
   /**
    * A message in a group.
    *
