@@ -51,11 +51,11 @@
            amnesia                              lost log: LostLogGuard
            slumber, sleepers                    Quiescence, QuiescentReplicas
            Handover, Handovers                  LeadershipTransfer, ChangeRequests
-           succession, tenure                   LeaderChanges, LeaderPlacement
+           succession, tenure                   LeaderChanges, LeaderPolicy
            farewell                             RemovedPeer
            Birth, cradle, unborn                Bootstrap, IdentityWriter, uninitialized
            introductions                        PeerDiscovery
-           resignation                          GracefulShutdown
+           resignation                          LeaderMover
            Claims                               LogWatermarks
            relief                               FullDiskCompaction
            confidant                            preferred controller

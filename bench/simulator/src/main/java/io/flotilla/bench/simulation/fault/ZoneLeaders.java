@@ -21,8 +21,8 @@ public final class ZoneLeaders {
   private static final long WELL_NANOS = 80 * SECOND;
 
   /**
-   * allowances.md: a group waits "10 to 15 s", and "twice as long after each try". The faults of a
-   * run last too briefly for more than one try.
+   * allowances.md: a group waits "10 s", and "twice as long after each try". The faults of a run
+   * last too briefly for more than one try.
    */
   private static final long ARRIVE_NANOS = 30 * SECOND;
 

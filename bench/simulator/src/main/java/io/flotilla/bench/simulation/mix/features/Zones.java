@@ -48,7 +48,7 @@ final class Zones implements Activity {
     }
   }
 
-  /** The groups leave for their zone 10 to 15 s later, so the pause moves that among the faults. */
+  /** The groups leave for their zone 10 s later, so the pause moves that among the faults. */
   @Override
   public void prepare(Run run) {
     if (random.nextInt(6) != 0) {
