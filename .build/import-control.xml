@@ -189,19 +189,15 @@
         <disallow pkg="io.flotilla.base.runtime"/>
       </subpackage>
     </subpackage>
-    <!-- No cycles: store uses table and memory, these use walk, and all use row. -->
+    <!-- The rules import row, so row must not lead them to the rest of the store. -->
     <subpackage name="store">
-      <allow local-only="true" pkg="io.flotilla.shardkv.store"/>
-      <allow pkg="io.flotilla.shardkv.store.row"/>
-      <allow pkg="io.flotilla.shardkv.store.walk"/>
-      <disallow pkg="io.flotilla.shardkv"/>
+      <allow pkg="io.flotilla.shardkv.store"/>
       <subpackage name="row">
         <disallow pkg="io.flotilla.shardkv"/>
       </subpackage>
       <subpackage name="table">
         <allow pkg="net.jpountz.lz4"/>
         <allow pkg="org.mapdb"/>
-        <allow pkg="io.flotilla.shardkv.store.table"/>
       </subpackage>
     </subpackage>
   </subpackage>

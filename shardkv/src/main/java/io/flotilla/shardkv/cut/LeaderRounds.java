@@ -45,7 +45,7 @@ final class LeaderRounds {
   private final CutPins pins;
   private final Meter meter;
   private final IntConsumer onDrain;
-  private final CutCooldown rest;
+  private final CutCooldown cooldown;
   private Optional<Participation> current = Optional.empty();
 
   /**
@@ -58,7 +58,7 @@ final class LeaderRounds {
     this.pins = pins;
     this.meter = meter;
     this.onDrain = onDrain;
-    this.rest = new CutCooldown(loop.nanoTime());
+    this.cooldown = new CutCooldown(loop.nanoTime());
   }
 
   /** A group has applied entries or changed its role. */
@@ -128,11 +128,11 @@ final class LeaderRounds {
 
   private void paused(long nanos, long waitedNanos) {
     meter.observe("flotilla_cut_pause_seconds", waitedNanos / SECOND_NANOS);
-    rest.afterPause(loop.nanoTime(), Math.min(nanos, Math.max(waitedNanos, CHARGED_NANOS_MIN)));
+    cooldown.afterPause(loop.nanoTime(), Math.min(nanos, Math.max(waitedNanos, CHARGED_NANOS_MIN)));
   }
 
   private long restNanos() {
-    return rest.leftNanos(loop.nanoTime());
+    return cooldown.leftNanos(loop.nanoTime());
   }
 
   /** The longest limit of a round, on a node with this round trip to its peers. */

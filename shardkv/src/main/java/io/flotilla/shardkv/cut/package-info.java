@@ -7,12 +7,12 @@
  * CutService         binds the calls, and passes a request to the coordinator
  * ├ Coordinator      gathers requests, and decides when to start an attempt
  * │ └ Attempt        sends the four rounds to the nodes
- * │   └ Obstacle     why an attempt has failed
+ * │   └ CutFailure   why an attempt has failed
  * └ LeaderRounds     answers the rounds for the groups that this node leads
  *   ├ Participation  pauses these groups for one attempt, until they are ready
- *   ├ Rest           says when the writers have had their time
+ *   ├ CutCooldown    says when the writers have had their time
  *   └ CutPins        keeps their state at the cut, for those who ask
- * Looks              the pure rules that say whether looks form a cut
+ * DoubleCollect      the pure rules that say whether looks form a cut
  * </pre>
  */
 package io.flotilla.shardkv.cut;

@@ -11,7 +11,7 @@
  * ShardPauses               finds the outages that stalled moves cause
  * ArrivedOutages            keeps the outages that came with shards
  * Reaper                    proposes the removal of a group's due keys
- * ReapScheduler                 paces the reapers of a node while it has clients
+ * ReapScheduler             paces the reapers of a node while it has clients
  * </pre>
  */
 package io.flotilla.shardkv.expiry;

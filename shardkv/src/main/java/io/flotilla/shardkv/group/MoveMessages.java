@@ -18,12 +18,12 @@ import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.Release;
 import io.flotilla.internal.v1.Trim;
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.command.Outage;
 import io.flotilla.shardkv.rules.command.PieceCursor;
 import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.ShardStatus;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.KvStore;
@@ -122,12 +122,12 @@ public final class MoveMessages {
           new KvCommand.MovedRow(
               kind(row.getKind()), row.getKey(), row.getValue(), row.getCounter(), lifetime(row)));
     }
-    Optional<KvCommand.FinalCounts> last = Optional.empty();
+    Optional<ShardState.FinalCounts> last = Optional.empty();
     if (request.hasLast()) {
       FinalCounts counts = request.getLast();
       last =
           Optional.of(
-              new KvCommand.FinalCounts(
+              new ShardState.FinalCounts(
                   counts.getRows(),
                   counts.getBytes(),
                   counts.getSessionRows(),
@@ -291,7 +291,7 @@ public final class MoveMessages {
     return switch (row.getKind()) {
       case DATA -> isKey && value <= KeyLimits.VALUE_BYTES_MAX;
       case DELETED -> isKey && value == 0;
-      case SESSION -> SessionRows.isKeyLength(key) && value <= KvStore.VALUE_BYTES_MAX;
+      case SESSION -> Limits.isSessionKeyLength(key) && value <= KvStore.VALUE_BYTES_MAX;
       case UNRECOGNIZED -> false;
     };
   }

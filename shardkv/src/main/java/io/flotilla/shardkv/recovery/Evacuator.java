@@ -36,7 +36,7 @@ final class Evacuator {
   private static final long PAUSE_NANOS_MIN = 10_000_000L;
 
   private final RecoveryCalls calls;
-  private final ReplicaSurvey census;
+  private final ReplicaSurvey survey;
   private final StallWatch watch;
   private final RecoveryPlan plan;
   private final Optional<SavedShards> savedShards;
@@ -61,18 +61,18 @@ final class Evacuator {
 
   Evacuator(
       RecoveryCalls calls,
-      ReplicaSurvey census,
+      ReplicaSurvey survey,
       StallWatch watch,
       RecoveryPlan plan,
       Optional<SavedShards> savedShards,
       ShardMap map) {
     this.calls = calls;
-    this.census = census;
+    this.survey = survey;
     this.watch = watch;
     this.plan = plan;
     this.savedShards = savedShards;
     this.map = map;
-    this.servingAtFirst = census.serving(map);
+    this.servingAtFirst = survey.serving(map);
     plan.getShardsList().forEach(shard -> saved.put(shard.getShard(), shard));
   }
 
@@ -108,9 +108,9 @@ final class Evacuator {
   }
 
   private void requireStillLost() {
-    census.refresh(map);
+    survey.refresh(map);
     for (LostGroup lost : plan.getGroupsList()) {
-      Optional<RecoveryAssessment> now = Preconditions.find(lost, map).map(census::of);
+      Optional<RecoveryAssessment> now = Preconditions.find(lost, map).map(survey::of);
       if (now.isPresent()) {
         Preconditions.requireUnchanged(lost, now.get());
         Preconditions.requireDamagedRead(plan, now.get());
@@ -120,7 +120,7 @@ final class Evacuator {
 
   /** Asks the controller for its next steps; false if it does not answer. */
   private boolean step() throws IOException {
-    List<NodeAddress> nodes = census.reachable();
+    List<NodeAddress> nodes = survey.reachable();
     if (nodes.isEmpty()) {
       waiting = "no data node answers";
       return false;
@@ -141,14 +141,14 @@ final class Evacuator {
   }
 
   private EvacuateRequest request() {
-    List<Integer> serving = census.serving(map);
+    List<Integer> serving = survey.serving(map);
     EvacuateRequest.Builder request =
         EvacuateRequest.newBuilder().addAllGroups(plan.getGroupsList()).addAllServing(serving);
     // A node that restarts meanwhile is no reason for a new group.
     if (servingAtFirst.stream()
         .filter(gid -> map.groups().containsKey(gid))
         .allMatch(serving::contains)) {
-      census.reachable().forEach(node -> request.addSpare(node.node()));
+      survey.reachable().forEach(node -> request.addSpare(node.node()));
     }
     copiesIn(State.FOREIGN).forEach(copy -> request.addRestart(copy.stamp().getMove()));
     return request.build();
@@ -190,7 +190,7 @@ final class Evacuator {
   private GroupMembers targetOf(ShardCopy copy) {
     GroupMembers group = Objects.requireNonNull(map.groups().get(copy.stamp().getGid()));
     List<NodeAddress> reachable =
-        group.nodes().stream().filter(node -> census.isReachable(node.node())).toList();
+        group.nodes().stream().filter(node -> survey.isReachable(node.node())).toList();
     return reachable.isEmpty()
         ? group
         : new GroupMembers(group.gid(), group.incarnation(), reachable);

@@ -34,7 +34,7 @@ public final class Recovery {
   private final RecoverySeams seams;
   private final RecoveryListener listener;
   private final RecoveryCalls calls;
-  private final ReplicaSurvey census;
+  private final ReplicaSurvey survey;
   private ShardMap map;
   private NodesResponse nodes;
 
@@ -45,13 +45,13 @@ public final class Recovery {
     this.calls = new RecoveryCalls(seams);
     this.map = calls.controller(admin -> admin.query(-1));
     this.nodes = calls.controller(AdminClient::nodes);
-    this.census = new ReplicaSurvey(calls, nodes);
-    census.take();
+    this.survey = new ReplicaSurvey(calls, nodes);
+    survey.take();
   }
 
   /** The state of every group, by gid. */
-  public List<RecoveryAssessment> prospects() {
-    return census.prospects(map);
+  public List<RecoveryAssessment> assessments() {
+    return survey.assessments(map);
   }
 
   /** Gives up lost groups, or resumes that. Returns the gids that still have no majority. */
@@ -74,7 +74,7 @@ public final class Recovery {
       Preconditions.requireSame(order, earlier.get(), status.getCluster(), map);
       return resume(order, directory.orElseThrow(), earlier.get());
     }
-    List<Integer> chosen = Preconditions.choose(order, prospects());
+    List<Integer> chosen = Preconditions.choose(order, assessments());
     if (chosen.isEmpty()) {
       listener.say("every group has a majority; nothing to recover");
       return List.of();
@@ -136,7 +136,7 @@ public final class Recovery {
               + node.getClient());
       calls.pause(RecoveryCalls.RETRY_NANOS);
       nodes = calls.controller(AdminClient::nodes);
-      census.take();
+      survey.take();
     }
   }
 
@@ -146,7 +146,7 @@ public final class Recovery {
         .filter(
             status -> status.getReachable() && !Collections.disjoint(status.getGroupsList(), lost))
         .map(NodeStatus::getNode)
-        .filter(node -> !census.isReachable(node.getNode()))
+        .filter(node -> !survey.isReachable(node.getNode()))
         .findFirst();
   }
 
@@ -179,10 +179,10 @@ public final class Recovery {
             watch(order, Kind.UNAVAILABLE),
             savedShards,
             shard -> chosen.contains(map.shard(shard).owner()));
-    for (RecoveryAssessment lost : census.lost(map)) {
+    for (RecoveryAssessment lost : survey.lost(map)) {
       for (int node : lost.sources()) {
         listener.say("reading group " + lost.gid() + " from node " + node);
-        LostGroup read = saver.read(lost.group(), census.address(node));
+        LostGroup read = saver.read(lost.group(), survey.address(node));
         plan.addReplicas(read);
         int at = chosen.indexOf(lost.gid());
         if (at >= 0 && ShardSaver.ADVANCED.compare(read, plan.getGroups(at)) > 0) {
@@ -233,7 +233,7 @@ public final class Recovery {
         plan.getShardsCount(),
         records);
     ShardMap after =
-        new Evacuator(calls, census, watch(order, Kind.UNFINISHED), plan, savedShards, map).run();
+        new Evacuator(calls, survey, watch(order, Kind.UNFINISHED), plan, savedShards, map).run();
     for (GroupMembers group : after.groups().values()) {
       if (!map.groups().containsKey(group.gid())) {
         listener.say("group " + group.gid() + " is new, on nodes " + group.nodeIds());
@@ -241,10 +241,10 @@ public final class Recovery {
     }
     plan.getGroupsList().forEach(group -> listener.givenUp(group.getGid(), after.version()));
     List<Integer> silent =
-        census.prospects(after).stream()
+        survey.assessments(after).stream()
             .filter(RecoveryAssessment::hasMajority)
             .flatMap(each -> each.group().nodeIds().stream())
-            .filter(node -> !census.isReachable(node))
+            .filter(node -> !survey.isReachable(node))
             .distinct()
             .sorted()
             .toList();
@@ -266,7 +266,7 @@ public final class Recovery {
   }
 
   private List<Integer> lost(ShardMap in) {
-    return census.lost(in).stream().map(RecoveryAssessment::gid).toList();
+    return survey.lost(in).stream().map(RecoveryAssessment::gid).toList();
   }
 
   private StallWatch watch(RecoveryOrder order, Kind failure) {

@@ -61,18 +61,18 @@ final class ReplicaSurvey {
   }
 
   /** All groups, by gid. */
-  List<RecoveryAssessment> prospects(ShardMap map) {
+  List<RecoveryAssessment> assessments(ShardMap map) {
     return map.groups().values().stream().map(this::of).toList();
   }
 
   /** The groups without a majority. */
   List<RecoveryAssessment> lost(ShardMap map) {
-    return prospects(map).stream().filter(group -> !group.hasMajority()).toList();
+    return assessments(map).stream().filter(group -> !group.hasMajority()).toList();
   }
 
   /** The gids of the groups with a majority. */
   List<Integer> serving(ShardMap map) {
-    return prospects(map).stream()
+    return assessments(map).stream()
         .filter(RecoveryAssessment::hasMajority)
         .map(RecoveryAssessment::gid)
         .toList();

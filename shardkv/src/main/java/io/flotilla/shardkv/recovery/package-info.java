@@ -4,8 +4,8 @@
  *
  * <ul>
  *   <li>{@code Recovery} is the procedure: check, save, move. {@code RecoveryOrder} is its input.
- *   <li>{@code Census} asks the nodes for their replicas; {@code RecoveryAssessment} judges one
- *       group.
+ *   <li>{@code ReplicaSurvey} asks the nodes for their replicas; {@code RecoveryAssessment} judges
+ *       one group.
  *   <li>{@code Preconditions} refuses what would lose data.
  *   <li>{@code ShardSaver} copies the surviving replicas into the {@code SavedShards}.
  *   <li>{@code LossReport} names what may be lost, in a {@code ReportFile}.

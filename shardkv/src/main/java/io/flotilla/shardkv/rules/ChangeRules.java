@@ -8,6 +8,7 @@ import io.flotilla.shardkv.rules.LeaseRows.Held;
 import io.flotilla.shardkv.rules.command.Answer;
 import io.flotilla.shardkv.rules.command.Answer.Kind;
 import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.ChangeTarget;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.command.RequestedLifetime;
@@ -23,7 +24,7 @@ import java.util.OptionalLong;
  * Applies a {@link Change} to its key. Limits are checked here, identically on every replica, and a
  * violation is recorded like any other answer. Pure over states and rows.
  */
-public final class ChangeRules {
+final class ChangeRules {
   private final ShardStates states;
   private final KeyRules keys;
   private final ReapRules reaping;
@@ -54,7 +55,7 @@ public final class ChangeRules {
         return new KvResult.Answered(Answer.of(Kind.NO_LEASE));
       }
     }
-    return new KvResult.Answered(change.apply(new Place(shard, key)));
+    return new KvResult.Answered(change.apply(new StoredKey(shard, key)));
   }
 
   /** Whether the change must be tried again later. Leases leave half of their table to sessions. */
@@ -69,19 +70,19 @@ public final class ChangeRules {
     return leases.get(shard, term.lease()).filter(lease -> lease.key().equals(term.leaseKey()));
   }
 
-  /** The key of one change, and what the change can do with it. */
-  public final class Place {
+  /** The key of one change in the group's rows. */
+  private final class StoredKey implements ChangeTarget {
     private final int shard;
     private final ByteString key;
     private Optional<Row> row = Optional.empty();
     private boolean isRead;
 
-    private Place(int shard, ByteString key) {
+    private StoredKey(int shard, ByteString key) {
       this.shard = shard;
       this.key = key;
     }
 
-    /** The row before the change. It is read on demand, because a put does not need it. */
+    @Override
     public Optional<Row> row() throws StoreDamage {
       if (!isRead) {
         row = keys.get(shard, key);
@@ -90,26 +91,26 @@ public final class ChangeRules {
       return row;
     }
 
-    /** The version before the change; 0 if the key is absent. */
+    @Override
     public long version() throws StoreDamage {
       return row().isPresent() ? row.get().counter() : 0;
     }
 
-    /** Sets the value without reading the old one. */
+    @Override
     public Answer replace(ByteString value, Optional<HeadHint> hint) throws StoreDamage {
       return value.size() > KeyLimits.VALUE_BYTES_MAX
           ? Answer.of(Kind.VALUE_LIMIT)
           : new Answer(Kind.WRITTEN, keys.put(shard, key, value, hint));
     }
 
-    /** Sets value and lifetime, and answers {@code kind} with the new version. */
+    @Override
     public Answer write(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
       return value.size() > KeyLimits.VALUE_BYTES_MAX
           ? Answer.of(Kind.VALUE_LIMIT)
           : new Answer(kind, keys.put(shard, key, row(), value, lifetime));
     }
 
-    /** Sets a value that does not expire, if a condition holds. */
+    @Override
     public Answer writeIf(boolean holds, ByteString value, Kind taken, Kind refused)
         throws StoreDamage {
       if (value.size() > KeyLimits.VALUE_BYTES_MAX) {
@@ -118,16 +119,17 @@ public final class ChangeRules {
       return holds ? update(value, Lifetime.FOREVER, taken) : new Answer(refused, version());
     }
 
-    /** A write whose condition holds. Its caller has taken the row for a string. */
+    @Override
     public Answer update(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
       return isCollection() ? Answer.of(Kind.WRONG_TYPE) : write(value, lifetime, kind);
     }
 
+    @Override
     public boolean isCollection() throws StoreDamage {
       return Lifetime.of(row()).isCollection();
     }
 
-    /** Adds to a decimal number. A key that this creates gets {@code ifNew}. */
+    @Override
     public Answer add(long delta, Lifetime ifNew) throws StoreDamage {
       if (isCollection()) {
         return Answer.of(Kind.WRONG_TYPE);
@@ -145,6 +147,7 @@ public final class ChangeRules {
       return new Answer(Kind.INCREMENTED, sum);
     }
 
+    @Override
     public Answer delete() throws StoreDamage {
       if (row().isEmpty()) {
         return Answer.of(Kind.NOT_FOUND);
@@ -153,7 +156,7 @@ public final class ChangeRules {
       return Answer.of(Kind.DELETED);
     }
 
-    /** The lifetime that {@code term} gives from now on. */
+    @Override
     public Lifetime lifetime(RequestedLifetime term, TimeBounds now) {
       return term.startingAt(start(now), reaping.isDisputed());
     }
@@ -163,7 +166,7 @@ public final class ChangeRules {
       return Math.max(states.time(shard).now(), now.latest());
     }
 
-    /** Gives a key the lifetime of {@code timed}. Without a value, the key must exist. */
+    @Override
     public Answer writeWith(Change.Timed timed, OptionalLong ifVersion, Optional<ByteString> value)
         throws StoreDamage {
       long version = version();
@@ -197,6 +200,7 @@ public final class ChangeRules {
       return write(kept, lifetime.ofCollection(isTouch && isCollection()), Kind.STORED);
     }
 
+    @Override
     public Answer grant(Change.Grant grant) {
       long ttlMillis = grant.term().ttlMillis();
       states.setTime(shard, states.time(shard).withNewLease());
@@ -205,6 +209,7 @@ public final class ChangeRules {
       return new Answer(Kind.STORED, id);
     }
 
+    @Override
     public Answer keepAlive(Change.KeepAlive renewal) throws StoreDamage {
       Held lease = leaseOf(shard, renewal.term()).orElseThrow();
       leases.renew(
@@ -212,6 +217,7 @@ public final class ChangeRules {
       return new Answer(Kind.STORED, lease.id());
     }
 
+    @Override
     public Answer revoke(long lease) throws StoreDamage {
       reaping.endLease(shard, lease);
       return new Answer(Kind.STORED, lease);

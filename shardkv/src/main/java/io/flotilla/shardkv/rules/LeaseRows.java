@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -69,7 +70,7 @@ public final class LeaseRows {
     List<Held> found = new ArrayList<>();
     RowCursor cursor = rows.scan(states.namespace(shard), RowKind.SESSION, rowKey(0));
     // The rows that follow the leases have longer keys.
-    while (found.size() < max && cursor.next() && cursor.key().size() == SessionRows.KEY_BYTES) {
+    while (found.size() < max && cursor.next() && cursor.key().size() == Limits.SESSION_KEY_BYTES) {
       found.add(decode(idOf(cursor.key()), cursor.row()));
     }
     return found;

@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.rules;
 
 import io.flotilla.shardkv.rules.command.KvCommand;
-import io.flotilla.shardkv.rules.command.KvCommand.FinalCounts;
 import io.flotilla.shardkv.rules.command.KvCommand.MovedRow;
 import io.flotilla.shardkv.rules.command.KvCommand.MovedRow.Kind;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.command.PieceCursor;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState.FinalCounts;
 import io.flotilla.shardkv.rules.state.ShardState.Tally;
 import io.flotilla.shardkv.rules.state.ShardState.Transit;
 import io.flotilla.shardkv.rules.state.ShardStatus;

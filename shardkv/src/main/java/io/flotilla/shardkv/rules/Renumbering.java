@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.command.Report;
 
 /**
@@ -32,7 +33,7 @@ public record Renumbering(long committed, long changes, long base) {
    * reservation is marked as recovered.
    */
   public ByteString ofSessionTable(ByteString key, ByteString value) {
-    boolean isSession = key.size() == SessionRows.KEY_BYTES && key.byteAt(0) >= 0;
+    boolean isSession = key.size() == Limits.SESSION_KEY_BYTES && key.byteAt(0) >= 0;
     return isSession
         ? SessionRow.decode(value).map(row -> row.renumbered(this).encode()).orElse(value)
         : ReservationRows.recovered(key, value);

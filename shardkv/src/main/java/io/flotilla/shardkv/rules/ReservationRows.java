@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.command.Answer;
+import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.Row;
@@ -116,6 +117,6 @@ public final class ReservationRows {
 
   private static ByteString key(int number) {
     return ByteString.copyFrom(
-        ByteBuffer.allocate(TransactionRows.KEY_BYTES).put(TAG).putInt(number).array());
+        ByteBuffer.allocate(Limits.TRANSACTION_KEY_BYTES).put(TAG).putInt(number).array());
   }
 }

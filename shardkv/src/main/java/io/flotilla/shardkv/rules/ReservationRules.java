@@ -67,7 +67,8 @@ final class ReservationRules {
     } else if (step instanceof ReservedStep.EndLeases end) {
       return hasWritingLock(shard) ? BUSY : endLeases(shard, end.marksRewrites());
     } else if (step instanceof ReservedStep.Remember remember) {
-      reservations.set(shard, now.remembering(remember));
+      reservations.set(
+          shard, now.remembering(remember.memo(), remember.momentMillis(), remember.isMoment()));
     } else if (step instanceof ReservedStep.PutNote note) {
       reservations.put(shard, note.number(), note.content());
     } else if (step instanceof ReservedStep.Release release) {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -18,8 +19,6 @@ import java.util.Optional;
  * effects of their operations. Stateless; on the group's loop.
  */
 public final class SessionRows {
-  /** Length of a session row's key: the session id, big-endian, so that blocks stay together. */
-  public static final int KEY_BYTES = Long.BYTES;
 
   private final ShardRows rows;
 
@@ -75,21 +74,16 @@ public final class SessionRows {
     RowCursor cursor = rows.scan(namespace, RowKind.SESSION, ByteString.EMPTY);
     while (over.size() < max
         && cursor.next()
-        && cursor.key().size() == KEY_BYTES
+        && cursor.key().size() == Limits.SESSION_KEY_BYTES
         && session(cursor.key()) >>> OpId.OFFSET_BITS < block) {
       over.add(cursor.key());
     }
     return over;
   }
 
-  /** Whether a row of the session table can have a key of this length. */
-  public static boolean isKeyLength(int bytes) {
-    return bytes == KEY_BYTES || bytes == TransactionRows.KEY_BYTES;
-  }
-
   public static ByteString key(long session) {
-    byte[] bytes = new byte[KEY_BYTES];
-    for (int i = 0; i < KEY_BYTES; i++) {
+    byte[] bytes = new byte[Limits.SESSION_KEY_BYTES];
+    for (int i = 0; i < Limits.SESSION_KEY_BYTES; i++) {
       bytes[i] = (byte) (session >>> (Long.SIZE - Byte.SIZE * (i + 1)));
     }
     return UnsafeByteOperations.unsafeWrap(bytes);

@@ -31,8 +31,6 @@ import java.util.TreeMap;
  * also indexed in memory. On the group's loop; only the rules change them.
  */
 public final class TransactionRows {
-  /** The length of a row's key: a tag and the transaction's id. */
-  public static final int KEY_BYTES = 1 + Integer.BYTES + 2 * Long.BYTES;
 
   private static final byte LOCK = (byte) 0xF0;
   private static final byte DECISION = (byte) 0xF1;
@@ -133,7 +131,7 @@ public final class TransactionRows {
     RowCursor cursor =
         rows.scan(namespace, RowKind.SESSION, ByteString.copyFrom(new byte[] {LOCK}));
     while (cursor.next()) {
-      if (cursor.key().size() != KEY_BYTES) {
+      if (cursor.key().size() != Limits.TRANSACTION_KEY_BYTES) {
         continue;
       }
       Row row = cursor.row();
@@ -225,7 +223,7 @@ public final class TransactionRows {
 
   private static ByteString key(byte tag, TransactionId id) {
     return UnsafeByteOperations.unsafeWrap(
-        ByteBuffer.allocate(KEY_BYTES)
+        ByteBuffer.allocate(Limits.TRANSACTION_KEY_BYTES)
             .put(tag)
             .putInt(id.home())
             .putLong(id.session())

@@ -51,7 +51,7 @@ public final class Operations {
   private final WaitingRoom room;
   private final WaitQueue parked;
   private final ShardGate shards;
-  private final WriteThrottle brake;
+  private final WriteThrottle throttle;
   private final SpaceGate space;
   private final Shortages shortages;
   private final LongSupplier distance;
@@ -82,7 +82,7 @@ public final class Operations {
     this.room = new WaitingRoom(loop);
     this.parked = room.queue(Reason.MOVE);
     this.shards = new ShardGate(parked, this::map, this::isLedHere, admission);
-    this.brake = new WriteThrottle(loop, room, shortages.pressure(), meter, admission);
+    this.throttle = new WriteThrottle(loop, room, shortages.pressure(), meter, admission);
     this.space = new SpaceGate(shortages, admission, meter);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
@@ -288,7 +288,8 @@ public final class Operations {
         reads.readOnLeader(group, operation);
       }
     } else if (shards.pass(group, operation)
-        && (!mayDelay || (group.log().pass(operation, admission) && brake.pass(group, operation)))
+        && (!mayDelay
+            || (group.log().pass(operation, admission) && throttle.pass(group, operation)))
         && space.pass(group, operation)
         && group.raft().passDrain(operation, admission)) {
       Optional<TimeBounds> time = expiry.timeOfWrite(group, operation);

@@ -143,7 +143,7 @@ final class Writes {
     }
     if (request.hasDecide()) {
       KvCommand.Decide decide =
-          TransactionIntake.decide(request, LockQueues.mayWait(operation), now, level.getAsInt());
+          TransactionIntake.decide(request, operation.mayWaitForLock(), now, level.getAsInt());
       return locks.mustYield(operation, decide.part()) ? decide.aborted() : decide;
     }
     return request.hasPrepare()

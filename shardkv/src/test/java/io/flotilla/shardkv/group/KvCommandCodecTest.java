@@ -11,6 +11,7 @@ import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.shardkv.rules.command.PieceCursor;
 import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.row.HeadHint;
 import java.util.List;
@@ -47,7 +48,7 @@ class KvCommandCodecTest {
               new PieceCursor(PieceCursor.Stage.END, ByteString.EMPTY, 5).encode(),
               List.of(
                   new KvCommand.MovedRow(KvCommand.MovedRow.Kind.DATA, bytes("k"), bytes("v"), 3)),
-              Optional.of(new KvCommand.FinalCounts(1, 2, 3, 4, 5, 0, 0, Eras.NONE))),
+              Optional.of(new ShardState.FinalCounts(1, 2, 3, 4, 5, 0, 0, Eras.NONE))),
           pieceFrom(PieceCursor.Stage.ROWS),
           pieceFrom(PieceCursor.Stage.CHANGES),
           pieceFrom(PieceCursor.Stage.SESSIONS),

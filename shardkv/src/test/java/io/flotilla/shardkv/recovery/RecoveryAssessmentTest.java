@@ -20,8 +20,8 @@ final class RecoveryAssessmentTest {
   void groupWithAMajorityNeedsNoRecovery() {
     heard(1, 1, 3, 7, false);
     heard(2, 1, 3, 9, true);
-    assertThat(prospect(3).hasMajority()).isTrue();
-    assertThat(prospect(3).text()).isEqualTo("serves; nothing to recover");
+    assertThat(assessment(3).hasMajority()).isTrue();
+    assertThat(assessment(3).text()).isEqualTo("serves; nothing to recover");
   }
 
   @Test
@@ -29,41 +29,41 @@ final class RecoveryAssessmentTest {
     heard(1, 1, 3, 900, false);
     heard(2, 1, 4, 8, false);
     heard(3, 1, 4, 9, false);
-    assertThat(prospect(7).hasMajority()).isFalse();
-    assertThat(prospect(7).best()).contains(3);
+    assertThat(assessment(7).hasMajority()).isFalse();
+    assertThat(assessment(7).best()).contains(3);
   }
 
   @Test
   void halfOfTheVotersHoldAllThatWasAcknowledgedAndFewerMayNot() {
     heard(1, 1, 3, 7, false);
     heard(2, 1, 3, 9, false);
-    assertThat(prospect(4).hasMajority()).isFalse();
-    assertThat(prospect(4).text()).contains("loses no acknowledged write");
-    assertThat(prospect(5).text()).contains("loses acknowledged writes that only [3, 4, 5] hold");
+    assertThat(assessment(4).hasMajority()).isFalse();
+    assertThat(assessment(4).text()).contains("loses no acknowledged write");
+    assertThat(assessment(5).text()).contains("loses acknowledged writes that only [3, 4, 5] hold");
   }
 
   @Test
   void replicaOfAnotherIncarnationIsIgnored() {
     heard(1, 2, 3, 7, false);
-    assertThat(prospect(3).on(1)).isEmpty();
-    assertThat(prospect(3).text()).startsWith("no replica can be reached");
+    assertThat(assessment(3).on(1)).isEmpty();
+    assertThat(assessment(3).text()).startsWith("no replica can be reached");
   }
 
   @Test // node 4 is replacing node 3 and is already in the map
   void aReplicaThatIsStillBeingFilledCountsForNothing() {
     heard(1, 1, 3, 7, false);
     heard(4, 1, 3, 5, false);
-    assertThat(prospect(4, 3).hasMajority()).isFalse();
-    assertThat(prospect(4, 3).text()).contains("acknowledged writes that only [2, 3] hold");
+    assertThat(assessment(4, 3).hasMajority()).isFalse();
+    assertThat(assessment(4, 3).text()).contains("acknowledged writes that only [2, 3] hold");
     heard.remove(4);
     heard(2, 1, 3, 9, true);
-    assertThat(prospect(4, 3).text()).isEqualTo("serves; nothing to recover");
+    assertThat(assessment(4, 3).text()).isEqualTo("serves; nothing to recover");
   }
 
   @Test
   void emptyReplicaIsNoRecoverySource() {
     heard(1, 1, 0, 0, false);
-    assertThat(prospect(3, 0).text()).startsWith("no replica can be reached");
+    assertThat(assessment(3, 0).text()).startsWith("no replica can be reached");
   }
 
   @Test
@@ -71,7 +71,7 @@ final class RecoveryAssessmentTest {
     heard.put(2, voters -> new ReplicaState(5, 1, false, 0, 0, 0, 0, 0, List.of(), List.of()));
     RecoveryOrder order = new RecoveryOrder(List.of(), Optional.empty(), true, 1);
 
-    assertThatThrownBy(() -> Preconditions.choose(order, List.of(prospect(3))))
+    assertThatThrownBy(() -> Preconditions.choose(order, List.of(assessment(3))))
         .hasMessageContaining("nodes [2] run, but cannot open their replicas");
   }
 
@@ -83,12 +83,12 @@ final class RecoveryAssessmentTest {
                 5, incarnation, isLeader, term, term, last, last - 1, node, voters, List.of()));
   }
 
-  private RecoveryAssessment prospect(int voters) {
-    return prospect(voters, voters);
+  private RecoveryAssessment assessment(int voters) {
+    return assessment(voters, voters);
   }
 
   /** The prospect of a group whose first {@code voters} members vote. */
-  private RecoveryAssessment prospect(int members, int voters) {
+  private RecoveryAssessment assessment(int members, int voters) {
     List<NodeAddress> nodes =
         IntStream.rangeClosed(1, members)
             .mapToObj(node -> new NodeAddress(node, node, "client", "peer"))

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.command.KvCommand;
-import io.flotilla.shardkv.rules.command.KvCommand.FinalCounts;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.state.Eras;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.rules.state.ShardState.FinalCounts;
 import io.flotilla.shardkv.rules.state.ShardStatus;
 import io.flotilla.shardkv.rules.state.ShardStatus.Verdict;
 import io.flotilla.shardkv.store.row.StoreDamage;

@@ -14,6 +14,7 @@ import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.RequestedLifetime;
 import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -151,7 +152,7 @@ final class TimedRulesTest {
             ByteString.EMPTY,
             ByteString.EMPTY,
             List.of(row),
-            Optional.of(new KvCommand.FinalCounts(1, 2, 0, 1, 0, 0, 0, Eras.NONE))));
+            Optional.of(new ShardState.FinalCounts(1, 2, 0, 1, 0, 0, 0, Eras.NONE))));
     target.activate(2, 2);
     assertThat(target.value("k")).isPresent();
     reap(target, 100);

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules.command;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.state.Eras;
+import io.flotilla.shardkv.rules.state.ShardState.FinalCounts;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -311,15 +312,4 @@ public sealed interface KvCommand {
       DELETED
     }
   }
-
-  /** A shard's totals, and the counters that move with it. */
-  record FinalCounts(
-      long rows,
-      long bytes,
-      long sessions,
-      long counter,
-      long expireBefore,
-      long time,
-      long lastLease,
-      Eras eras) {}
 }

@@ -54,5 +54,16 @@ public final class Limits {
   /** Decisions of one group that not all participants have applied. */
   public static final int DECISIONS_MAX = 4096;
 
+  /** Length of a session row's key: the session id, big-endian, so that blocks stay together. */
+  public static final int SESSION_KEY_BYTES = Long.BYTES;
+
+  /** The length of the key of a lock or a decision: a tag and the transaction's id. */
+  public static final int TRANSACTION_KEY_BYTES = 1 + Integer.BYTES + 2 * Long.BYTES;
+
   private Limits() {}
+
+  /** Whether a row of the session table can have a key of this length. */
+  public static boolean isSessionKeyLength(int bytes) {
+    return bytes == SESSION_KEY_BYTES || bytes == TRANSACTION_KEY_BYTES;
+  }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.shardkv.rules.SessionRows;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -91,7 +90,7 @@ public record PieceCursor(Stage stage, ByteString after, long counter) {
   private boolean isSound() {
     return switch (stage) {
       case ROWS -> KeyLimits.isKey(after);
-      case SESSIONS -> after.isEmpty() || SessionRows.isKeyLength(after.size());
+      case SESSIONS -> after.isEmpty() || Limits.isSessionKeyLength(after.size());
       case CHANGES, END -> after.isEmpty();
     };
   }

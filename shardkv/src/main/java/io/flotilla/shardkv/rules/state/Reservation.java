@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.rules.state;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.rules.command.ReservedStep;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -91,10 +90,10 @@ public record Reservation(
     return new Reservation(newUse, newWriter, kept, momentMillis, memo, newLineage.orElse(lineage));
   }
 
-  public Reservation remembering(ReservedStep.Remember step) {
-    Content told = step.isMoment() ? Content.MOMENT : Content.MIXED;
+  public Reservation remembering(ByteString newMemo, long newMillis, boolean isMoment) {
+    Content told = isMoment ? Content.MOMENT : Content.MIXED;
     Content next = content == Content.RECOVERED ? content : told;
-    return new Reservation(use, writer, next, step.momentMillis(), step.memo(), lineage);
+    return new Reservation(use, writer, next, newMillis, newMemo, lineage);
   }
 
   /** After a forced recovery. The writer is fenced, so that it learns of the loss. */

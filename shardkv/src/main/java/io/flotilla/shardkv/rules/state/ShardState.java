@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.store.row.Namespace;
 
 /**
@@ -223,8 +222,8 @@ public record ShardState(
     }
 
     /** The part that moves with the shard. The destination derives the next deadline. */
-    public KvCommand.FinalCounts moved() {
-      return new KvCommand.FinalCounts(
+    public FinalCounts moved() {
+      return new FinalCounts(
           rows, bytes, sessions, counter, expireBefore, time.now(), time.lastLease(), eras);
     }
 
@@ -292,4 +291,15 @@ public record ShardState(
         && rowEpoch == other.rowEpoch
         && transit.standsLike(other.transit);
   }
+
+  /** A shard's totals, and the counters that move with it. */
+  public record FinalCounts(
+      long rows,
+      long bytes,
+      long sessions,
+      long counter,
+      long expireBefore,
+      long time,
+      long lastLease,
+      Eras eras) {}
 }

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service.call;
 
 import io.flotilla.raft.RoundTiming;
-import io.flotilla.shardkv.service.lock.KeyUses;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
@@ -11,6 +10,12 @@ import java.util.Optional;
 public final class PendingOperation {
   /** How often a client is told what its call waits for. It believes that for twice as long. */
   private static final long NOTICE_NANOS = 500_000_000;
+
+  /** A turn after those of all calls. */
+  public static final long LAST_TURN = Long.MAX_VALUE;
+
+  /** A decide over several shards aborts after so many queues, or locks could alternate forever. */
+  private static final int QUEUES_MAX = 3;
 
   private final Operation request;
   private final long arrivedNanos;
@@ -123,7 +128,13 @@ public final class PendingOperation {
 
   /** Its place in the queue of {@code shard}; the last one unless it has waited there. */
   public long turnAt(int shard) {
-    return shard == lockShard ? lockTurn : KeyUses.LAST_TURN;
+    return shard == lockShard ? lockTurn : LAST_TURN;
+  }
+
+  /** Whether a transaction's call may wait for a lock. */
+  public boolean mayWaitForLock() {
+    return request.getPrepare().getMayWait()
+        || (request.getDecide().getMayWait() && lockQueues <= QUEUES_MAX);
   }
 
   /** In how many queues the call has waited for a lock. */

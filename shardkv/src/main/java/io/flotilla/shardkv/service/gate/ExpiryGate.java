@@ -22,7 +22,6 @@ import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Traffic;
-import io.flotilla.shardkv.service.lock.LockQueues;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
@@ -184,7 +183,7 @@ public final class ExpiryGate {
       boolean isOverdue = holdsBackAgain(group, operation.request(), now);
       // SAFETY overdue-keys-get-no-lock: locks that overlap would keep them forever
       if (isOverdue) {
-        if (LockQueues.mayWait(operation)) {
+        if (operation.mayWaitForLock()) {
           await(group, operation, () -> true);
         } else {
           operation.complete(TransactionAnswers.LOCKED);

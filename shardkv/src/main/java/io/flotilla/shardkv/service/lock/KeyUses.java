@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service.lock;
 
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.service.call.PendingOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -11,9 +12,7 @@ import java.util.TreeSet;
  * The uses of keys and ranges by calls that hold no lock yet. Each call has a turn, which is a
  * positive number that is higher for later calls.
  */
-public final class KeyUses {
-  /** A turn after those of all calls. */
-  public static final long LAST_TURN = Long.MAX_VALUE;
+final class KeyUses {
 
   private record Use(Part.Key key, long turn) implements Comparable<Use> {
     @Override
@@ -71,7 +70,7 @@ public final class KeyUses {
     // Only the earliest use of each key matters.
     for (Use use = uses.ceiling(new Use(first, 0));
         use != null && use.key.shard() == shard && claim.covers(use.key.bytes());
-        use = uses.ceiling(new Use(use.key, LAST_TURN))) {
+        use = uses.ceiling(new Use(use.key, PendingOperation.LAST_TURN))) {
       if (use.turn < turn) {
         return true;
       }

@@ -42,8 +42,6 @@ import java.util.function.LongSupplier;
  * <p>This only orders proposals. The rules check the locks again. Owned by the loop.
  */
 public final class LockQueues {
-  /** A decide over several shards aborts after so many queues, or locks could alternate forever. */
-  private static final int QUEUES_MAX = 3;
 
   private final EventLoop loop;
   private final WaitQueue waits;
@@ -109,13 +107,6 @@ public final class LockQueues {
     return queued.containsKey(new GroupShard(gid, shard));
   }
 
-  /** Whether a transaction's call may wait for a lock. */
-  public static boolean mayWait(PendingOperation operation) {
-    Operation request = operation.request();
-    return request.getPrepare().getMayWait()
-        || (request.getDecide().getMayWait() && operation.lockQueues() <= QUEUES_MAX);
-  }
-
   /** Returns true if the command may be proposed. Otherwise the call was queued or answered. */
   public boolean pass(OpenGroup group, PendingOperation operation, KvCommand command) {
     LockIndex locks = group.machine().transactions().index();
@@ -132,7 +123,7 @@ public final class LockQueues {
     }
     if (!(command instanceof KvCommand.Prepare prepare)) {
       enqueue(group, operation, awaited.get(), claims, Optional.empty());
-    } else if (mayWait(operation)) {
+    } else if (operation.mayWaitForLock()) {
       enqueue(group, operation, awaited.get(), claims, Optional.of(prepare.lock()));
     } else {
       operation.complete(TransactionAnswers.LOCKED);
@@ -144,7 +135,7 @@ public final class LockQueues {
   public boolean mustYield(PendingOperation operation, Part part) {
     long own = operation.request().getPriority();
     return !priorities.isEmpty()
-        && !mayWait(operation)
+        && !operation.mayWaitForLock()
         && part.claims().stream()
             .anyMatch(claim -> priorities.delays(claim, own) || priorities.isKept(claim));
   }
@@ -282,7 +273,7 @@ public final class LockQueues {
         return true;
       }
     }
-    return locking.conflicts(claim, KeyUses.LAST_TURN);
+    return locking.conflicts(claim, PendingOperation.LAST_TURN);
   }
 
   private boolean isAwaited(OpenGroup group, PendingOperation operation, Part.Claim claim) {

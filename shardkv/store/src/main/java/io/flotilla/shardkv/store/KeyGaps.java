@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.shardkv.store.OnDiskPage.FiledRow;
+import io.flotilla.shardkv.store.OnDiskPage.OnDiskRow;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -42,18 +42,18 @@ final class KeyGaps {
   private final RecentRows recent;
   private final OnDiskRows files;
   private final Meter meter;
-  private final StoreMaintenance upkeep;
+  private final StoreMaintenance maintenance;
   private final RangeSet<RowKey> ranges = TreeRangeSet.create();
   private Optional<RangeSet<RowKey>> copy = Optional.empty();
 
   /** Neighbouring entries of removed keys. */
   private record Run(ByteString first, ByteString last, int entries) {}
 
-  KeyGaps(RecentRows recent, OnDiskRows files, Meter meter, StoreMaintenance upkeep) {
+  KeyGaps(RecentRows recent, OnDiskRows files, Meter meter, StoreMaintenance maintenance) {
     this.recent = recent;
     this.files = files;
     this.meter = meter;
-    this.upkeep = upkeep;
+    this.maintenance = maintenance;
   }
 
   /** The gaps of the newest checkpoint, for a {@link GapWalk} on any loop. */
@@ -95,8 +95,8 @@ final class KeyGaps {
     /**
      * Takes the next entries of a walk, and returns the rows that are neither hidden nor omitted.
      */
-    List<FiledRow> shown(OnDiskPage page, KeyRange range) {
-      List<FiledRow> rows = new ArrayList<>(page.entries().size());
+    List<OnDiskRow> shown(OnDiskPage page, KeyRange range) {
+      List<OnDiskRow> rows = new ArrayList<>(page.entries().size());
       for (OnDiskPage.Entry entry : page.entries()) {
         if (range.omitsPages() && PageKey.is(entry.key())) {
           // The walk has jumped over the pages, which other walks must still find.
@@ -104,7 +104,7 @@ final class KeyGaps {
         } else if (!isSkipped(
                 entry.namespace(), entry.key(), entry.row().isEmpty(), entry.shadowed())
             && !range.omits(entry.key())) {
-          rows.add(new FiledRow(entry.namespace(), entry.key(), entry.row().orElseThrow()));
+          rows.add(new OnDiskRow(entry.namespace(), entry.key(), entry.row().orElseThrow()));
         }
       }
       report();
@@ -142,7 +142,7 @@ final class KeyGaps {
     private void report() {
       if (skipped > 0) {
         runs.forEach(this::keep);
-        upkeep.skipped(skipped, removed);
+        maintenance.skipped(skipped, removed);
         skipped = 0;
         removed = 0;
       }

@@ -41,9 +41,6 @@ public interface KvStore {
   /** Longest value: the client limit plus headroom for session rows. */
   int VALUE_BYTES_MAX = KeyLimits.VALUE_BYTES_MAX + (64 << 10);
 
-  /** Longest metadata of a checkpoint. */
-  int META_BYTES_MAX = 64 << 20;
-
   /** The header of the checkpoint that the store was opened from or last restored. */
   SnapshotHeader recovered();
 

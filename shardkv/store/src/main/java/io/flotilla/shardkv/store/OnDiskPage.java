@@ -34,7 +34,7 @@ record OnDiskPage(List<Entry> entries, Optional<KeyRange> unread) {
   record Entry(Namespace namespace, ByteString key, Optional<StoredRow> row, int shadowed) {}
 
   /** A row with its namespace and key. */
-  record FiledRow(Namespace namespace, ByteString key, StoredRow row) {}
+  record OnDiskRow(Namespace namespace, ByteString key, StoredRow row) {}
 
   /**
    * Reads from the start of {@code range} until it has {@code pages} pages plus one row, has looked

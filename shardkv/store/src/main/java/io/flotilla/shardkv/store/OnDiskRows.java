@@ -51,8 +51,8 @@ final class OnDiskRows {
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
   private final FileReads reads;
-  private final CompactionScheduler rewrites;
-  private final ReceivedFiles arrived;
+  private final CompactionScheduler compactions;
+  private final ReceivedFiles received;
   private Optional<ParityFiles> parities = Optional.empty();
   private final AtomicReference<Optional<Checkpoint>> committed =
       new AtomicReference<>(Optional.empty());
@@ -73,13 +73,13 @@ final class OnDiskRows {
     this.reads = new FileReads(seams, this::damaged);
     SnapshotOrigin origin = SnapshotOrigin.read(seams.disk(), path);
     this.newest = directory.open(origin.copies().values(), isLost, compacted);
-    this.arrived =
+    this.received =
         new ReceivedFiles(
             seams,
             directory,
             origin,
             restored -> committed.getAndSet(Optional.of(restored)).ifPresent(directory::release));
-    this.rewrites = new CompactionScheduler(seams, directory, this);
+    this.compactions = new CompactionScheduler(seams, directory, this);
   }
 
   /** Starts the scrubber and the parities, and sets the listener for all damage found. */
@@ -341,8 +341,8 @@ final class OnDiskRows {
   }
 
   /** Writes the next checkpoints. */
-  CompactionScheduler rewrites() {
-    return rewrites;
+  CompactionScheduler compactions() {
+    return compactions;
   }
 
   SnapshotSource openSnapshot() {
@@ -377,14 +377,14 @@ final class OnDiskRows {
   }
 
   /** Receives snapshots. */
-  ReceivedFiles arrived() {
-    return arrived;
+  ReceivedFiles received() {
+    return received;
   }
 
   /** Switches to the checkpoint that a sink has committed. */
   void restored() {
     takeOver(committed.getAndSet(Optional.empty()).orElseThrow());
-    rewrites.restored();
+    compactions.restored();
   }
 
   void close() {

@@ -3,7 +3,7 @@ package io.flotilla.shardkv.store;
 import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.store.OnDiskPage.FiledRow;
+import io.flotilla.shardkv.store.OnDiskPage.OnDiskRow;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.Direction;
@@ -48,7 +48,7 @@ final class PageRun {
   /** The namespaces that the filters of {@link #view} do not rule out. */
   private List<Namespace> inFiles = List.of();
 
-  private final List<FiledRow> filed = new ArrayList<>();
+  private final List<OnDiskRow> filed = new ArrayList<>();
   private Optional<KeyRange> unread = Optional.empty();
   private Checkpoint view = Checkpoint.NONE;
   private KeyGaps.Finder finder;
@@ -185,7 +185,7 @@ final class PageRun {
       changed.add(
           namespace, recent.walk(namespace, RowKind.DATA, direction.start(known), direction));
     }
-    for (FiledRow row : filed) {
+    for (OnDiskRow row : filed) {
       if (!takeBefore(row, changed, page) || !page.take(row.key(), row.row())) {
         return false;
       }
@@ -193,7 +193,7 @@ final class PageRun {
     return takeAll(changed, page);
   }
 
-  private boolean takeBefore(FiledRow row, NamespacesWalk changed, PageBuilder page)
+  private boolean takeBefore(OnDiskRow row, NamespacesWalk changed, PageBuilder page)
       throws StoreDamage {
     while (!changed.atEnd() && query.direction().compare(changed.key(), row.key()) < 0) {
       if (!page.take(changed.key(), changed.row().orElseThrow())) {

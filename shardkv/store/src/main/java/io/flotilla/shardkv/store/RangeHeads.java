@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.store.OnDiskPage.FiledRow;
+import io.flotilla.shardkv.store.OnDiskPage.OnDiskRow;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.KeyHead;
@@ -151,9 +151,9 @@ final class RangeHeads {
     }
 
     void take(OnDiskPage slice) {
-      List<FiledRow> rows = finder.shown(slice, range);
+      List<OnDiskRow> rows = finder.shown(slice, range);
       hidden += slice.entries().size() - rows.size();
-      for (FiledRow each : rows) {
+      for (OnDiskRow each : rows) {
         each.row().head().ifPresent(head -> add(new KeyHead(each.key(), head)));
       }
       unread = slice.unread();

@@ -32,9 +32,9 @@ final class SamplePlan {
   private static final double GOLDEN_SHARE = 0.6180339887498949;
 
   private static final Comparator<Cell> LONGEST =
-      Comparator.comparingDouble(cell -> -cell.stretch.length());
+      Comparator.comparingDouble(cell -> -cell.blockRange.length());
   private static final Comparator<Cell> MOST_VARIED =
-      Comparator.<Cell>comparingInt(cell -> cell.stretch.sharedBytes()).thenComparing(LONGEST);
+      Comparator.<Cell>comparingInt(cell -> cell.blockRange.sharedBytes()).thenComparing(LONGEST);
 
   private final ArrayDeque<Cell> cells = new ArrayDeque<>();
   private double chance;
@@ -42,7 +42,7 @@ final class SamplePlan {
   /** The live rows of a block, each of which stands for {@code weight} rows. */
   record Draw(List<KeyHead> rows, double weight) {}
 
-  private record Cell(BlockRange stretch, List<Layer> newer) {}
+  private record Cell(BlockRange blockRange, List<Layer> newer) {}
 
   private interface Cut {
     List<BlockRange> of(BlockRange whole) throws StoreDamage;
@@ -54,8 +54,8 @@ final class SamplePlan {
     this.chance = chance;
     List<Layer> layers = files.layers();
     for (int i = 0; i < layers.size(); i++) {
-      for (BlockRange stretch : layers.get(i).stretches(namespace, range)) {
-        cells.add(new Cell(stretch, layers.subList(0, i)));
+      for (BlockRange blockRange : layers.get(i).blockRanges(namespace, range)) {
+        cells.add(new Cell(blockRange, layers.subList(0, i)));
       }
       if (layers.get(i).hidesBelow(namespace)) {
         break;
@@ -75,7 +75,7 @@ final class SamplePlan {
     for (int entries = 0; entries < entriesMax && !isDone(); ) {
       Cell cell = cells.remove();
       chance = (chance + GOLDEN_SHARE) % 1;
-      BlockRange block = cell.stretch.blockAt(chance);
+      BlockRange block = cell.blockRange.blockAt(chance);
       List<KeyHead> rows = new ArrayList<>();
       TableFile.Cursor cursor = block.walk();
       for (var entry = cursor.next(); entry.isPresent(); entry = cursor.next(), entries++) {
@@ -84,7 +84,7 @@ final class SamplePlan {
           rows.add(new KeyHead(TableKey.keyOf(entry.get().key), head.get()));
         }
       }
-      double weight = cell.stretch.isOneBlock() ? 1 : cell.stretch.length() / block.length();
+      double weight = cell.blockRange.isOneBlock() ? 1 : cell.blockRange.length() / block.length();
       draws.add(new Draw(rows, weight));
     }
     return draws;
@@ -96,10 +96,10 @@ final class SamplePlan {
     cells.clear();
     while (!open.isEmpty() && open.size() + cells.size() < cellsMax) {
       Cell cell = open.remove();
-      if (cell.stretch.isOneBlock()) {
+      if (cell.blockRange.isOneBlock()) {
         cells.add(cell);
       } else {
-        cut.of(cell.stretch).forEach(part -> open.add(new Cell(part, cell.newer)));
+        cut.of(cell.blockRange).forEach(part -> open.add(new Cell(part, cell.newer)));
       }
     }
     cells.addAll(open);

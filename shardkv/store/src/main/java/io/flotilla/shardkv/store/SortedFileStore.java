@@ -11,6 +11,7 @@ import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.snapshot.LostMark;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.checkpoint.Manifest;
 import io.flotilla.shardkv.store.compaction.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.memory.ShortLivedRows;
@@ -52,7 +53,7 @@ public final class SortedFileStore implements KvStore {
   private final ShortLivedRows brief;
   private final OnDiskRows files;
   private final RecentRows.FiledHeads filedHeads;
-  private final StoreMaintenance upkeep;
+  private final StoreMaintenance maintenance;
   private final KeyGaps gaps;
   private final RangeHeads ranges;
   private final LostMark mark;
@@ -70,8 +71,8 @@ public final class SortedFileStore implements KvStore {
     this.brief = new ShortLivedRows(recent);
     this.files = new OnDiskRows(seams, path, lost.isPresent(), compacted);
     this.filedHeads = files::head;
-    this.upkeep = new StoreMaintenance(seams, recent, files);
-    this.gaps = upkeep.gaps();
+    this.maintenance = new StoreMaintenance(seams, recent, files);
+    this.gaps = maintenance.gaps();
     this.ranges = new RangeHeads(seams.loop(), recent, files, gaps);
     this.recovered = files.header();
     this.recoveredMeta = files.meta();
@@ -105,7 +106,7 @@ public final class SortedFileStore implements KvStore {
    */
   public static void delete(StoreSeams seams, String path) throws DiskException {
     for (String name : seams.disk().list(path)) {
-      seams.mapped().deleteLeftover(path, name);
+      seams.mapped().deleteOrphan(path, name);
     }
     seams.disk().delete(path);
   }
@@ -293,7 +294,7 @@ public final class SortedFileStore implements KvStore {
   public void remove(Namespace namespace, RowKind kind, ByteString key) {
     if (!brief.remove(namespace, kind, key)) {
       recent.put(namespace, kind, key, Slot.REMOVED);
-      upkeep.removed(kind);
+      maintenance.removed(kind);
     }
   }
 
@@ -331,7 +332,7 @@ public final class SortedFileStore implements KvStore {
     if (files.isFull()) {
       return false;
     }
-    upkeep.scanned(
+    maintenance.scanned(
         new PageRun(seams.loop(), recent, files, gaps, namespaces, query, reader).start());
     return true;
   }
@@ -345,7 +346,7 @@ public final class SortedFileStore implements KvStore {
   public void dropNamespace(Namespace namespace) {
     brief.passDown();
     recent.drop(namespace);
-    upkeep.dropped();
+    maintenance.dropped();
   }
 
   @Override
@@ -362,18 +363,18 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public boolean wantsCheckpoint(boolean isQuiet) {
-    return upkeep.wantsCheckpoint(isQuiet);
+    return maintenance.wantsCheckpoint(isQuiet);
   }
 
   @Override
   public boolean wastesSpace(StateMachine.Thrift thrift, LiveRows live) {
-    return upkeep.wastesSpace(thrift, live);
+    return maintenance.wastesSpace(thrift, live);
   }
 
   @Override
   public void freeSpace(
       StateMachine.Thrift thrift, LiveRows live, StateMachine.CheckpointDone done) {
-    upkeep.freeSpace(thrift, live, done);
+    maintenance.freeSpace(thrift, live, done);
   }
 
   @Override
@@ -383,10 +384,10 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done) {
-    Check.that(meta.size() <= META_BYTES_MAX, "meta of %d bytes", meta.size());
+    Check.that(meta.size() <= Manifest.META_BYTES_MAX, "meta of %d bytes", meta.size());
     // SAFETY checkpoints-hold-brief-rows: a restart would lose locks and decisions
     brief.passDown();
-    upkeep.checkpoint(new Heading(header, meta), done);
+    maintenance.checkpoint(new Heading(header, meta), done);
   }
 
   @Override
@@ -396,7 +397,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public PinnedRows pin() {
-    return files.pin(entries -> seams.loop().execute(() -> upkeep.skipped(entries, entries)));
+    return files.pin(entries -> seams.loop().execute(() -> maintenance.skipped(entries, entries)));
   }
 
   @Override
@@ -406,18 +407,18 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public SnapshotSink beginRestore(SnapshotHeader header, long length) {
-    return files.arrived().resume(ReceivedFiles.UNKNOWN_SENDER, header, length);
+    return files.received().resume(ReceivedFiles.UNKNOWN_SENDER, header, length);
   }
 
   @Override
   public Optional<SnapshotParts> snapshotParts() {
-    return Optional.of(files.arrived());
+    return Optional.of(files.received());
   }
 
   @Override
   public void restored() {
     files.restored();
-    upkeep.restored();
+    maintenance.restored();
     // SAFETY snapshot-replaces-brief-rows: a lock that is gone would come back
     brief.clear();
     // SAFETY snapshot-replaces-memory: old rows in memory would hide those of the snapshot
@@ -441,7 +442,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public int checkpointsBegun() {
-    return upkeep.checkpointsBegun();
+    return maintenance.checkpointsBegun();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.flotilla.raft.StateMachine.CheckpointDone;
 import io.flotilla.raft.StateMachine.Thrift;
 import io.flotilla.shardkv.store.KvStore.LiveRows;
 import io.flotilla.shardkv.store.checkpoint.Layer;
+import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.compaction.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.compaction.MergeRules;
@@ -79,12 +80,12 @@ final class StoreMaintenance {
   }
 
   private void wasted(long extraWalks, long passedEntries) {
-    files.rewrites().wasted(MergeRules.waste(extraWalks, passedEntries));
+    files.compactions().wasted(MergeRules.waste(extraWalks, passedEntries));
     if (!isCheckpointing
         && !files.isClosed()
         && files.newest().layers().size() > 1
-        && files.rewrites().isWorn()) {
-      files.rewrites().maybeMerge(this::merged);
+        && files.compactions().isWorn()) {
+      files.compactions().maybeMerge(this::merged);
     }
   }
 
@@ -115,7 +116,7 @@ final class StoreMaintenance {
     long worthIt = isQuiet ? 1 : seams.sizes().fileBytes();
     return !isCheckpointing
         && (goneBytes >= worthIt
-            || (isQuiet && hasRemovals && files.rewrites().isWorn())
+            || (isQuiet && hasRemovals && files.compactions().isWorn())
             || seams.memory().isCheckpointDue(recent.activeBytes()));
   }
 
@@ -124,7 +125,7 @@ final class StoreMaintenance {
     if (files.newest().layers().isEmpty()) {
       return false;
     }
-    long filedBytes = MergeRules.size(removedSessions, files.newest().wastedValueBytes());
+    long filedBytes = LayerEntry.sizeOf(removedSessions, files.newest().wastedValueBytes());
     TreeSet<Namespace> namespaces = new TreeSet<>();
     for (Layer layer : files.newest().layers()) {
       filedBytes += layer.entry().size() - layer.overheadBytes();
@@ -132,7 +133,7 @@ final class StoreMaintenance {
     }
     long liveBytes = 0;
     for (Namespace namespace : namespaces) {
-      liveBytes += MergeRules.size(live.rows(namespace), live.bytes(namespace));
+      liveBytes += LayerEntry.sizeOf(live.rows(namespace), live.bytes(namespace));
     }
     return !namespaces.isEmpty()
         && MergeRules.isWasteful(filedBytes - liveBytes, liveBytes, thrift, seams.sizes());
@@ -146,7 +147,7 @@ final class StoreMaintenance {
             () -> {
               // The checkpoint or merge before may have done the work.
               if (wastesSpace(thrift, live)) {
-                files.rewrites().sweep(ended);
+                files.compactions().sweep(ended);
               } else {
                 files.afterReads(() -> seams.loop().execute(done::durable));
               }
@@ -177,13 +178,13 @@ final class StoreMaintenance {
   private void merged(Optional<DiskException> failure) {
     maybeSweep();
     if (failure.isEmpty() && !isCheckpointing) {
-      files.rewrites().maybeMerge(this::merged);
+      files.compactions().maybeMerge(this::merged);
     }
   }
 
   private void maybeSweep() {
     // SAFETY swept-layers-are-not-merged: two writers would replace the same layer
-    if (!isCheckpointing && !files.rewrites().isMerging()) {
+    if (!isCheckpointing && !files.compactions().isMerging()) {
       Optional<Runnable> sweep = wantedSweep;
       wantedSweep = Optional.empty();
       sweep.ifPresent(Runnable::run);
@@ -201,7 +202,7 @@ final class StoreMaintenance {
       ended(Optional.of(new DiskException.Full("a restored checkpoint took its place")));
       return;
     }
-    files.rewrites().checkpoint(next.heading, recent.oldestFrozen(), this::ended);
+    files.compactions().checkpoint(next.heading, recent.oldestFrozen(), this::ended);
   }
 
   private void ended(Optional<DiskException> failure) {
@@ -213,7 +214,7 @@ final class StoreMaintenance {
       // SAFETY checkpoints-shorten-gaps: walks would jump over the rows that leave memory
       gaps.written();
       recent.written();
-      files.rewrites().maybeMerge(this::merged);
+      files.compactions().maybeMerge(this::merged);
     }
     goneBytes = muchGoneBytes();
     maybeSweep();

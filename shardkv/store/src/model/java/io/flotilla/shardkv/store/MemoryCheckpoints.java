@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.checkpoint.HeaderCodec;
+import io.flotilla.shardkv.store.checkpoint.Manifest;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -72,7 +73,7 @@ public final class MemoryCheckpoints {
   static Optional<Image> decode(ByteString bytes) {
     try (DataInputStream in = new DataInputStream(bytes.newInput())) {
       SnapshotHeader header = HeaderCodec.read(in);
-      ByteString meta = HeaderCodec.readBytes(in, KvStore.META_BYTES_MAX);
+      ByteString meta = HeaderCodec.readBytes(in, Manifest.META_BYTES_MAX);
       TreeMap<RowKey, Row> rows = new TreeMap<>();
       for (int left = in.readInt(); left > 0; left--) {
         Namespace namespace = new Namespace(in.readInt(), in.readLong());

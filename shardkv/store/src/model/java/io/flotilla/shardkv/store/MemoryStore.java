@@ -8,6 +8,7 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.store.checkpoint.Manifest;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -168,7 +169,7 @@ public final class MemoryStore implements KvStore {
   @Override
   public void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done) {
     Check.that(!checkpointing, "a second checkpoint at a time");
-    Check.that(meta.size() <= META_BYTES_MAX, "meta of %d bytes", meta.size());
+    Check.that(meta.size() <= Manifest.META_BYTES_MAX, "meta of %d bytes", meta.size());
     checkpointing = true;
     ByteString image = MemoryCheckpoints.encode(header, meta, new TreeMap<>(rows));
     long begunAfter = restores;

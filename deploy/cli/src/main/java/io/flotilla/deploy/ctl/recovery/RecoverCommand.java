@@ -99,7 +99,7 @@ public final class RecoverCommand extends ListingCommand {
               call -> Await.end(call.handle((result, failure) -> true)));
       Recovery recovery = new Recovery(seams, new Output(notice(client, Action.RECOVER)));
       return force.isEmpty()
-          ? list(recovery.prospects())
+          ? list(recovery.assessments())
           : finish(client, order, recovery.run(order));
     } catch (RecoveryException failure) {
       throw CommandFailure.of(exitOf(failure.kind()), "%s", Reasons.of(failure));
@@ -171,7 +171,7 @@ public final class RecoverCommand extends ListingCommand {
     };
   }
 
-  private int list(List<RecoveryAssessment> prospects) throws IOException {
+  private int list(List<RecoveryAssessment> assessments) throws IOException {
     Table table =
         new Table(
             "group",
@@ -185,16 +185,16 @@ public final class RecoverCommand extends ListingCommand {
             "applied",
             "prospect");
     boolean isSound = true;
-    for (RecoveryAssessment prospect : prospects) {
-      GroupMembers group = prospect.group();
-      isSound &= prospect.hasMajority();
-      String text = prospect.text();
+    for (RecoveryAssessment assessment : assessments) {
+      GroupMembers group = assessment.group();
+      isSound &= assessment.hasMajority();
+      String text = assessment.text();
       for (int node : group.nodeIds()) {
-        Optional<ReplicaState> replica = prospect.on(node);
+        Optional<ReplicaState> replica = assessment.on(node);
         table.row(
             group.gid(),
             node,
-            prospect.isRunning(node),
+            assessment.isRunning(node),
             replica.isPresent(),
             replica.map(ReplicaState::isLeader).orElse(false),
             replica.map(ReplicaState::term).orElse(0L),

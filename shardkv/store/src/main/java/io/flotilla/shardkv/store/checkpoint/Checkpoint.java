@@ -6,7 +6,6 @@ import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.shardkv.store.compaction.ValueRules;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -59,7 +58,7 @@ public final class Checkpoint {
     this.manifest = new Manifest(header, meta, layers.stream().map(Layer::entry).toList());
     this.layers = List.copyOf(layers);
     this.files = manifest.files();
-    this.wastedValueBytes = ValueRules.wastedBytes(manifest.tables());
+    this.wastedValueBytes = DeadSpace.wastedBytes(manifest.tables());
     this.size = manifest.layers().stream().mapToLong(LayerEntry::size).sum();
     this.entries = manifest.layers().stream().mapToLong(LayerEntry::entries).sum();
     for (Layer layer : layers) {
@@ -81,12 +80,12 @@ public final class Checkpoint {
     return files;
   }
 
-  /** See {@link ValueRules#wastedBytes}. */
+  /** See {@link DeadSpace#wastedBytes}. */
   public long wastedValueBytes() {
     return wastedValueBytes;
   }
 
-  /** The {@code MergeRules.size} of the entries of all layers. */
+  /** The {@code LayerEntry.sizeOf} of the entries of all layers. */
   public long size() {
     return size;
   }

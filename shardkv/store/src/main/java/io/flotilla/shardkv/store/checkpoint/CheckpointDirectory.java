@@ -40,7 +40,7 @@ public final class CheckpointDirectory {
   private final TableCache cache;
   private final String path;
   private final ManifestFile manifestFile;
-  private final OrphanFiles leftovers;
+  private final OrphanFiles orphans;
   private final AtomicLong diskBytes = new AtomicLong();
   private final TreeMap<String, Integer> uses = new TreeMap<>();
 
@@ -60,7 +60,7 @@ public final class CheckpointDirectory {
     this.cache = seams.cache();
     this.path = path;
     this.manifestFile = ManifestFile.inForce(disk, path);
-    this.leftovers = new OrphanFiles(seams, path);
+    this.orphans = new OrphanFiles(seams, path);
   }
 
   /**
@@ -80,14 +80,14 @@ public final class CheckpointDirectory {
     }
     disk.dirSync("");
     Manifest manifest = manifestFile.read();
-    findLeftovers(manifest, spared);
+    findOrphans(manifest, spared);
     current = openTables(manifest, table -> !table.hasBlocks());
     retain(current);
     // An old manifest that somebody has put back does not list the newest files.
     this.isLost = isLost || manifest.header().position().index() < compacted;
     // SAFETY condemned-files-stay: they may be the last copy until their replacement is complete
     if (!this.isLost && manifestFile.exists()) {
-      leftovers.delete();
+      orphans.delete();
     }
     return current;
   }
@@ -96,7 +96,7 @@ public final class CheckpointDirectory {
   public void regained() throws DiskException {
     if (!isClosed) {
       isLost = false;
-      leftovers.delete();
+      orphans.delete();
     }
   }
 
@@ -213,15 +213,15 @@ public final class CheckpointDirectory {
     current = next;
     retain(next);
     discardDoubtful(next.manifest());
-    next.files().forEach(file -> leftovers.adopted(file.name()));
+    next.files().forEach(file -> orphans.adopted(file.name()));
     if (!isLost) {
-      tryToDeleteLeftovers();
+      tryToDeleteOrphans();
     }
   }
 
-  private void tryToDeleteLeftovers() {
+  private void tryToDeleteOrphans() {
     try {
-      leftovers.delete();
+      orphans.delete();
     } catch (DiskException failure) {
       // The next checkpoint tries again.
     }
@@ -250,8 +250,8 @@ public final class CheckpointDirectory {
    */
   public void makeRoomForSnapshot(long bytes) throws DiskException {
     long lacking = bytes - disk.freeSpace();
-    if (!isClosed && lacking > 0 && (!isLost || lacking <= leftovers.unwantedBytes())) {
-      leftovers.delete();
+    if (!isClosed && lacking > 0 && (!isLost || lacking <= orphans.unwantedBytes())) {
+      orphans.delete();
     }
   }
 
@@ -278,23 +278,23 @@ public final class CheckpointDirectory {
 
   /** Whether the file may belong to a condemned checkpoint, and so cannot be deleted yet. */
   public boolean isSetAside(FileEntry file) {
-    return isLost && leftovers.keeps(file.name());
+    return isLost && orphans.keeps(file.name());
   }
 
   /**
    * Whether the file is deleted with the {@link OrphanFiles}, so that no checkpoint may take it.
    */
   public boolean isUnwanted(FileEntry file) {
-    return leftovers.isUnwanted(file.name());
+    return orphans.isUnwanted(file.name());
   }
 
   /** Deletes a file that no checkpoint of this store has, as soon as it is not set aside. */
   public void deleteIfPresent(FileEntry file) throws DiskException {
     String name = file.name();
     if (isSetAside(file)) {
-      leftovers.add(name, /* isWanted= */ false);
+      orphans.add(name, /* isWanted= */ false);
     } else if (disk.exists(path + "/" + name)) {
-      mapped.deleteLeftover(path, name);
+      mapped.deleteOrphan(path, name);
     }
   }
 
@@ -345,7 +345,7 @@ public final class CheckpointDirectory {
     }
   }
 
-  private void findLeftovers(Manifest manifest, Collection<FileEntry> spared) throws DiskException {
+  private void findOrphans(Manifest manifest, Collection<FileEntry> spared) throws DiskException {
     Set<String> listed = namesOf(manifest.files());
     Set<String> wanted = namesOf(spared);
     for (String name : disk.list(path)) {
@@ -354,7 +354,7 @@ public final class CheckpointDirectory {
       if (name.equals(MANIFEST_DRAFT)) {
         disk.delete(path + "/" + name);
       } else if (ManifestFile.isCondemned(name) || (number.isPresent() && !listed.contains(name))) {
-        leftovers.add(name, wanted.contains(name));
+        orphans.add(name, wanted.contains(name));
       }
     }
     spared.forEach(file -> lastNumber = Math.max(lastNumber, file.number()));

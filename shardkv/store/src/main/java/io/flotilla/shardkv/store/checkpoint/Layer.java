@@ -2,7 +2,6 @@ package io.flotilla.shardkv.store.checkpoint;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
-import io.flotilla.shardkv.store.compaction.MergeRules;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -55,8 +54,9 @@ public final class Layer {
   }
 
   /**
-   * The {@link MergeRules#size} of the entries that are not live data of clients, and that a sweep
-   * would still keep. It is not stored, so it is 0 after a start until a sweep has measured it.
+   * The {@linkplain LayerEntry#sizeOf size} of the entries that are not live data of clients, and
+   * that a sweep would still keep. It is not stored, so it is 0 after a start until a sweep has
+   * measured it.
    */
   public long overheadBytes() {
     return overheadBytes;
@@ -125,12 +125,13 @@ public final class Layer {
   }
 
   /**
-   * This layer with {@code merged} in place of the namespaces of a step. The merge's earlier steps
-   * have left no table that has keys on both sides of this one's start.
+   * This layer with {@code merged} in place of the namespaces of one step of a merge, from {@code
+   * first} to before {@code next}. The merge's earlier steps have left no table that has keys on
+   * both sides of this one's start.
    */
-  public Optional<Layer> after(MergeRules.Step step, Optional<Layer> merged) {
-    Optional<Namespace> next = step.next();
-    byte[] from = step.first().map(TableKey::startOf).orElse(new byte[0]);
+  public Optional<Layer> after(
+      Optional<Namespace> first, Optional<Namespace> next, Optional<Layer> merged) {
+    byte[] from = first.map(TableKey::startOf).orElse(new byte[0]);
     List<TableFile> kept = new ArrayList<>();
     List<NamespaceEntry> entries = new ArrayList<>();
     tables.stream()
@@ -174,23 +175,23 @@ public final class Layer {
   }
 
   /** The blocks with the data rows of a range, for each table that has any. */
-  public List<BlockRange> stretches(Namespace namespace, KeyRange range) throws StoreDamage {
+  public List<BlockRange> blockRanges(Namespace namespace, KeyRange range) throws StoreDamage {
     byte[] from = TableKey.of(namespace, RowKind.DATA, range.from());
     byte[] to =
         range.to().isEmpty()
             ? TableKey.endOf(namespace, RowKind.DATA)
             : TableKey.of(namespace, RowKind.DATA, range.to());
-    List<BlockRange> stretches = new ArrayList<>();
+    List<BlockRange> blockRanges = new ArrayList<>();
     int first = tableOf(from);
     int last = tableOf(to);
     for (int i = Math.max(0, first); i <= last; i++) {
       byte[] start = i == first ? from : tables.get(i).firstKey();
       byte[] end = i == last ? to : tables.get(i + 1).firstKey();
       if (Arrays.compareUnsigned(start, end) < 0) {
-        stretches.add(BlockRange.of(tables.get(i), start, end));
+        blockRanges.add(BlockRange.of(tables.get(i), start, end));
       }
     }
-    return stretches;
+    return blockRanges;
   }
 
   /** The last table whose first key is not above {@code key}; -1 if there is none. */

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.store.checkpoint;
 
-import io.flotilla.shardkv.store.compaction.MergeRules;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.table.TableEntry;
 import java.util.List;
@@ -12,6 +11,9 @@ import java.util.List;
  * @param namespaces the namespaces that it covers, ascending
  */
 public record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
+  /** What a table takes for an entry, beside its key and value. */
+  private static final int ENTRY_BYTES = 32;
+
   public LayerEntry {
     tables = List.copyOf(tables);
     namespaces = List.copyOf(namespaces);
@@ -43,8 +45,13 @@ public record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespace
     return namespaces.stream().mapToLong(entry -> entry.rows() + entry.removed()).sum();
   }
 
-  /** The {@link MergeRules#size} of its entries. */
+  /** The estimated size of its entries. */
   public long size() {
-    return MergeRules.size(entries(), rowBytes());
+    return sizeOf(entries(), rowBytes());
+  }
+
+  /** The estimated size in tables of entries whose keys and values have {@code bytes} in all. */
+  public static long sizeOf(long entries, long bytes) {
+    return entries * ENTRY_BYTES + bytes;
   }
 }

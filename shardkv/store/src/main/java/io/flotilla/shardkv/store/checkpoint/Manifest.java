@@ -16,6 +16,9 @@ import java.util.function.LongUnaryOperator;
  * @param layers its layers, newest first
  */
 public record Manifest(SnapshotHeader header, ByteString meta, List<LayerEntry> layers) {
+  /** Longest metadata of a checkpoint. */
+  public static final int META_BYTES_MAX = 64 << 20;
+
   /** The manifest of a store without a checkpoint. */
   public static final Manifest NONE =
       new Manifest(SnapshotHeader.NONE, ByteString.EMPTY, List.of());

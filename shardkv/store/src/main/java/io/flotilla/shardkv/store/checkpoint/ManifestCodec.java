@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store.checkpoint;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Crc;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.table.FileEntry;
@@ -32,7 +31,7 @@ public final class ManifestCodec {
   static final int VERSION = 4;
 
   private static final long MAGIC = 0x464c_4f54_434b_5054L;
-  private static final int BODY_BYTES_MAX = KvStore.META_BYTES_MAX + (32 << 20);
+  private static final int BODY_BYTES_MAX = Manifest.META_BYTES_MAX + (32 << 20);
   public static final int LAYERS_MAX = 1 << 4;
   private static final int TABLES_MAX = 1 << 16;
   private static final int NAMESPACES_MAX = 1 << 18;
@@ -113,7 +112,7 @@ public final class ManifestCodec {
 
   private static Manifest readBody(DataInputStream in, int version) throws IOException {
     SnapshotHeader header = HeaderCodec.read(in);
-    ByteString meta = HeaderCodec.readBytes(in, KvStore.META_BYTES_MAX);
+    ByteString meta = HeaderCodec.readBytes(in, Manifest.META_BYTES_MAX);
     List<LayerEntry> layers = new ArrayList<>();
     for (int left = bounded(in.readInt(), LAYERS_MAX); left > 0; left--) {
       layers.add(readLayer(in, version));

@@ -69,7 +69,7 @@ final class OrphanFiles {
     if (!kept.isEmpty()) {
       for (String name : unwanted) {
         if (disk.exists(directory + "/" + name)) {
-          mapped.deleteLeftover(directory, name);
+          mapped.deleteOrphan(directory, name);
         }
       }
       unwanted.clear();

@@ -173,7 +173,7 @@ public final class CheckpointWriter {
     List<Layer> layers = new ArrayList<>();
     for (int i = 0; i < inputs.size(); i++) {
       Optional<Layer> merged = i == inputs.size() - 1 ? writer.layer() : Optional.empty();
-      inputs.get(i).after(plan.step(), merged).ifPresent(layers::add);
+      inputs.get(i).after(plan.step().first(), plan.step().next(), merged).ifPresent(layers::add);
     }
     return layers;
   }

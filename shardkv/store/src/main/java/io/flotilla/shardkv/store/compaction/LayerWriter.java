@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.checkpoint.CheckpointDirectory;
 import io.flotilla.shardkv.store.checkpoint.Layer;
+import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.memory.Overlay;
 import io.flotilla.shardkv.store.row.Direction;
@@ -195,7 +196,7 @@ public final class LayerWriter {
     long bytes = row.isPresent() ? key.size() + row.get().valueBytes() : 0;
     int rows = row.isPresent() ? 1 : 0;
     namespaces.set(last, entry.plus(rows, 1 - rows, bytes));
-    indexBytes += kind == RowKind.EXPIRY ? MergeRules.size(rows, bytes) : 0;
+    indexBytes += kind == RowKind.EXPIRY ? LayerEntry.sizeOf(rows, bytes) : 0;
   }
 
   private void finishTable() throws DiskException, StoreDamage {

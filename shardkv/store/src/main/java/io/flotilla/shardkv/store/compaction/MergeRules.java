@@ -1,6 +1,9 @@
 package io.flotilla.shardkv.store.compaction;
 
+import static io.flotilla.shardkv.store.resources.MergeTurns.LAYERS_WITHOUT_SPACE_MAX;
+
 import io.flotilla.raft.StateMachine.Thrift;
+import io.flotilla.shardkv.store.checkpoint.DeadSpace;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.checkpoint.ManifestCodec;
@@ -19,9 +22,6 @@ public final class MergeRules {
    */
   private static final int WIDTH = 4;
 
-  /** From this many layers on, merges do not rest. */
-  public static final int LAYERS_BEHIND = 9;
-
   /**
    * A checkpoint absorbs a small oldest layer of up to this multiple of its size, to save a merge.
    */
@@ -36,20 +36,8 @@ public final class MergeRules {
   /** A small store is merged whole when one in this many rows of the oldest may be stale. */
   private static final int STALE_SHARE = 4;
 
-  /**
-   * If merges are too slow or have no space, checkpoints absorb layers to stay at this many. They
-   * then take longer, which slows the writers.
-   */
-  public static final int LAYERS_WITHOUT_SPACE_MAX = 12;
-
-  /** What a table takes for an entry, beside its key and value. */
-  private static final int ENTRY_BYTES = 32;
-
   /** A table takes at most this part of the free space, so that a sweep has room for its copy. */
   private static final int TABLE_SHARE = 32;
-
-  /** When space is short, dead entries are worth copying this multiple of live ones. */
-  private static final int COPIED_PER_DEAD_MAX = 32;
 
   /** Beginning a walk in a layer takes about as long as merging entries of this size. */
   private static final int WALK_BYTES = 512;
@@ -74,11 +62,6 @@ public final class MergeRules {
       long bytes) {}
 
   private MergeRules() {}
-
-  /** The estimated size in tables of entries whose keys and values have {@code bytes} in all. */
-  public static long size(long entries, long bytes) {
-    return entries * ENTRY_BYTES + bytes;
-  }
 
   /** The size at which the next table ends. */
   static long tableBytes(long bytesMax, long freeBytes) {
@@ -116,13 +99,13 @@ public final class MergeRules {
         > switch (thrift) {
           case BUSY -> Math.max(liveBytes, sizes.fileBytes());
           case QUIET -> Math.max(liveBytes / 2, 16 * sizes.smallBytes());
-          case URGENT -> Math.max(liveBytes / COPIED_PER_DEAD_MAX, sizes.smallBytes());
+          case URGENT -> Math.max(liveBytes / DeadSpace.COPIED_PER_DEAD_MAX, sizes.smallBytes());
         };
   }
 
   /** The size of a merge that takes as long as so many walks and passed entries. */
   public static long waste(long extraWalks, long passedEntries) {
-    return extraWalks * WALK_BYTES + size(passedEntries, 0);
+    return extraWalks * WALK_BYTES + LayerEntry.sizeOf(passedEntries, 0);
   }
 
   /**
@@ -132,11 +115,6 @@ public final class MergeRules {
    */
   public static boolean isWorthOneLayer(long waste, long size, StoreSizes sizes) {
     return waste > size + sizes.fileBytes() / SMALLEST_MERGE_SHARE;
-  }
-
-  /** Whether a sweep replaces a table. */
-  static boolean isWorthACopy(long deadBytes, long keptBytes) {
-    return deadBytes * COPIED_PER_DEAD_MAX > keptBytes;
   }
 
   /**
@@ -204,7 +182,9 @@ public final class MergeRules {
     for (LayerEntry layer : inputs) {
       for (NamespaceEntry entry : layer.namespaces()) {
         sizes.merge(
-            entry.namespace(), size(entry.rows() + entry.removed(), entry.bytes()), Long::sum);
+            entry.namespace(),
+            LayerEntry.sizeOf(entry.rows() + entry.removed(), entry.bytes()),
+            Long::sum);
       }
     }
     List<Namespace> taken = new ArrayList<>();
@@ -240,7 +220,7 @@ public final class MergeRules {
         }
       }
     }
-    int share = size(rows, bytes) <= sizes.smallStoreBytes() ? STALE_SHARE : 1;
+    int share = LayerEntry.sizeOf(rows, bytes) <= sizes.smallStoreBytes() ? STALE_SHARE : 1;
     return staleRows > 0 && (staleRows * share >= rows || staleBytes * share >= bytes);
   }
 

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.compaction;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.checkpoint.CheckpointDirectory;
+import io.flotilla.shardkv.store.checkpoint.DeadSpace;
 import io.flotilla.shardkv.store.checkpoint.Layer;
 import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -152,7 +153,7 @@ public final class Sweeper {
     List<TableEntry> tables =
         layers.stream().flatMap(layer -> layer.entry().tables().stream()).toList();
     emptying = ValueRules.toEmpty(tables, seams.space().room(), seams.sizes());
-    if (emptying.isEmpty() && ValueRules.wastedBytes(tables) > 0) {
+    if (emptying.isEmpty() && DeadSpace.wastedBytes(tables) > 0) {
       lackOfSpace = Optional.of(new DiskException.Full("no space to move large values"));
     }
     return !emptying.isEmpty();
@@ -182,7 +183,7 @@ public final class Sweeper {
       return true;
     }
     long neededBytes = table.copyBytes() + 2L * TableFile.PAGE_BYTES;
-    if (isFirstPass && !MergeRules.isWorthACopy(table.deadBytes(), table.keptBytes())) {
+    if (isFirstPass && !DeadSpace.isWorthACopy(table.deadBytes(), table.keptBytes())) {
       finishTable(table, table.deadBytes());
     } else if (seams.disk().freeSpace() < neededBytes) {
       DiskException full =

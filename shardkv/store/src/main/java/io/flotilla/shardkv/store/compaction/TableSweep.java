@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.compaction;
 
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Layer;
+import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -134,7 +135,7 @@ final class TableSweep {
 
   private long count(byte[] key, Optional<StoredRow> row) throws StoreDamage {
     long bytes = row.isPresent() ? TableKey.keyBytes(key) + row.get().valueBytes() : 0;
-    long size = MergeRules.size(1, bytes);
+    long size = LayerEntry.sizeOf(1, bytes);
     long stayingBytes = TableWriter.mayStay(row, staying) ? row.orElseThrow().valueBytes() : 0;
     if (isDead(key, row)) {
       Namespace namespace = TableKey.namespaceOf(key);

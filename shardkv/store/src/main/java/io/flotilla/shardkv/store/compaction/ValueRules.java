@@ -1,16 +1,14 @@
 package io.flotilla.shardkv.store.compaction;
 
+import io.flotilla.shardkv.store.checkpoint.DeadSpace;
 import io.flotilla.shardkv.store.checkpoint.Manifest;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableEntry.Share;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -42,11 +40,6 @@ public final class ValueRules {
     return references < REFERENCES_MAX ? staying(sizes) : file -> false;
   }
 
-  /** The bytes that no table refers to, in the files that are worth emptying. */
-  public static long wastedBytes(List<TableEntry> tables) {
-    return wasteful(tables).stream().mapToLong(ValueRules::deadBytes).sum();
-  }
-
   /**
    * The files that a sweep empties next, with the emptiest first. Their space returns only when all
    * tables that refer to them are written again. So the values that move together should outweigh
@@ -58,7 +51,7 @@ public final class ValueRules {
         Math.min(
             roomBytes / ROOM_SHARE,
             Math.max(MergeRules.STEP_TABLES * sizes.fileBytes(), tableBytes));
-    List<Share> fitting = wasteful(tables);
+    List<Share> fitting = DeadSpace.wasteful(tables);
     fitting.removeIf(share -> share.usedBytes() > roomBytes);
     fitting.sort(
         Comparator.comparingDouble(share -> (double) share.usedBytes() / share.file().bytes()));
@@ -84,21 +77,5 @@ public final class ValueRules {
       files.add(share.file());
     }
     return files;
-  }
-
-  /** The files that are worth emptying, each with what all tables use of it. */
-  private static List<Share> wasteful(List<TableEntry> tables) {
-    Map<FileEntry, Long> used = new LinkedHashMap<>();
-    for (TableEntry table : tables) {
-      table.values().forEach(share -> used.merge(share.file(), share.usedBytes(), Long::sum));
-    }
-    List<Share> files = new ArrayList<>();
-    used.forEach((file, bytes) -> files.add(new Share(file, bytes)));
-    files.removeIf(share -> !MergeRules.isWorthACopy(deadBytes(share), share.usedBytes()));
-    return files;
-  }
-
-  private static long deadBytes(Share share) {
-    return share.file().bytes() - share.usedBytes();
   }
 }

@@ -2,14 +2,14 @@
  * The in-memory part of a store: changes since the last checkpoint, and cached rows.
  *
  * <pre>
- * ShortLivedRows                         rows that will soon be removed, such as locks
- * RecentRows                        the overlays of one store
- * ├ UnwrittenRows                   visits them for a sample
- * └ Overlay                         one layer in memory
- *   ├ KeyIndex, RowPages            a hash table over pages of bytes
- *   ├ PrefixSet                     the prefixes that the sorted rows of one table have
- *   └ RowTable, RecordSort          list and order the rows of one table
- * TableMemory, PagePool             the node's memory budget; reused pages
+ * ShortLivedRows            rows that will soon be removed, such as locks
+ * RecentRows                the overlays of one store
+ * ├ UnwrittenRows           visits them for a sample
+ * └ Overlay                 one layer in memory
+ *   ├ KeyIndex, RowPages    a hash table over pages of bytes
+ *   ├ PrefixSet             the prefixes that the sorted rows of one table have
+ *   └ RowTable, RecordSort  list and order the rows of one table
+ * TableMemory, PagePool     the node's memory budget; reused pages
  * </pre>
  */
 package io.flotilla.shardkv.store.memory;

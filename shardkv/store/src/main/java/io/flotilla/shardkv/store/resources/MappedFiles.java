@@ -40,7 +40,7 @@ public final class MappedFiles {
   }
 
   /** Deletes a file of a closed store. Its space returns when the directory is no longer pinned. */
-  public void deleteLeftover(String directory, String name) throws DiskException {
+  public void deleteOrphan(String directory, String name) throws DiskException {
     String path = directory + "/" + name;
     Readers pinned = readers.get(directory);
     if (pinned == null || disk.isLinked(path)) {

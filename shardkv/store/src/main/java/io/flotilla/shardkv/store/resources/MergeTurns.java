@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.store.resources;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.store.compaction.MergeRules;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
@@ -11,6 +10,15 @@ import java.util.PriorityQueue;
  * first, because it removes layers soonest. On the file loop.
  */
 public final class MergeTurns {
+  /** From this many layers on, merges do not rest. */
+  private static final int LAYERS_BEHIND = 9;
+
+  /**
+   * If merges are too slow or have no space, checkpoints absorb layers to stay at this many. They
+   * then take longer, which slows the writers.
+   */
+  public static final int LAYERS_WITHOUT_SPACE_MAX = 12;
+
   private record Slice(long mergeBytes, long number, int layers, Runnable work) {}
 
   private final EventLoop fileLoop;
@@ -40,8 +48,8 @@ public final class MergeTurns {
 
   /** Rises from 0 towards 1 while merges are behind. Any loop. */
   double pressure() {
-    int spare = MergeRules.LAYERS_WITHOUT_SPACE_MAX + 1 - MergeRules.LAYERS_BEHIND;
-    return Math.max(0, Math.min(1, (double) (layersMax - MergeRules.LAYERS_BEHIND) / spare));
+    int spare = LAYERS_WITHOUT_SPACE_MAX + 1 - LAYERS_BEHIND;
+    return Math.max(0, Math.min(1, (double) (layersMax - LAYERS_BEHIND) / spare));
   }
 
   private void turn() {
@@ -53,7 +61,7 @@ public final class MergeTurns {
     waiting.remove().work.run();
     layersMax = waiting.stream().mapToInt(Slice::layers).max().orElse(0);
     // Unless they are behind, merges use at most half of the loop's time.
-    boolean isBehind = layersMax >= MergeRules.LAYERS_BEHIND;
+    boolean isBehind = layersMax >= LAYERS_BEHIND;
     fileLoop.schedule(isBehind ? 0 : fileLoop.nanoTime() - startNanos, this::turn);
   }
 }

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 final class CheckpointSink implements SnapshotSink {
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
-  private final ReceivedFiles arrived;
+  private final ReceivedFiles received;
   private final int sender;
   private final SnapshotHeader header;
   private final long length;
@@ -53,13 +53,13 @@ final class CheckpointSink implements SnapshotSink {
   CheckpointSink(
       StoreSeams seams,
       CheckpointDirectory directory,
-      ReceivedFiles arrived,
+      ReceivedFiles received,
       int sender,
       SnapshotHeader header,
       long length) {
     this.seams = seams;
     this.directory = directory;
-    this.arrived = arrived;
+    this.received = received;
     this.sender = sender;
     this.header = header;
     this.length = length;
@@ -108,7 +108,7 @@ final class CheckpointSink implements SnapshotSink {
       checkpoint = directory.openTables(staged, table -> false);
       directory.draft(staged);
     } catch (StoreDamage damage) {
-      arrived.discard();
+      received.discard();
       return false;
     } catch (DiskException failure) {
       throw failed(failure);
@@ -119,10 +119,10 @@ final class CheckpointSink implements SnapshotSink {
             .filter(file -> !directory.isInUse(file))
             .map(FileEntry::number)
             .toList();
-    arrived.keep(0);
+    received.keep(0);
     directory.commitDraft(checkpoint, numbers);
     directory.countRestore();
-    arrived.committed(checkpoint);
+    received.committed(checkpoint);
     return true;
   }
 
@@ -135,7 +135,7 @@ final class CheckpointSink implements SnapshotSink {
     closeFile();
     base.ifPresent(directory::release);
     if (sender == ReceivedFiles.UNKNOWN_SENDER) {
-      arrived.discard();
+      received.discard();
     }
   }
 
@@ -143,9 +143,9 @@ final class CheckpointSink implements SnapshotSink {
   private DiskException failed(DiskException failure) {
     closeFile();
     if (failure instanceof DiskException.Full) {
-      arrived.discard();
+      received.discard();
     } else if (!missing.isEmpty()) {
-      arrived.delete(missing.element());
+      received.delete(missing.element());
     }
     return failure;
   }
@@ -178,18 +178,18 @@ final class CheckpointSink implements SnapshotSink {
     }
     base = Optional.of(directory.current());
     directory.retain(directory.current());
-    Manifest local = arrived.expect(sender, decoded.get());
+    Manifest local = received.expect(sender, decoded.get());
     for (FileEntry file : local.files()) {
-      long bytes = directory.isInUse(file) ? file.bytes() : arrived.bytesOf(file);
+      long bytes = directory.isInUse(file) ? file.bytes() : received.bytesOf(file);
       if (bytes > 0) {
         earlier.put(file.name(), bytes);
         keptBytes += bytes;
       }
     }
-    arrived.keep(keptBytes);
+    received.keep(keptBytes);
     directory.makeRoomForSnapshot(length - keptBytes);
     directory.checkFreeSpace(length - keptBytes);
-    arrived.record();
+    received.record();
     manifest = Optional.of(local);
     missing.addAll(local.files());
   }
@@ -231,7 +231,7 @@ final class CheckpointSink implements SnapshotSink {
     FileEntry next = missing.element();
     if (current.isEmpty() && directory.isSetAside(next)) {
       // What can be read of it must stay, so the next transfer gives the new file another number.
-      arrived.delete(next);
+      received.delete(next);
       abort();
       return 0;
     }
@@ -243,7 +243,7 @@ final class CheckpointSink implements SnapshotSink {
     int taken = (int) Math.min(next.bytes() - file.length(), bytes.size());
     file.append(bytes.substring(0, taken).toByteArray(), 0, taken);
     keptBytes += taken;
-    arrived.keep(keptBytes);
+    received.keep(keptBytes);
     if (file.length() == next.bytes()) {
       file.finish();
       closeFile();
@@ -258,7 +258,7 @@ final class CheckpointSink implements SnapshotSink {
       seams.disk().dirSync(directory.path());
       missing.remove();
     } else {
-      arrived.delete(file);
+      received.delete(file);
       abort();
     }
   }

@@ -6,11 +6,11 @@
  * ├ TableEntry, FileEntry, FileCheck      its files with sizes and checksums; compares them
  * ├ LargeValue                            reads a value from a values file
  * ├ Records                               the two layouts
- * │ ├ BlockRecords, Block, Packing        compressed blocks, verified when they are read
+ * │ ├ BlockRecords, Block, Compression    compressed blocks, verified when they are read
  * │ ├ PairRecords                         one pair for each row
  * │ └ IntactRecords                       either, without what cannot be read
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys and prefixes
- * ├ Stretch                               divides a run of blocks by the index
+ * ├ BlockRange                            divides a run of blocks by the index
  * ├ TableCache                            bounds the filters on the heap
  * ├ ColdReads                             knows whether lookups wait for the disk
  * ├ TableKey, TableRecord, TableChecksum  its format

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.compaction.MergeRules.Run;
+import io.flotilla.shardkv.store.resources.MergeTurns;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.Namespace;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class MergeRulesTest {
     assertThat(MergeRules.fitting(layers(2, 10, 50), 3, 20 * MEGA)).isEqualTo(2);
     assertThat(MergeRules.fitting(layers(2, 10, 50), 3, 0)).isZero();
 
-    List<LayerEntry> many = Collections.nCopies(MergeRules.LAYERS_WITHOUT_SPACE_MAX, layer(10));
+    List<LayerEntry> many = Collections.nCopies(MergeTurns.LAYERS_WITHOUT_SPACE_MAX, layer(10));
     assertThat(MergeRules.fitting(many, many.size(), 0)).isOne();
   }
 
@@ -113,7 +114,7 @@ final class MergeRulesTest {
       replace(
           layers, new Run(0, MergeRules.absorbed(layers, 9 * MEGA, layers.size() - 4, SIZES)), 9);
     }
-    assertThat(layers).hasSize(MergeRules.LAYERS_WITHOUT_SPACE_MAX);
+    assertThat(layers).hasSize(MergeTurns.LAYERS_WITHOUT_SPACE_MAX);
   }
 
   /** Replaces some layers with one, and returns its size. */

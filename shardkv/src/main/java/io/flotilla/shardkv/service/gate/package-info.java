@@ -1,0 +1,14 @@
+/**
+ * Admission control. A gate lets a call pass, refuses it, or holds it. {@code Operations} has their
+ * order.
+ *
+ * <pre>
+ * LevelGate             refuses calls above the feature level
+ * ShardGate             checks ownership, and holds calls during a move
+ * WriteThrottle         slows writes that outpace a copy or the files
+ * SpaceGate, Shortages  refuse new data above a quota
+ * ExpiryGate            removes due keys first, and holds calls meanwhile
+ * └ Deadlines           tells due keys from those that a lock keeps alive
+ * </pre>
+ */
+package io.flotilla.shardkv.service.gate;

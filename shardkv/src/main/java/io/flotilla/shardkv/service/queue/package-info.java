@@ -1,0 +1,12 @@
+/**
+ * Holds the calls that must wait, within bounds and fairly among users.
+ *
+ * <pre>
+ * WaitingRoom    has one queue for each reason
+ * ├ WaitQueue    holds each WaitingCall until it may go on
+ * │ └ FairQueue  the turns of users, and of their connections
+ * └ TaskLimiter  limits concurrent tasks
+ * Pacer          a rate at which small work passes large
+ * </pre>
+ */
+package io.flotilla.shardkv.service.queue;

@@ -1,0 +1,12 @@
+/**
+ * The replicas of this node, as its services use them.
+ *
+ * <pre>
+ * OpenGroup        one replica, with its Raft group and its state machine
+ * ├ PausableGroup  holds proposals while a cut is taken
+ * │ └ EraOpener    logs a new era before a leader's first proposal
+ * └ LogGate        makes writes take turns at a full log
+ * GroupShard       names a shard in one group
+ * </pre>
+ */
+package io.flotilla.shardkv.service.replica;
