@@ -6,7 +6,6 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.store.Store;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,123 +13,108 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The keys on which commits of this node have lately met other writers.
+ * Decides where the jobs on contended keys run. Owned by the loop.
  *
- * <p>Each has an <i>anchor</i>, in whose slot's queue its jobs run. At first that is the key
- * itself. A job with several such keys gives them all the best of their anchors, so that jobs which
- * would conflict meet in one queue, and all nodes choose the same one. The keys of a
- * <i>structure</i> need no conflict first. Owned by the loop.
+ * <p>A contended key has an <i>anchor</i>, which is a key whose leader runs its jobs. After a
+ * conflict, a key is its own anchor. <b>A job runs at the least anchor of its keys, and passes that
+ * anchor on to them.</b> So jobs that would conflict meet in one queue, and the nodes choose the
+ * same one without asking each other.
+ *
+ * <p>The workers of a job queue would take many conflicts to meet in this way. So their jobs
+ * {@linkplain #declaredAnchor declare} an anchor, which ranks before those of conflicts and makes
+ * all their keys contended.
  */
 final class Contention {
   /** After this time, a key needs another conflict, which costs about three commits. */
-  static final long NANOS = 2_000_000_000L;
+  private static final long ANCHOR_NANOS = 2_000_000_000L;
 
   private static final int KEYS_MAX = 1_024;
 
-  /** A script that declares so many keys works on one structure, such as a queue of BullMQ. */
-  private static final int STRUCTURE_KEYS_MIN = 6;
+  /** A conflict of scripts that lock keys in so many shards can cost seconds. */
+  private static final int WIDE_KEYS_MIN = 6;
 
-  /** Where an anchor comes from, the best first. */
-  private enum Reason {
-    /** The common prefix of a structure's keys, which all its scripts find at every node. */
-    STRUCTURE,
-    /** The source of a blocking pop, whose producers know no other key. */
-    SOURCE,
-    CONFLICT
-  }
-
-  private static final Comparator<Anchor> BEST_FIRST =
-      Comparator.comparing(Anchor::reason)
-          .thenComparingInt(anchor -> KeySlot.slot(anchor.key()))
-          .thenComparing((one, other) -> Long.signum(other.untilNanos() - one.untilNanos()));
+  /** A job with more keys in several slots would hold up its queue for too long. */
+  private static final int WIDE_KEYS_MAX = 32;
 
   /** It keeps its end when it is passed on, so that none outlives the jobs that gave rise to it. */
-  private record Anchor(ByteString key, Reason reason, long untilNanos) {}
+  private record Anchor(ByteString key, boolean isOfConflict, long untilNanos) {}
+
+  /** A prefix ranks before its keys, so a pop on a key of a wide script follows that script. */
+  private static final Comparator<Anchor> RANK =
+      Comparator.comparing(Anchor::isOfConflict)
+          .thenComparing(Anchor::key, KeyOrder.UNSIGNED)
+          .thenComparing((one, other) -> Long.signum(other.untilNanos() - one.untilNanos()));
 
   private final Store store;
-  private final Map<ByteString, Anchor> anchors = new LinkedHashMap<>();
 
-  /** The oldest comes first. */
-  private final Map<ByteString, Long> untilNanos = new LinkedHashMap<>();
+  /** The key that has waited longest for a job or a conflict comes first. */
+  private final Map<ByteString, Anchor> anchors = new LinkedHashMap<>();
 
   Contention(Store store) {
     this.store = store;
   }
 
-  /** Nodes of an earlier level take no forwarded jobs. */
-  void note(List<ByteString> keys) {
-    if (store.level().getAsInt() < FeatureLevel.SIXTH) {
-      return;
+  /** Applies the rule to a job. Empty if the job runs at this node, apart from other keys. */
+  Optional<ByteString> place(Job job) {
+    Optional<ByteString> declared = declaredAnchor(job);
+    boolean isContended = covers(job.keys());
+    if ((declared.isEmpty() && !isContended) || !mayShare(job)) {
+      return Optional.empty();
+    } else if (job.isAttempt() && !isContended) {
+      // Until a conflict, the workers of one node share their commits at home and save the offers.
+      return declared;
     }
+    Stream<Anchor> own = declared.stream().map(key -> newAnchor(key, /* isOfConflict= */ false));
+    Stream<Anchor> ofKeys = job.keys().stream().flatMap(key -> find(key).stream());
+    Optional<Anchor> least = Stream.concat(own, ofKeys).min(RANK);
+    for (ByteString key : job.keys()) {
+      if (declared.isPresent() || find(key).isPresent()) {
+        least.ifPresent(anchor -> remember(key, anchor));
+      }
+    }
+    return least.map(Anchor::key);
+  }
+
+  void noteConflict(List<ByteString> keys) {
     for (ByteString key : keys) {
-      untilNanos.remove(key);
-      untilNanos.put(key, store.loop().nanoTime() + NANOS);
+      Anchor own = newAnchor(key, /* isOfConflict= */ true);
+      remember(key, find(key).filter(known -> RANK.compare(known, own) < 0).orElse(own));
     }
-    prune();
   }
 
   void forget(List<ByteString> keys) {
-    keys.forEach(untilNanos::remove);
     keys.forEach(anchors::remove);
   }
 
   /** Whether one of the keys is contended. */
   boolean covers(List<ByteString> keys) {
-    if (untilNanos.isEmpty()) {
-      return false;
-    }
     prune();
-    return keys.stream().anyMatch(untilNanos::containsKey);
+    return !anchors.isEmpty() && keys.stream().anyMatch(key -> find(key).isPresent());
   }
 
   /** Empty if the key is not contended. */
   Optional<ByteString> anchorOf(ByteString key) {
-    return covers(List.of(key)) ? Optional.of(currentAnchor(key).key()) : Optional.empty();
-  }
-
-  /** Gives the contended keys of a job one anchor. Empty if it has none. */
-  Optional<ByteString> join(Job job) {
-    if (!covers(job.keys())) {
-      return Optional.empty();
-    }
-    List<Anchor> choices = new ArrayList<>();
-    long until = store.loop().nanoTime() + NANOS;
-    if (job.isAttempt()) {
-      choices.add(new Anchor(job.keys().get(0), Reason.SOURCE, until));
-    }
-    structureOf(job).ifPresent(prefix -> choices.add(new Anchor(prefix, Reason.STRUCTURE, until)));
-    if (!choices.isEmpty()) {
-      // Workers stay, so their keys need no further conflict.
-      note(job.keys());
-    }
-    List<ByteString> contended = job.keys().stream().filter(untilNanos::containsKey).toList();
-    contended.forEach(key -> choices.add(currentAnchor(key)));
-    Optional<Anchor> best = choices.stream().min(BEST_FIRST);
-    best.ifPresent(anchor -> contended.forEach(key -> anchors.put(key, anchor)));
-    return best.map(Anchor::key);
+    return find(key).map(Anchor::key);
   }
 
   /**
-   * Takes the keys of a structure for contended at once, because a conflict in so many shards can
-   * cost seconds. Returns whether it has done so.
+   * A blocking pop declares its source, because its producers know no other key. A wide script
+   * declares the common prefix of its keys, which the other scripts of its library have too.
    */
-  boolean noteStructure(Job job) {
-    if (structureOf(job).isEmpty()) {
-      return false;
-    }
-    note(job.keys());
-    return covers(job.keys());
+  private Optional<ByteString> declaredAnchor(Job job) {
+    return job.isAttempt() ? Optional.of(job.keys().get(0)) : prefixOfWideScript(job);
   }
 
   /** Keys of one slot need no prefix, because any of them leads there. */
-  private static Optional<ByteString> structureOf(Job job) {
+  private Optional<ByteString> prefixOfWideScript(Job job) {
     List<ByteString> keys = job.keys();
     if (!job.rule().hasScript()
-        || keys.size() < STRUCTURE_KEYS_MIN
-        || keys.size() > KeyQueues.SPREAD_KEYS_MAX
-        || keys.stream().mapToInt(KeySlot::slot).distinct().count() == 1) {
+        || keys.size() < WIDE_KEYS_MIN
+        || shareSlot(keys)
+        || !mayForward()) {
       return Optional.empty();
     }
     ByteString lowest = Collections.min(keys, KeyOrder.UNSIGNED);
@@ -139,21 +123,54 @@ final class Contention {
     return Optional.of(lowest.substring(0, length)).filter(prefix -> !prefix.isEmpty());
   }
 
-  private Anchor currentAnchor(ByteString key) {
-    long now = store.loop().nanoTime();
+  /** Whether the job may share its commit with the jobs of other keys. */
+  private boolean mayShare(Job job) {
+    List<ByteString> keys = job.keys();
+    if (job.absent().isPresent()) {
+      return false;
+    } else if (shareSlot(keys)) {
+      return true;
+    }
+    // A job that needs a group without a leader would stall the jobs on other groups' keys.
+    boolean isReady =
+        (job.isAttempt() || !job.isRead())
+            && keys.stream().allMatch(key -> store.client().callerIds().leaderOf(key).isPresent());
+    return keys.size() <= WIDE_KEYS_MAX && (isReady || prefixOfWideScript(job).isPresent());
+  }
+
+  private static boolean shareSlot(List<ByteString> keys) {
+    return keys.size() == 1 || keys.stream().mapToInt(KeySlot::slot).distinct().count() == 1;
+  }
+
+  private Anchor newAnchor(ByteString key, boolean isOfConflict) {
+    return new Anchor(key, isOfConflict, store.loop().nanoTime() + ANCHOR_NANOS);
+  }
+
+  private Optional<Anchor> find(ByteString key) {
     return Optional.ofNullable(anchors.get(key))
-        .filter(anchor -> anchor.untilNanos() - now > 0)
-        .orElseGet(() -> new Anchor(key, Reason.CONFLICT, now + NANOS));
+        .filter(anchor -> anchor.untilNanos() - store.loop().nanoTime() > 0);
+  }
+
+  private void remember(ByteString key, Anchor anchor) {
+    if (mayForward()) {
+      anchors.remove(key);
+      anchors.put(key, anchor);
+      prune();
+    }
+  }
+
+  /** Nodes of an earlier level take no forwarded jobs. */
+  private boolean mayForward() {
+    return store.level().getAsInt() >= FeatureLevel.SIXTH;
   }
 
   private void prune() {
-    long now = store.loop().nanoTime();
-    while (!untilNanos.isEmpty()) {
-      Map.Entry<ByteString, Long> oldest = untilNanos.entrySet().iterator().next();
-      if (oldest.getValue() - now > 0 && untilNanos.size() <= KEYS_MAX) {
+    while (!anchors.isEmpty()) {
+      ByteString oldest = anchors.keySet().iterator().next();
+      if (anchors.size() <= KEYS_MAX && find(oldest).isPresent()) {
         return;
       }
-      forget(List.of(oldest.getKey()));
+      anchors.remove(oldest);
     }
   }
 }

@@ -24,21 +24,18 @@ import java.util.function.LongConsumer;
  * Executes the jobs of one key in the order of their arrival, whatever their connections. Those
  * that have gathered during a commit share the next one, so they never conflict with each other.
  *
- * <p>After a conflict, the jobs on {@linkplain Contention contended} keys share the queue of their
- * anchor's slot, even if they have several keys. That queue sends them to the node that leads the
- * slot, where they join its own. Owned by the loop.
+ * <p>The jobs to which {@link Contention} gives an anchor share the queue of its slot, even if they
+ * have several keys. That queue sends them to the node that leads the slot, where they join its
+ * own. Owned by the loop.
  */
 public final class KeyQueues {
   /** A key counts once for each job that has it. */
   private static final int COMMIT_KEYS_MAX = 1_024;
 
-  /** A job with more keys in several slots would hold up its queue for too long. */
-  static final int SPREAD_KEYS_MAX = 32;
-
   private final Store store;
 
   /** The limits of the connections bound these. */
-  private final Map<ByteString, KeyQueue> queues = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Map<ByteString, KeyQueue> ofKeys = new TreeMap<>(KeyOrder.UNSIGNED);
 
   private final Map<Integer, KeyQueue> ofSlots = new TreeMap<>();
   private final Contention contention;
@@ -53,62 +50,41 @@ public final class KeyQueues {
     hosts = Optional.of(others);
   }
 
-  /**
-   * Executes a job. One that cannot share a commit starts at once, and may conflict with others.
-   */
+  /** Executes a job. One with several keys and no anchor starts at once, and may conflict. */
   public void add(Job job) {
-    List<ByteString> keys = job.keys();
+    Optional<ByteString> anchor = contention.place(job);
     if (job.inbound().isPresent()) {
-      ByteString anchor = job.inbound().get().anchor();
-      int slot = KeySlot.slot(anchor);
-      contention.note(keys.stream().filter(key -> KeySlot.slot(key) == slot).toList());
-      contention.join(job);
-      queueOfSlot(anchor).add(job);
-    } else if (keys.size() == 1 && job.absent().isEmpty()) {
-      if (job.isAttempt()) {
-        contention.join(job);
-      }
-      queues.computeIfAbsent(keys.get(0), this::newQueue).add(job);
-    } else if (job.absent().isEmpty() && contention.noteStructure(job)) {
-      ByteString anchor = contention.join(job).orElse(keys.get(0));
-      findLeader(anchor);
-      queueOfSlot(anchor).add(job);
-    } else if ((job.isAttempt() || contention.covers(keys)) && mayShare(job)) {
-      queueOfSlot(contention.join(job).orElse(keys.get(0))).add(job);
+      // Its origin has placed it, and expects the replies of a batch in their order.
+      queueAt(job.inbound().get().anchor()).add(job);
+    } else if (job.keys().size() == 1 && job.absent().isEmpty()) {
+      ofKeys.computeIfAbsent(job.keys().get(0), this::pin).add(job);
+    } else if (anchor.isPresent()) {
+      findLeader(anchor.get(), job);
+      queueAt(anchor.get()).add(job);
     } else {
       new Commit(store, List.of(job), new Unqueued()).start();
     }
   }
 
-  /** The prefix of a structure may belong to a group that this node has no other reason to call. */
-  private void findLeader(ByteString anchor) {
+  /** An anchor may belong to a group that this node has no other reason to call. */
+  private void findLeader(ByteString anchor, Job job) {
     if (!ofSlots.containsKey(KeySlot.slot(anchor))
+        && !job.keys().contains(anchor)
         && store.client().callerIds().leaderOf(anchor).isEmpty()) {
       var unused = store.client().exists(anchor);
     }
   }
 
-  /** A job that needs a group without a leader would stall the jobs on other groups' keys. */
-  private boolean mayShare(Job job) {
-    List<ByteString> keys = job.keys();
-    if (job.absent().isPresent()) {
-      return false;
-    }
-    return keys.stream().mapToInt(KeySlot::slot).distinct().count() == 1
-        || ((job.isAttempt() || !job.isRead())
-            && keys.size() <= SPREAD_KEYS_MAX
-            && keys.stream().allMatch(key -> store.client().callerIds().leaderOf(key).isPresent()));
-  }
-
-  private KeyQueue newQueue(ByteString key) {
+  /** A key stays with its queue until that dissolves, so that its jobs keep their order. */
+  private KeyQueue pin(ByteString key) {
     KeyQueue queue =
-        contention.anchorOf(key).map(this::queueOfSlot).orElseGet(() -> new KeyQueue(key, false));
+        contention.anchorOf(key).map(this::queueAt).orElseGet(() -> new KeyQueue(key, false));
     queue.keys.add(key);
     return queue;
   }
 
-  private KeyQueue queueOfSlot(ByteString key) {
-    return ofSlots.computeIfAbsent(KeySlot.slot(key), slot -> new KeyQueue(key, true));
+  private KeyQueue queueAt(ByteString anchor) {
+    return ofSlots.computeIfAbsent(KeySlot.slot(anchor), slot -> new KeyQueue(anchor, true));
   }
 
   private class Unqueued implements CommitListener {
@@ -117,7 +93,7 @@ public final class KeyQueues {
 
     @Override
     public void conflicted(List<ByteString> keys) {
-      contention.note(keys);
+      contention.noteConflict(keys);
     }
   }
 
@@ -127,19 +103,19 @@ public final class KeyQueues {
 
     private final boolean isOfSlot;
 
-    /** From then on, a slot's queue ends if a key has become calm, so that none pile up. */
-    private final long untilNanos = store.loop().nanoTime() + Contention.NANOS;
-
-    /** The keys under which {@link #queues} has it. */
+    /** The keys under which {@link #ofKeys} has it. */
     private final List<ByteString> keys = new ArrayList<>(1);
 
     private final ArrayDeque<Job> waiting = new ArrayDeque<>(1);
 
     /** The jobs that wait behind a job of their connection that is set aside or at another node. */
-    private final Map<Object, ArrayDeque<Job>> behindSlow = new LinkedHashMap<>();
+    private final Map<Object, ArrayDeque<Job>> parked = new LinkedHashMap<>();
 
     private int running;
     private boolean isScheduled;
+
+    /** A new queue takes one turn in any case, so that no job moves between queues forever. */
+    private boolean isNew = true;
 
     /** Whether all running and waiting jobs {@linkplain Job#mayOverlap may overlap}. */
     private boolean mayOverlap;
@@ -153,7 +129,7 @@ public final class KeyQueues {
     }
 
     void add(Job job) {
-      behindSlow.getOrDefault(job.connection(), waiting).add(job);
+      parked.getOrDefault(job.connection(), waiting).add(job);
       schedule();
     }
 
@@ -180,46 +156,38 @@ public final class KeyQueues {
       if (running > 0 && !mayOverlap) {
         return;
       }
-      if (running == 0 && behindSlow.isEmpty() && (waiting.isEmpty() || isOutdated())) {
+      boolean isOutdated = !isNew && !waiting.isEmpty() && !keys.stream().allMatch(this::isHomeOf);
+      isNew = false;
+      if (isOutdated && running == 0 && parked.isEmpty()) {
         dissolve();
         return;
       }
       if (isOfSlot) {
         waiting.removeIf(job -> job.inbound().filter(InboundBatch::isOver).isPresent());
         hosts
-            .filter(any -> !waiting.isEmpty() && !isOutdated())
+            .filter(any -> !waiting.isEmpty() && !isOutdated)
             .flatMap(all -> all.of(key))
             .ifPresent(this::forward);
         loners = Math.min(loners, waiting.size());
       }
       if (!waiting.isEmpty()) {
         start(loners > 0 ? 1 : Math.max(1, countWithin(COMMIT_KEYS_MAX)));
-      } else if (running == 0 && behindSlow.isEmpty()) {
+      } else if (running == 0 && parked.isEmpty()) {
         dissolve();
       }
     }
 
-    private boolean isOutdated() {
-      return isOfSlot
-          ? (store.loop().nanoTime() - untilNanos >= 0 && hasCalmKey()) || hasLostItsKeys()
-          : contention.covers(keys);
-    }
-
-    private boolean hasCalmKey() {
-      return keys.stream().anyMatch(each -> !contention.covers(List.of(each)));
-    }
-
-    private boolean hasLostItsKeys() {
-      return !keys.isEmpty()
-          && contention
-              .anchorOf(keys.get(0))
-              .filter(anchor -> KeySlot.slot(anchor) != KeySlot.slot(key))
-              .isPresent();
+    /** Whether a key would still be pinned to this queue. */
+    private boolean isHomeOf(ByteString pinned) {
+      return contention
+          .anchorOf(pinned)
+          .map(anchor -> isOfSlot && KeySlot.slot(anchor) == KeySlot.slot(key))
+          .orElse(!isOfSlot);
     }
 
     /** Has the waiting jobs find their queues anew, in their order. */
     private void dissolve() {
-      keys.forEach(each -> queues.remove(each, this));
+      keys.forEach(each -> ofKeys.remove(each, this));
       if (isOfSlot) {
         ofSlots.remove(KeySlot.slot(key), this);
       }
@@ -237,14 +205,14 @@ public final class KeyQueues {
           (connection, jobs) -> {
             if (contention.covers(jobs.get(0).keys())
                 && OutboundJobs.send(store, host, key, jobs, rest -> cameBack(connection, rest))) {
-              behindSlow.put(connection, new ArrayDeque<>(1));
+              parked.put(connection, new ArrayDeque<>(1));
             }
           });
-      waiting.removeIf(job -> behindSlow.containsKey(job.connection()));
+      waiting.removeIf(job -> parked.containsKey(job.connection()));
     }
 
     private void cameBack(Object connection, List<Job> rest) {
-      Objects.requireNonNull(behindSlow.remove(connection))
+      Objects.requireNonNull(parked.remove(connection))
           .descendingIterator()
           .forEachRemaining(waiting::addFirst);
       // They would come back again, so they need a new conflict to leave.
@@ -300,11 +268,11 @@ public final class KeyQueues {
     public LongConsumer setAside(Job slow, List<Job> rest) {
       ended(rest, false);
       ArrayDeque<Job> own = new ArrayDeque<>();
-      behindSlow.put(slow.connection(), own);
+      parked.put(slow.connection(), own);
       // SAFETY redis-slow-scripts-keep-their-place: its connection's next ones would pass it
       waiting.removeIf(job -> job.connection().equals(slow.connection()) && own.add(job));
       return deadlineNanos -> {
-        behindSlow.remove(slow.connection());
+        parked.remove(slow.connection());
         own.descendingIterator()
             .forEachRemaining(job -> waiting.addFirst(job.extendedTo(deadlineNanos)));
         schedule();
