@@ -37,6 +37,7 @@ import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Scans;
 import io.flotilla.shardkv.service.call.Sender;
 import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -66,6 +67,7 @@ public final class BackupService {
 
   private final NodeAccess node;
   private final Operations operations;
+  private final NodeState nodeState;
   private final ViewPins pins;
 
   /** Not the queue of the views of applications, which could keep a backup out. */
@@ -74,9 +76,9 @@ public final class BackupService {
   public BackupService(NodeAccess node, Operations operations, ViewPins pins) {
     this.node = node;
     this.operations = operations;
+    this.nodeState = operations.nodeState();
     this.pins = pins;
-    this.pages =
-        new Scans(node.seams().loop(), operations.room(), operations.traffic(), operations::level);
+    this.pages = new Scans(node.seams().loop(), nodeState);
   }
 
   /** Binds the methods that operator tools call. */
@@ -92,7 +94,7 @@ public final class BackupService {
    */
   private void open(BackupOpenRequest request, Reply<BackupOpenResponse> reply) {
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
-    Optional<OpenGroup> group = operations.group(id);
+    Optional<OpenGroup> group = nodeState.group(id);
     if (group.isEmpty()) {
       reply.answer(notLeader(0));
       return;
@@ -234,7 +236,7 @@ public final class BackupService {
         (pinned, isLate) -> {
           // SAFETY arrived-locks-are-awaited: a shard may bring the lock of an acknowledged write
           if (rows.arrivals() == arrivals) {
-            long id = pins.keepGroup(group.raft().id().gid(), pinned, /* isSalvage= */ false);
+            long id = pins.keepGroup(group.gid(), pinned, /* isSalvage= */ false);
             reply.answer(
                 describe(pinned, pinned.served())
                     .setBackup(id)

@@ -15,7 +15,7 @@ import io.flotilla.internal.v1.TakeCutResponse.Outcome;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.rules.state.TimeBounds;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
 
 /**
  * Makes one attempt at a time, for all requests that are waiting, and answers each request after
@@ -41,7 +40,7 @@ final class Coordinator {
   private final Seams seams;
   private final EventLoop loop;
   private final GroupTime time;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final Attempt.Nodes nodes;
   private final Backoff backoff;
   private final Alarm alarm;
@@ -56,11 +55,11 @@ final class Coordinator {
   private long limitNanos;
   private int failures;
 
-  Coordinator(Seams seams, GroupTime time, Operations operations, Attempt.Nodes nodes) {
+  Coordinator(Seams seams, GroupTime time, NodeState nodeState, Attempt.Nodes nodes) {
     this.seams = seams;
     this.loop = seams.loop();
     this.time = time;
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.nodes = nodes;
     this.backoff = new Backoff(seams.random());
     this.alarm = new Alarm(loop, this::startWhenDue);
@@ -117,11 +116,11 @@ final class Coordinator {
             loop,
             this::now,
             this::send,
-            operations.map().orElseThrow(),
+            nodeState.map().orElseThrow(),
             seams.random().nextLong(),
             served.stream().flatMap(request -> request.order.stream()).toList(),
             limitNanos,
-            LeaderRounds.limitNanosMax(operations.distanceNanos()));
+            LeaderRounds.limitNanosMax(nodeState.distanceNanos()));
     running = Optional.of(attempt);
     // This has the clocks read during the first rounds.
     now();
@@ -130,7 +129,7 @@ final class Coordinator {
 
   /** This node's own clock may be the wrong one, so the largest group that it leads decides. */
   private Optional<TimeBounds> now() {
-    return StreamSupport.stream(operations.groups().spliterator(), false)
+    return nodeState.groups().stream()
         .filter(OpenGroup::isLedHere)
         .map(OpenGroup::raft)
         .max(Comparator.comparingInt(raft -> raft.status().membership().voters().size()))

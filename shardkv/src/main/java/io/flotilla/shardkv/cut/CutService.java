@@ -22,7 +22,7 @@ import io.flotilla.internal.v1.TakeCutResponse;
 import io.flotilla.internal.v1.TakeCutResponse.Outcome;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.expiry.GroupTime;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +41,7 @@ public final class CutService {
   private final EventLoop loop;
   private final Caller caller;
   private final String cluster;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final LeaderRounds rounds;
   private final Coordinator coordinator;
   private final LeaderCache leaders = new LeaderCache();
@@ -50,14 +50,14 @@ public final class CutService {
    * @param onDrain is given the gid of each group that waits for its decisions to be forgotten
    */
   public CutService(
-      NodeAccess node, Operations operations, GroupTime time, CutPins pins, IntConsumer onDrain) {
+      NodeAccess node, NodeState nodeState, GroupTime time, CutPins pins, IntConsumer onDrain) {
     this.node = node;
     this.loop = node.seams().loop();
     this.caller = Caller.on(loop, node.seams().rpc());
     this.cluster = node.identity().cluster();
-    this.operations = operations;
-    this.rounds = new LeaderRounds(loop, operations, pins, node.seams().meter(), onDrain);
-    this.coordinator = new Coordinator(node.seams(), time, operations, this::sendRound);
+    this.nodeState = nodeState;
+    this.rounds = new LeaderRounds(loop, nodeState, pins, node.seams().meter(), onDrain);
+    this.coordinator = new Coordinator(node.seams(), time, nodeState, this::sendRound);
   }
 
   /** Binds the methods. */
@@ -69,7 +69,7 @@ public final class CutService {
 
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
-    int gid = group.raft().id().gid();
+    int gid = group.gid();
     group.machine().listeners().onApplied(() -> rounds.changed(gid));
   }
 
@@ -100,7 +100,7 @@ public final class CutService {
       return;
     }
     if (isFromClient) {
-      request.setCluster(cluster).setGid(Attempt.groupOf(operations.map().orElseThrow(), 0));
+      request.setCluster(cluster).setGid(Attempt.groupOf(nodeState.map().orElseThrow(), 0));
     }
     Call call = reply.call();
     // A node that asks for a plain gRPC caller names that user itself.
@@ -118,12 +118,12 @@ public final class CutService {
       long patienceNanos,
       boolean mayForward,
       Consumer<TakeCutResponse.Builder> then) {
-    Optional<OpenGroup> replica = operations.group(request.getGid());
+    Optional<OpenGroup> replica = nodeState.group(request.getGid());
     int leader = replica.map(here -> here.raft().status().leader()).orElse(0);
     if (replica.filter(OpenGroup::isLedHere).isPresent()) {
       coordinator.take(request, patienceNanos, then);
     } else if (mayForward) {
-      ShardMap map = operations.map().orElseThrow();
+      ShardMap map = nodeState.map().orElseThrow();
       GroupMembers group = Objects.requireNonNull(map.groups().get(request.getGid()));
       leaders.keepOnly(map.groups().keySet());
       leaders.led(group, leader);
@@ -134,22 +134,22 @@ public final class CutService {
   }
 
   private Optional<TakeCutResponse.Builder> refusal() {
-    if (operations.map().isEmpty()) {
+    if (nodeState.map().isEmpty()) {
       return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, "the node has no map yet"));
     }
     if (!node.level().isKnown()) {
       String reason = "the node has not heard from the controller yet";
       return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, reason));
     }
-    if (operations.level() < FeatureLevel.FOURTH) {
+    if (nodeState.level() < FeatureLevel.FOURTH) {
       String reason =
           "cuts need feature level 4, and the cluster is at level "
-              + operations.level()
+              + nodeState.level()
               + "; "
               + FeatureLevel.ADVICE;
       return Optional.of(Coordinator.failure(Outcome.UNSUPPORTED, reason));
     }
-    ShardMap map = operations.map().get();
+    ShardMap map = nodeState.map().get();
     return IntStream.range(0, map.shardCount())
         .filter(shard -> !map.groups().containsKey(Attempt.groupOf(map, shard)))
         .mapToObj(

@@ -12,9 +12,8 @@ import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.ReadResult;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,7 +40,7 @@ final class LeaderRounds {
   private static final double SECOND_NANOS = 1e9;
 
   private final EventLoop loop;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final CutPins pins;
   private final Meter meter;
   private final IntConsumer onDrain;
@@ -52,9 +51,9 @@ final class LeaderRounds {
    * @param onDrain is given the gid of each group that waits for its decisions to be forgotten
    */
   LeaderRounds(
-      EventLoop loop, Operations operations, CutPins pins, Meter meter, IntConsumer onDrain) {
+      EventLoop loop, NodeState nodeState, CutPins pins, Meter meter, IntConsumer onDrain) {
     this.loop = loop;
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.pins = pins;
     this.meter = meter;
     this.onDrain = onDrain;
@@ -84,14 +83,9 @@ final class LeaderRounds {
   }
 
   private void announce(CutRoundRequest request, Consumer<CutRoundResponse.Builder> answer) {
-    List<OpenGroup> led = new ArrayList<>();
-    for (OpenGroup group : operations.groups()) {
-      if (group.isLedHere()) {
-        led.add(group);
-      }
-    }
+    List<OpenGroup> led = nodeState.groups().stream().filter(OpenGroup::isLedHere).toList();
     if (restNanos() > 0 || current.filter(Participation::pausesWriters).isPresent()) {
-      List<Integer> gids = led.stream().map(group -> group.raft().id().gid()).toList();
+      List<Integer> gids = led.stream().map(OpenGroup::gid).toList();
       answer.accept(refusal(gids, Cause.RESTING));
       return;
     }
@@ -141,8 +135,7 @@ final class LeaderRounds {
   }
 
   private long limitOf(CutRoundRequest request) {
-    return Math.max(
-        0, Math.min(limitNanosMax(operations.distanceNanos()), request.getLimitNanos()));
+    return Math.max(0, Math.min(limitNanosMax(nodeState.distanceNanos()), request.getLimitNanos()));
   }
 
   private static CutRoundResponse.Builder refusal(List<Integer> gids, Cause cause) {
@@ -170,7 +163,7 @@ final class LeaderRounds {
     }
 
     private void confirm(GroupLook first, List<PinOrder> orders) {
-      Optional<OpenGroup> found = operations.group(first.getGid()).filter(OpenGroup::isLedHere);
+      Optional<OpenGroup> found = nodeState.ledGroup(first.getGid());
       if (found.isEmpty()) {
         refuse(first, Cause.NO_LEADER);
         return;

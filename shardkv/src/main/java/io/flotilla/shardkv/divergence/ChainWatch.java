@@ -14,7 +14,7 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.digest.ChainPoint;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +40,7 @@ public final class ChainWatch {
   private final NodeAccess node;
   private final Scope scope;
   private final Caller caller;
-  private final Operations operations;
+  private final NodeState nodeState;
 
   /** Groups with an open alarm, and the nodes that differ. */
   private final TreeMap<GroupId, List<Integer>> alarms = new TreeMap<>();
@@ -48,11 +48,11 @@ public final class ChainWatch {
   /** The index at which all voters last agreed. A group still at that index is skipped. */
   private final TreeMap<GroupId, Long> agreed = new TreeMap<>();
 
-  public ChainWatch(NodeAccess node, Scope scope, Operations operations) {
+  public ChainWatch(NodeAccess node, Scope scope, NodeState nodeState) {
     this.node = node;
     this.scope = scope;
     this.caller = Caller.on(scope, node.seams().rpc());
-    this.operations = operations;
+    this.nodeState = nodeState;
   }
 
   /** Lets peers ask this node. */
@@ -73,7 +73,7 @@ public final class ChainWatch {
   private void round() {
     forgetRemovedGroups();
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       GroupId id = group.raft().id();
       if (agreed.getOrDefault(id, NEVER) != group.machine().applied().index()) {
         for (int peer : nodesOf(group.raft().status().membership().all())) {
@@ -94,7 +94,7 @@ public final class ChainWatch {
   /** A removed replica is never compared again, so its alarm would never clear. */
   private void forgetRemovedGroups() {
     Set<GroupId> here = new TreeSet<>();
-    operations.groups().forEach(group -> here.add(group.raft().id()));
+    nodeState.groups().forEach(group -> here.add(group.raft().id()));
     alarms.keySet().retainAll(here);
     agreed.keySet().retainAll(here);
     countAlarms();
@@ -108,8 +108,8 @@ public final class ChainWatch {
     List<Integer> gids = request.getGidsList();
     Iterable<OpenGroup> wanted =
         gids.isEmpty()
-            ? operations.groups()
-            : gids.stream().flatMap(gid -> operations.group(gid).stream()).toList();
+            ? nodeState.groups()
+            : gids.stream().flatMap(gid -> nodeState.group(gid).stream()).toList();
     ChainsResponse.Builder response = ChainsResponse.newBuilder();
     wanted.forEach(group -> response.addReplicas(chainOf(group)));
     return response.build();
@@ -118,7 +118,7 @@ public final class ChainWatch {
   private static ReplicaChain chainOf(OpenGroup group) {
     ReplicaChain.Builder replica =
         ReplicaChain.newBuilder()
-            .setGid(group.raft().id().gid())
+            .setGid(group.gid())
             .setIncarnation(group.raft().id().incarnation());
     for (ChainPoint point : group.machine().chainPoints()) {
       replica.addPoints(
@@ -187,9 +187,8 @@ public final class ChainWatch {
 
     private void answered(int peer, ChainsResponse response) {
       for (ReplicaChain replica : response.getReplicasList()) {
-        operations
-            .group(replica.getGid())
-            .filter(group -> group.raft().id().incarnation() == replica.getIncarnation())
+        nodeState
+            .group(new GroupId(replica.getGid(), replica.getIncarnation()))
             .ifPresent(group -> add(group, peer, replica));
       }
     }
@@ -208,7 +207,7 @@ public final class ChainWatch {
 
     private void end() {
       if (!scope.isClosed()) {
-        tables.forEach((id, table) -> operations.group(id).ifPresent(group -> judge(group, table)));
+        tables.forEach((id, table) -> nodeState.group(id).ifPresent(group -> judge(group, table)));
       }
     }
   }

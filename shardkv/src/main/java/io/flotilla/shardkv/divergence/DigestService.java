@@ -16,16 +16,16 @@ import io.flotilla.shardkv.digest.DigestRun;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
 
 /** Runs digest steps at an operator's request, and reports the local replica's digest. */
 public final class DigestService {
-  private final Operations operations;
+  private final NodeState nodeState;
 
-  public DigestService(Operations operations) {
-    this.operations = operations;
+  public DigestService(NodeState nodeState) {
+    this.nodeState = nodeState;
   }
 
   /** Binds the methods that operator tools call. */
@@ -53,7 +53,7 @@ public final class DigestService {
   }
 
   private Optional<OpenGroup> find(int gid, long incarnation) {
-    return operations.group(new GroupId(gid, incarnation));
+    return nodeState.group(new GroupId(gid, incarnation));
   }
 
   private static void answer(ProposeResult<KvResult> result, Reply<DigestResponse> reply) {

@@ -15,9 +15,9 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.rules.state.TimeBounds;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.call.Caller;
 import io.flotilla.shardkv.service.endpoint.StepObserver;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.DeleteRangeRequest;
@@ -54,7 +54,7 @@ public final class JournalRecorder implements StepObserver {
 
   private final NodeAccess node;
   private final Scope scope;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final GroupTime time;
   private final JournalCopies copies;
   private final Alarm ticks;
@@ -64,10 +64,10 @@ public final class JournalRecorder implements StepObserver {
   private long windowNanos;
   private long tickCount;
 
-  public JournalRecorder(NodeAccess node, Scope scope, Operations operations, GroupTime time) {
+  public JournalRecorder(NodeAccess node, Scope scope, NodeState nodeState, GroupTime time) {
     this.node = node;
     this.scope = scope;
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.time = time;
     this.copies = new JournalCopies(node, scope, this::received);
     this.ticks = new Alarm(scope, this::tick);
@@ -113,7 +113,7 @@ public final class JournalRecorder implements StepObserver {
             .setUser(access.name())
             .setSource(step.getOp().getSession())
             // A node of release 0.5 records no id, and its part must still join the others.
-            .setDeleteId(operations.level() >= FeatureLevel.SIXTH ? step.getDeleteId() : 0)
+            .setDeleteId(nodeState.level() >= FeatureLevel.SIXTH ? step.getDeleteId() : 0)
             .setPrefix(cut(range.getPrefix()))
             .setFrom(cut(range.getFrom()))
             .setTo(cut(range.getTo()))
@@ -184,7 +184,7 @@ public final class JournalRecorder implements StepObserver {
 
   private boolean hasUse(Operation step, Reservation.Use use) {
     Optional<OpenGroup> group =
-        operations.group(step.getGroup()).filter(open -> open.machine().shard(0).phase().serves());
+        nodeState.group(step.getGroup()).filter(open -> open.machine().shard(0).phase().serves());
     try {
       return group.isPresent() && group.get().machine().reservation(0).use() == use;
     } catch (StoreDamage damage) {
@@ -311,7 +311,7 @@ public final class JournalRecorder implements StepObserver {
 
   /** The first call starts to read the voters' clocks, so only a first version lacks them. */
   private long wallMillis() {
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       Optional<TimeBounds> now =
           group.raft().status().membership().voters().isEmpty()
               ? Optional.empty()

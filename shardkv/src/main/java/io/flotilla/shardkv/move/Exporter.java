@@ -8,7 +8,6 @@ import io.flotilla.base.rpc.AdaptiveBatchSize;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.PieceResponse;
 import io.flotilla.raft.GroupId;
@@ -24,6 +23,7 @@ import io.flotilla.shardkv.rules.state.ShardStatus;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.replica.GroupShard;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -62,6 +62,7 @@ final class Exporter {
 
   private final EventLoop loop;
   private final Operations operations;
+  private final NodeState nodeState;
   private final GroupCalls calls;
   private final Meter meter;
   private final IntSupplier level;
@@ -98,10 +99,11 @@ final class Exporter {
       Consumer<ShardStatus> onStuck) {
     this.loop = loop;
     this.operations = operations;
+    this.nodeState = operations.nodeState();
     this.calls = calls;
     this.meter = meter;
     this.level = level;
-    this.window = new PieceWindow(operations::distanceNanos);
+    this.window = new PieceWindow(nodeState::distanceNanos);
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
   }
@@ -129,10 +131,8 @@ final class Exporter {
   }
 
   private boolean isOurs(int gid, int shard) {
-    Optional<OpenGroup> group = operations.group(gid);
-    return group.isPresent()
-        && group.get().isLedHere()
-        && group.get().machine().shard(shard).phase().leaves();
+    Optional<OpenGroup> group = nodeState.ledGroup(gid);
+    return group.isPresent() && group.get().machine().shard(shard).phase().leaves();
   }
 
   /** Takes one step from the applied state. {@code heard} is empty if the cursor is unknown. */
@@ -142,7 +142,7 @@ final class Exporter {
       driven.remove(export.place);
       return;
     }
-    OpenGroup group = operations.group(export.place.gid()).orElseThrow();
+    OpenGroup group = nodeState.group(export.place.gid()).orElseThrow();
     ShardState state = group.machine().shard(shard);
     Optional<GroupMembers> destination = destination(state);
     Optional<Heard> known = heard.filter(h -> h.move() == state.transit().move());
@@ -186,7 +186,7 @@ final class Exporter {
     }
     trim(export, group, at);
     // The average begins at 0, and no wait makes a piece faster than its two round trips.
-    long usualNanos = Math.max(usualTripNanos, 2 * operations.distanceNanos());
+    long usualNanos = Math.max(usualTripNanos, 2 * nodeState.distanceNanos());
     switch (CopyPlan.next(state, piece.get(), export.tripNanos, usualNanos, export.refusals)) {
       case FREEZE -> freeze(export, group, state, heard);
       case SEND -> sendPaced(export, group, to, heard, piece.get());
@@ -204,7 +204,7 @@ final class Exporter {
             at,
             group.machine().sizes(),
             export.tripNanos,
-            operations.traffic().isActive());
+            nodeState.traffic().isActive());
     return new CopyPlan.Stride(Math.min(planned.bytes(), portion.bytes()), planned.restNanos());
   }
 
@@ -305,7 +305,7 @@ final class Exporter {
   /** The source, if it is still led here and in this move. */
   private Optional<OpenGroup> exporting(ShardExport export, long move) {
     int shard = export.place.shard();
-    return operations
+    return nodeState
         .group(export.place.gid())
         .filter(group -> isOurs(export.place.gid(), shard))
         .filter(group -> group.machine().shard(shard).transit().move() == move);
@@ -320,7 +320,7 @@ final class Exporter {
   }
 
   private boolean isFrozen(GroupShard place) {
-    return operations
+    return nodeState
         .group(place.gid())
         .filter(group -> group.machine().shard(place.shard()).phase() == Phase.FROZEN)
         .isPresent();
@@ -400,7 +400,7 @@ final class Exporter {
       export.waits = 0;
     }
     Runnable next = () -> step(export, Optional.of(heard));
-    Optional<OpenGroup> group = operations.group(export.place.gid());
+    Optional<OpenGroup> group = nodeState.group(export.place.gid());
     if (group.isEmpty() || !readAhead(export, group.get(), at, heard, next)) {
       next.run();
     }
@@ -428,8 +428,8 @@ final class Exporter {
   }
 
   private Optional<GroupMembers> destination(ShardState state) {
-    Optional<ShardMap> map = operations.map();
-    return map.map(known -> known.groups().get(state.transit().peer()))
+    return nodeState
+        .members(state.transit().peer())
         .filter(group -> group.incarnation() == state.transit().peerIncarnation());
   }
 }

@@ -32,6 +32,7 @@ import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,7 @@ public final class MoveService {
   private final EventLoop loop;
   private final Caller caller;
   private final Operations operations;
+  private final NodeState nodeState;
   private final Meter meter;
   private final Exporter exporter;
   private final PauseClock pauses;
@@ -83,6 +85,7 @@ public final class MoveService {
     this.loop = loop;
     this.caller = Caller.on(loop, rpc);
     this.operations = operations;
+    this.nodeState = operations.nodeState();
     this.meter = meter;
     this.exporter =
         new Exporter(
@@ -106,7 +109,7 @@ public final class MoveService {
 
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
-    int gid = group.raft().id().gid();
+    int gid = group.gid();
     group
         .machine()
         .listeners()
@@ -120,8 +123,8 @@ public final class MoveService {
 
   /** Resumes a group's exports if this node has become its leader. */
   public void roleChanged(int gid) {
-    Optional<OpenGroup> group = operations.group(gid);
-    if (group.isPresent() && group.get().isLedHere()) {
+    Optional<OpenGroup> group = nodeState.ledGroup(gid);
+    if (group.isPresent()) {
       for (int shard = 0; shard < group.get().machine().shardBound(); shard++) {
         exporter.wake(gid, shard);
       }
@@ -129,8 +132,8 @@ public final class MoveService {
   }
 
   private void changed(int gid, int shard, ShardState before, ShardState after) {
-    Optional<OpenGroup> group = operations.group(gid);
-    if (group.isEmpty() || !group.get().isLedHere()) {
+    Optional<OpenGroup> group = nodeState.ledGroup(gid);
+    if (group.isEmpty()) {
       return;
     }
     count(before, after);
@@ -293,7 +296,7 @@ public final class MoveService {
       Runnable onBusy,
       Consumer<KvResult> onApplied,
       IntFunction<R> notLeader) {
-    Optional<OpenGroup> group = operations.group(id);
+    Optional<OpenGroup> group = nodeState.group(id);
     if (group.isEmpty()) {
       reply.answer(notLeader.apply(0));
       return;

@@ -30,6 +30,7 @@ import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.endpoint.KvService;
 import io.flotilla.shardkv.service.gate.Shortages;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.settle.Settler;
 import io.flotilla.shardkv.store.resources.StoreSeams;
@@ -55,6 +56,7 @@ public final class DataNode {
   private final LoopServer server;
   private final MapMemory memory;
   private final Operations operations;
+  private final NodeState nodeState;
   private final MoveService moves;
   private final LocalGroups groups;
   private final MapWatch watch;
@@ -90,16 +92,12 @@ public final class DataNode {
     VoterClocks clocks = new VoterClocks(node, steady);
     StoreSeams stores = storeSeams(store, node.level()::value);
     stores.cache().onHintsOff(line -> scope.execute(() -> node.listener().noticed(line)));
-    this.operations =
-        new Operations(
-            seams.loop(),
-            seams.meter(),
-            node.level()::value,
-            clocks,
-            shortages(node.host().space(), stores),
-            node.host()::distanceNanos);
-    this.usage = new UsageService(scope, seams.random(), operations);
-    this.stored = new StoredBytes(operations, usage);
+    this.nodeState =
+        new NodeState(seams.loop(), seams.meter(), node.level()::value, node.host()::distanceNanos);
+    Shortages shortages = shortages(node.host().space(), stores);
+    this.operations = new Operations(seams.loop(), seams.meter(), nodeState, clocks, shortages);
+    this.usage = new UsageService(scope, seams.random(), nodeState);
+    this.stored = new StoredBytes(nodeState, usage);
     this.time = new TimeCheck(seams.meter(), steady, operations);
     this.watch = MapWatch.at(clientSeams, clientConfig, cluster);
     scope.onClose(watch::close);
@@ -114,18 +112,18 @@ public final class DataNode {
             watch::refresh);
     this.settler = new Settler(node, scope, operations, watch::refresh);
     this.pins = new ViewPins(node, scope, steady);
-    this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
-    this.groups = new LocalGroups(node, scope, sizes, stores, operations.room(), new Replicas());
+    this.cuts = new CutService(node, nodeState, clocks, pins, settler::hurry);
+    this.groups = new LocalGroups(node, scope, sizes, stores, nodeState.room(), new Replicas());
     this.memory = new MapMemory(seams, scope, groups::reconcile);
     FlotillaClient scans = plainCalls(scope, clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, scope, controllers);
-    this.chains = new ChainWatch(node, scope, operations);
+    this.chains = new ChainWatch(node, scope, nodeState);
     Optional<DiskHistory> disk =
         onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, node.host().space()));
     this.watches =
         new WatchService(
-            clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
-    this.recorder = new JournalRecorder(node, scope, operations, clocks);
+            clientSeams, seams.meter(), nodeState, watch, historyBytes, disk, groups::isOpening);
+    this.recorder = new JournalRecorder(node, scope, nodeState, clocks);
     KvService kv =
         new KvService(
             cluster,
@@ -147,9 +145,9 @@ public final class DataNode {
   }
 
   private void bindServices(ClientSeams clientSeams, FlotillaClient scans) {
-    new ReplicaService(node.host(), operations, chains).bind(server);
-    new TransferService(operations).bind(server);
-    new MembersService(operations).bind(server);
+    new ReplicaService(node.host(), nodeState, chains).bind(server);
+    new TransferService(nodeState).bind(server);
+    new MembersService(nodeState).bind(server);
     moves.bind(seams.server());
     sessions.bind(server);
     chains.bind(server);
@@ -157,11 +155,11 @@ public final class DataNode {
     watches.bind(server, scans);
     cuts.bind(server);
     recorder.bind(server);
-    new DigestService(operations).bind(server);
-    server.bind(Keys.TOP, operations.stats().hotKeys()::serve);
+    new DigestService(nodeState).bind(server);
+    server.bind(Keys.TOP, nodeState.stats().hotKeys()::serve);
     server.bind(Keys.USAGE, usage::serve);
-    new PlainViews(node, scope, clientSeams, watch, operations).bind(server);
-    new PinService(node, operations, pins).bind(server);
+    new PlainViews(node, scope, clientSeams, watch, nodeState).bind(server);
+    new PinService(node, nodeState, pins).bind(server);
     new BackupService(node, operations, pins).bind(server);
   }
 
@@ -198,7 +196,7 @@ public final class DataNode {
     chains.start();
     time.start(scope);
     watches.start(scope);
-    operations.traffic().start(scope, seams.meter());
+    nodeState.traffic().start(scope, seams.meter());
   }
 
   /** The data groups that have a directory on {@code disk}. */
@@ -211,9 +209,14 @@ public final class DataNode {
     scope.close();
   }
 
-  /** The replicas here and what they serve; for invariants and status. */
+  /** Executes calls on the groups of this node. On the loop. */
   public Operations operations() {
     return operations;
+  }
+
+  /** Its replicas and its map. On the loop. */
+  public NodeState state() {
+    return nodeState;
   }
 
   /**
@@ -227,7 +230,7 @@ public final class DataNode {
   /** Sets the only listener to the replicas that are open here, now or later. */
   public void onOpened(Consumer<OpenGroup> listener) {
     onOpened = listener;
-    operations.groups().forEach(listener);
+    nodeState.groups().forEach(listener);
   }
 
   /** What this node knows of drastic operations. */
@@ -259,7 +262,7 @@ public final class DataNode {
     groups.start();
     watch.start();
     node.host().onMissing(this::replicaMissing);
-    new GroupsReportService(node, operations).bind(server);
+    new GroupsReportService(node, nodeState).bind(server);
   }
 
   /**
@@ -273,9 +276,8 @@ public final class DataNode {
   }
 
   private boolean isKnown(GroupId group, int replica) {
-    return operations
-        .map()
-        .map(map -> map.groups().get(group.gid()))
+    return nodeState
+        .members(group.gid())
         .filter(members -> members.incarnation() == group.incarnation())
         .filter(members -> members.replicas().contains(replica))
         .isPresent();
@@ -298,7 +300,7 @@ public final class DataNode {
 
   /** A controller node may serve an older map than this node saw before its restart. */
   private boolean isNewer(ShardMap map) {
-    return operations.map().map(ShardMap::version).orElse(-1L) < map.version();
+    return nodeState.map().map(ShardMap::version).orElse(-1L) < map.version();
   }
 
   private static Shortages shortages(DiskSpace space, StoreSeams stores) {

@@ -17,7 +17,7 @@ import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.state.ShardState;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.function.Consumer;
 
@@ -30,11 +30,11 @@ final class GroupsReportService {
   private static final int DECISION_GAP = 4;
 
   private final NodeAccess node;
-  private final Operations operations;
+  private final NodeState nodeState;
 
-  GroupsReportService(NodeAccess node, Operations operations) {
+  GroupsReportService(NodeAccess node, NodeState nodeState) {
     this.node = node;
-    this.operations = operations;
+    this.nodeState = nodeState;
   }
 
   void bind(LoopServer server) {
@@ -44,7 +44,7 @@ final class GroupsReportService {
   private void serve(GroupsReportRequest request, Reply<GroupsReport> reply) {
     GroupsReport.Builder report = GroupsReport.newBuilder();
     Countdown.forEach(
-        ImmutableList.copyOf(operations.groups()),
+        ImmutableList.copyOf(nodeState.groups()),
         (group, ended) ->
             examine(
                 group,
@@ -57,7 +57,7 @@ final class GroupsReportService {
                   ended.run();
                 }),
         () -> {
-          operations.map().ifPresent(map -> report.setMap(ShardMaps.encode(map).toByteString()));
+          nodeState.map().ifPresent(map -> report.setMap(ShardMaps.encode(map).toByteString()));
           reply.answer(report.build());
         });
   }

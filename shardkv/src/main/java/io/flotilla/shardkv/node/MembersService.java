@@ -6,17 +6,17 @@ import io.flotilla.internal.v1.GroupMembersRequest;
 import io.flotilla.internal.v1.GroupMembersResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.VoterChanges;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
 
 /** Applies the controller's membership changes to groups led by this node. Owned by the loop. */
 final class MembersService {
-  private final Operations operations;
+  private final NodeState nodeState;
   private final VoterChanges changes = new VoterChanges();
 
-  MembersService(Operations operations) {
-    this.operations = operations;
+  MembersService(NodeState nodeState) {
+    this.nodeState = nodeState;
   }
 
   void bind(LoopServer server) {
@@ -25,7 +25,7 @@ final class MembersService {
 
   private GroupMembersResponse serve(GroupMembersRequest request) {
     Optional<OpenGroup> group =
-        operations.group(new GroupId(request.getGid(), request.getIncarnation()));
+        nodeState.group(new GroupId(request.getGid(), request.getIncarnation()));
     if (group.isPresent() && group.get().isLedHere()) {
       return changes.ask(group.get().raft(), request);
     }

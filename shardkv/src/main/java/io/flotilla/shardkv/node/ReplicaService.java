@@ -10,20 +10,20 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardkv.divergence.ChainWatch;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.call.Traffic;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.List;
 
 /** Reports the status of this node's replicas. */
 final class ReplicaService {
   private final RaftHost host;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final ChainWatch chains;
 
-  ReplicaService(RaftHost host, Operations operations, ChainWatch chains) {
+  ReplicaService(RaftHost host, NodeState nodeState, ChainWatch chains) {
     this.host = host;
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.chains = chains;
   }
 
@@ -34,7 +34,7 @@ final class ReplicaService {
   private ReplicasResponse replicas() {
     ReplicasResponse.Builder response = ReplicasResponse.newBuilder();
     List<GroupId> damaged = host.suspects();
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       response.addReplicas(status(group).setDamaged(damaged.contains(group.raft().id())));
     }
     for (GroupId id : host.unopened()) {
@@ -46,9 +46,9 @@ final class ReplicaService {
   }
 
   private void addLoads(ReplicasResponse.Builder response) {
-    Traffic traffic = operations.traffic();
+    Traffic traffic = nodeState.traffic();
     long[] bytes = new long[traffic.shards()];
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       for (int shard : group.machine().servedShards()) {
         if (group.isLedHere() && shard < bytes.length) {
           bytes[shard] += group.machine().shard(shard).tally().bytes();
@@ -72,7 +72,7 @@ final class ReplicaService {
     KvMachine machine = group.machine();
     ReplicaStatus.Builder status =
         ReplicaStatus.newBuilder()
-            .setGid(group.raft().id().gid())
+            .setGid(group.gid())
             .setIncarnation(group.raft().id().incarnation())
             .setLeader(raft.isLeader())
             .setLeaderNode(raft.leader())

@@ -6,6 +6,7 @@ import io.flotilla.shardkv.expiry.SteadyClock;
 import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 
@@ -16,12 +17,14 @@ public final class TimeCheck {
   private final Meter meter;
   private final SteadyClock clock;
   private final Operations operations;
+  private final NodeState nodeState;
   private long aheadMillis;
 
   TimeCheck(Meter meter, SteadyClock clock, Operations operations) {
     this.meter = meter;
     this.clock = clock;
     this.operations = operations;
+    this.nodeState = operations.nodeState();
   }
 
   /** How far a shard's time is ahead of this node's clock; 0 if that is less than a minute. */
@@ -42,11 +45,11 @@ public final class TimeCheck {
   private void check() {
     long millis = clock.millis();
     aheadMillis = 0;
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       long ahead = group.machine().newestTime() - millis;
       if (ahead > ShardTime.AHEAD_MILLIS_MAX) {
         aheadMillis = Math.max(aheadMillis, ahead);
-        operations.checkShardTimes(group.raft().id().gid());
+        operations.checkShardTimes(group.gid());
       }
     }
     meter.gauge("flotilla_expiry_time_ahead_seconds", aheadMillis / 1e3);
@@ -60,7 +63,7 @@ public final class TimeCheck {
 
   /** The role of a cluster is in the reservation of its shard 0, whose leader alone reports it. */
   private Reservation ledReservation() {
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       if (group.machine().shard(0).phase().serves() && group.isLedHere()) {
         try {
           return group.machine().reservation(0);

@@ -7,16 +7,16 @@ import io.flotilla.internal.v1.GroupTransferRequest;
 import io.flotilla.internal.v1.GroupTransferResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.TransferResult;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
 
 /** Transfers the leadership of a local group on request. Owned by the loop. */
 final class TransferService {
-  private final Operations operations;
+  private final NodeState nodeState;
 
-  TransferService(Operations operations) {
-    this.operations = operations;
+  TransferService(NodeState nodeState) {
+    this.nodeState = nodeState;
   }
 
   void bind(LoopServer server) {
@@ -25,7 +25,7 @@ final class TransferService {
 
   private void serve(GroupTransferRequest request, Reply<GroupTransferResponse> reply) {
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
-    Optional<OpenGroup> group = operations.group(id);
+    Optional<OpenGroup> group = nodeState.group(id);
     if (group.isPresent()) {
       group.get().raft().transferLeader(request.getNode(), result -> answer(result, reply));
     } else {

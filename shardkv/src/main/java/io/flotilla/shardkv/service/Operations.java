@@ -11,7 +11,6 @@ import io.flotilla.shardkv.rules.command.Outage;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.Caller;
-import io.flotilla.shardkv.service.call.OperationStats;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
@@ -27,70 +26,58 @@ import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.queue.WaitQueue;
 import io.flotilla.shardkv.service.queue.WaitingRoom;
 import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
-import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 
 /**
- * Holds this node's open groups and admits client calls to them. A valid call that passes the gates
- * goes to {@link Reads}, {@link FollowerReads} or {@link Writes}. Owned by the loop.
+ * Admits client calls to this node's groups. A valid call that passes the gates goes to {@link
+ * Reads}, {@link FollowerReads} or {@link Writes}. Owned by the loop.
  *
  * <p>Admission only saves work. Safety rests on checking ownership again when a command is applied,
  * and in the same step in which a read is evaluated.
  */
 public final class Operations {
   private final EventLoop loop;
-  private final IntSupplier level;
-  private final WaitingRoom room;
+  private final NodeState nodeState;
   private final WaitQueue parked;
   private final ShardGate shards;
   private final WriteThrottle throttle;
   private final SpaceGate space;
   private final Shortages shortages;
-  private final LongSupplier distance;
-  private final Traffic traffic;
-  private final OperationStats stats;
   private final ExpiryGate expiry;
   private final Reads reads;
   private final FollowerReads followerReads;
   private final Writes writes;
   private final LockQueues locks;
   private final LockedReads lockedReads;
-  private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
   private final Admission admission = this::admit;
-  private Optional<ShardMap> map = Optional.empty();
   private Runnable beforeWrite = () -> {};
 
   public Operations(
-      EventLoop loop,
-      Meter meter,
-      IntSupplier level,
-      GroupTime time,
-      Shortages shortages,
-      LongSupplier distance) {
-    this.distance = distance;
-    this.level = level;
+      EventLoop loop, Meter meter, NodeState nodeState, GroupTime time, Shortages shortages) {
+    WaitingRoom room = nodeState.room();
+    Traffic traffic = nodeState.traffic();
+    IntSupplier level = nodeState::level;
+    this.nodeState = nodeState;
     this.shortages = shortages;
     this.loop = loop;
-    this.room = new WaitingRoom(loop);
     this.parked = room.queue(Reason.MOVE);
-    this.shards = new ShardGate(parked, this::map, this::isLedHere, admission);
+    this.shards = new ShardGate(parked, nodeState, admission);
     this.throttle = new WriteThrottle(loop, room, shortages.pressure(), meter, admission);
     this.space = new SpaceGate(shortages, admission, meter);
-    this.traffic = new Traffic(loop);
-    this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
     this.expiry =
         new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), traffic, admission);
-    this.locks = new LockQueues(loop, room.queue(Reason.LOCK), meter, admission, expiry, distance);
+    this.locks =
+        new LockQueues(
+            loop, room.queue(Reason.LOCK), meter, admission, expiry, nodeState::distanceNanos);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
-    Scans scans = new Scans(loop, room, traffic, level);
+    Scans scans = new Scans(loop, nodeState);
     this.reads = new Reads(loop, shards, expiry, scans, lockedReads, level);
     this.followerReads = new FollowerReads(loop, scans, time, meter);
     this.writes = new Writes(loop, expiry, admission, locks, space, traffic, meter, level);
@@ -98,7 +85,7 @@ public final class Operations {
 
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
-    groups.put(group.raft().id().gid(), group);
+    nodeState.add(group);
     group
         .machine()
         .listeners()
@@ -108,7 +95,7 @@ public final class Operations {
               lockedReads.changed(shard);
             });
     expiry.opened(group);
-    followerReads.forget(group.raft().id().gid());
+    followerReads.forget(group.gid());
     group.machine().listeners().onShard((shard, before, after) -> parked.changed(shard));
   }
 
@@ -119,7 +106,7 @@ public final class Operations {
 
   /** A replica was removed from here. */
   public void closed(int gid) {
-    groups.remove(gid);
+    nodeState.remove(gid);
     expiry.closed(gid);
     followerReads.forget(gid);
     parked.review();
@@ -143,49 +130,21 @@ public final class Operations {
 
   /** Adopts a newer map, and redirects parked calls whose shard has a new owner. */
   public void mapChanged(ShardMap newer) {
-    map = Optional.of(newer);
-    traffic.cover(newer.shardCount());
+    nodeState.setMap(newer);
     parked.review();
-  }
-
-  /** The feature level that proposals may use. */
-  public int level() {
-    return level.getAsInt();
-  }
-
-  /** The round trip to the farthest peer without load, up to 300 ms. */
-  public long distanceNanos() {
-    return distance.getAsLong();
-  }
-
-  /** The newest map this node has seen. */
-  public Optional<ShardMap> map() {
-    return map;
-  }
-
-  /** The replica of {@code gid} here, if there is one. */
-  public Optional<OpenGroup> group(int gid) {
-    return Optional.ofNullable(groups.get(gid));
-  }
-
-  /** The local replica of this incarnation of the group, if there is one. */
-  public Optional<OpenGroup> group(GroupId id) {
-    return group(id.gid()).filter(open -> open.raft().id().equals(id));
   }
 
   /** Names the disk that keeps a group that is led here from taking more data, if there is one. */
   public Optional<String> shortage(GroupId id) {
-    return group(id).filter(OpenGroup::isLedHere).flatMap(group -> shortages.of(group.raft()));
+    return nodeState
+        .group(id)
+        .filter(OpenGroup::isLedHere)
+        .flatMap(group -> shortages.of(group.raft()));
   }
 
-  /** All replicas here, by gid. */
-  public Iterable<OpenGroup> groups() {
-    return groups.values();
-  }
-
-  /** The calls that wait. */
-  public WaitingRoom room() {
-    return room;
+  /** The groups and the map on which it works. */
+  public NodeState nodeState() {
+    return nodeState;
   }
 
   /** The writes that wait for locks. */
@@ -198,24 +157,16 @@ public final class Operations {
     return lockedReads;
   }
 
-  /** The recent client load. */
-  public Traffic traffic() {
-    return traffic;
-  }
-
-  /** The measurements of the calls. */
-  public OperationStats stats() {
-    return stats;
-  }
-
   /** Executes one call. */
   public void execute(Operation request, long deadlineNanos, Caller caller) {
-    execute(new PendingOperation(request, loop.nanoTime(), deadlineNanos, caller, stats));
+    execute(
+        new PendingOperation(request, loop.nanoTime(), deadlineNanos, caller, nodeState.stats()));
   }
 
   /** Executes one call that has already been timed. */
   public void execute(PendingOperation operation) {
     Operation request = operation.request();
+    Optional<ShardMap> map = nodeState.map();
     if (map.isEmpty()) {
       operation.complete(Refusals.unavailable("this node has no map yet"));
       return;
@@ -228,9 +179,9 @@ public final class Operations {
           Refusals.invalid("there is no group " + Integer.toUnsignedString(request.getGroup())));
     } else {
       if (request.hasDeleteRange()) {
-        traffic.countStep(request.getShard());
+        nodeState.traffic().countStep(request.getShard());
       } else if (!request.hasScan()) { // A scan loads all shards of a group equally.
-        traffic.count(request.getShard());
+        nodeState.traffic().count(request.getShard());
       }
       if (!Intake.isRead(request)) {
         beforeWrite.run();
@@ -245,16 +196,19 @@ public final class Operations {
         group,
         get,
         found -> {
-          found.ifPresent(any -> traffic.count(get.getShard()));
+          found.ifPresent(any -> nodeState.traffic().count(get.getShard()));
           answer.accept(found);
         });
   }
 
   private void admit(PendingOperation operation, boolean mayDelay) {
-    OpenGroup group = groups.get(operation.request().getGroup());
-    if (group == null) {
+    Optional<OpenGroup> here = nodeState.group(operation.request().getGroup());
+    if (here.isEmpty()) {
       operation.complete(Refusals.notLeader(0));
-    } else if (Intake.isStale(operation.request())) {
+      return;
+    }
+    OpenGroup group = here.get();
+    if (Intake.isStale(operation.request())) {
       operation.admitted(operation.arrivedNanos());
       reads.getStale(group, operation);
     } else if (group.isLedHere()) {
@@ -279,8 +233,9 @@ public final class Operations {
               ? Refusals.outOfTime()
               : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
       // SAFETY new-calls-wait-for-level: an older replica would stop at the command
-    } else if (LevelGate.levelOf(operation.request()) > level()) {
-      operation.complete(Refusals.unsupported(LevelGate.levelOf(operation.request()), level()));
+    } else if (LevelGate.levelOf(operation.request()) > nodeState.level()) {
+      operation.complete(
+          Refusals.unsupported(LevelGate.levelOf(operation.request()), nodeState.level()));
     } else if (Intake.isRead(operation.request())) {
       if (shards.pass(group, operation)
           && (!isForPriority(operation.request()) || passPriority(group, operation))) {
@@ -304,17 +259,15 @@ public final class Operations {
 
   /** A priority proposes a command of transactions, so it needs their level. */
   private boolean isForPriority(Operation request) {
-    return request.getPriority() != 0 && request.hasGet() && level() >= FeatureLevel.THIRD;
+    return request.getPriority() != 0
+        && request.hasGet()
+        && nodeState.level() >= FeatureLevel.THIRD;
   }
 
   /** The list needs its level, because an older node forwards it without checking its rights. */
   private boolean passPriority(OpenGroup group, PendingOperation operation) {
     boolean isList =
-        operation.request().getPriorityKeysCount() > 0 && level() >= FeatureLevel.SIXTH;
+        operation.request().getPriorityKeysCount() > 0 && nodeState.level() >= FeatureLevel.SIXTH;
     return locks.passGet(group, operation, isList);
-  }
-
-  private boolean isLedHere(OpenGroup group) {
-    return group.equals(groups.get(group.raft().id().gid())) && group.isLedHere();
   }
 }

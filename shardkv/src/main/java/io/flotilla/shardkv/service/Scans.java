@@ -6,12 +6,11 @@ import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.service.call.PendingOperation;
-import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.queue.TaskLimiter;
 import io.flotilla.shardkv.service.queue.WaitingCall;
-import io.flotilla.shardkv.service.queue.WaitingRoom;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.row.Direction;
@@ -19,7 +18,6 @@ import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * Reads scan pages for local groups, a few at a time, and skips cancelled ones. Owned by the loop.
@@ -42,16 +40,14 @@ public final class Scans {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
-  private final Traffic traffic;
-  private final IntSupplier level;
+  private final NodeState nodeState;
 
   private final TaskLimiter limiter;
 
-  public Scans(EventLoop loop, WaitingRoom room, Traffic traffic, IntSupplier level) {
-    this.level = level;
-    this.traffic = traffic;
+  public Scans(EventLoop loop, NodeState nodeState) {
+    this.nodeState = nodeState;
     this.loop = loop;
-    this.limiter = room.limiter("scans and counts", RUNNING_MAX, WAITING_MAX);
+    this.limiter = nodeState.room().limiter("scans and counts", RUNNING_MAX, WAITING_MAX);
   }
 
   /** Answers with a page as of one moment during the call, or with a refusal. */
@@ -76,7 +72,8 @@ public final class Scans {
   private void end(TaskLimiter.Slot slot, MessageLite page) {
     long skipped = page instanceof Outcome outcome ? outcome.getScan().getSkipped() : 0;
     long bytes = page.getSerializedSize() + SKIPPED_BYTES * skipped;
-    slot.end(bytes, traffic.isActive() ? bytes * SECOND_NANOS / SHARED_BYTES_PER_SECOND : 0);
+    slot.end(
+        bytes, nodeState.traffic().isActive() ? bytes * SECOND_NANOS / SHARED_BYTES_PER_SECOND : 0);
   }
 
   private void begin(OpenGroup group, PendingOperation operation, Consumer<Outcome> answer) {
@@ -85,7 +82,9 @@ public final class Scans {
       return;
     }
     ScanRequest scan = operation.request().getScan();
-    if (scan.getCountOnly() && scan.getLimit() > SHARED_COUNT_ROWS && traffic.isActive()) {
+    if (scan.getCountOnly()
+        && scan.getLimit() > SHARED_COUNT_ROWS
+        && nodeState.traffic().isActive()) {
       scan = scan.toBuilder().setLimit(SHARED_COUNT_ROWS).build();
     }
     Answering listener = new Answering(operation, answer);
@@ -96,7 +95,7 @@ public final class Scans {
 
   /** What a valid scan asks of the rows. */
   public PageQuery query(ScanRequest scan) {
-    KeyRange range = KeyRange.of(scan.getPrefix(), scan.getFrom(), scan.getTo(), level.getAsInt());
+    KeyRange range = KeyRange.of(scan.getPrefix(), scan.getFrom(), scan.getTo(), nodeState.level());
     if (scan.getWithLockKeys()) {
       range = range.omittingLockKeys(false);
     }

@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.TransactionReader;
 import io.flotilla.shardkv.rules.command.Verdict;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import java.util.ArrayList;
@@ -44,11 +45,13 @@ final class SettleService {
   private record Batch(List<Step> steps, List<Request> requests) {}
 
   private final Operations operations;
+  private final NodeState nodeState;
   private final TreeMap<Integer, Batch> batches = new TreeMap<>();
   private final Alarm alarm;
 
   SettleService(EventLoop loop, Operations operations) {
     this.operations = operations;
+    this.nodeState = operations.nodeState();
     this.alarm = new Alarm(loop, this::flush);
     operations.beforeWrite(this::flush);
     operations.lockedReads().onWait(this::readWaits);
@@ -96,7 +99,7 @@ final class SettleService {
 
   /** Whether a cut waits for the decisions of all groups, as far as this one can tell. */
   boolean isDraining(int gid) {
-    return operations.group(gid).filter(group -> group.raft().pauses(Pause.DECIDES)).isPresent();
+    return nodeState.group(gid).filter(group -> group.raft().pauses(Pause.DECIDES)).isPresent();
   }
 
   /** Proposes all steps that wait. */
@@ -109,8 +112,8 @@ final class SettleService {
   }
 
   private void propose(int gid, Batch batch) {
-    Optional<OpenGroup> group = operations.group(gid);
-    if (group.isEmpty() || operations.level() < FeatureLevel.THIRD) {
+    Optional<OpenGroup> group = nodeState.group(gid);
+    if (group.isEmpty() || nodeState.level() < FeatureLevel.THIRD) {
       answer(batch, 0, List.of());
     } else {
       operations

@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.TransactionId;
 import io.flotilla.shardkv.rules.command.Verdict;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,7 +73,7 @@ public final class Settler {
   }
 
   private final Scope scope;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final Meter meter;
   private final SettleService service;
   private final StepSender sender;
@@ -83,10 +84,10 @@ public final class Settler {
   public Settler(NodeAccess node, Scope scope, Operations operations, Runnable refreshMap) {
     this.scope = scope;
     this.ticks = new Alarm(scope, this::tick);
-    this.operations = operations;
+    this.nodeState = operations.nodeState();
     this.meter = node.seams().meter();
     this.service = new SettleService(node.seams().loop(), operations);
-    this.sender = new StepSender(node, operations, service, refreshMap);
+    this.sender = new StepSender(node, nodeState, service, refreshMap);
   }
 
   /** Binds the method that other nodes call. */
@@ -96,7 +97,7 @@ public final class Settler {
 
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
-    int gid = group.raft().id().gid();
+    int gid = group.gid();
     group.machine().listeners().onTransactions(shard -> review(gid));
     review(gid);
   }
@@ -129,7 +130,7 @@ public final class Settler {
 
   /** The rows of a group, if it has any and is led here. */
   private Optional<TransactionRows> rows(int gid) {
-    return operations
+    return nodeState
         .group(gid)
         .filter(group -> !scope.isClosed() && group.isLedHere())
         .map(group -> group.machine().transactions())
@@ -229,7 +230,7 @@ public final class Settler {
     long now = scope.nanoTime();
     long age = now - progress.firstSeenNanos.computeIfAbsent(lock.id(), id -> now);
     long nanosPerMilli =
-        Math.max(NANOS_PER_MILLI, ROUND_TRIPS_PER_SECOND * operations.distanceNanos() / 1_000);
+        Math.max(NANOS_PER_MILLI, ROUND_TRIPS_PER_SECOND * nodeState.distanceNanos() / 1_000);
     if (age >= lock.prepare().holdMillis() * nanosPerMilli && progress.ending.add(lock.id())) {
       sender.add(lock.end(), verdict -> ended(progress, lock.id(), verdict));
     }

@@ -15,8 +15,7 @@ import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.TransactionWriter;
 import io.flotilla.shardkv.rules.command.Verdict;
-import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.service.replica.NodeState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +50,7 @@ final class StepSender {
   private final EventLoop loop;
   private final Caller caller;
   private final Meter meter;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final SettleService local;
   private final SettleNotes notes;
   private final Runnable refreshMap;
@@ -63,11 +62,11 @@ final class StepSender {
   private final TreeMap<Integer, Outbox> outboxes = new TreeMap<>();
   private int resolves;
 
-  StepSender(NodeAccess node, Operations operations, SettleService local, Runnable refreshMap) {
+  StepSender(NodeAccess node, NodeState nodeState, SettleService local, Runnable refreshMap) {
     this.loop = node.seams().loop();
     this.caller = Caller.on(loop, node.seams().rpc());
     this.meter = node.seams().meter();
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.local = local;
     this.notes = new SettleNotes(node, local);
     this.refreshMap = refreshMap;
@@ -77,7 +76,7 @@ final class StepSender {
    * Queues a step until {@link #flush}. {@code then} gets no verdict if the step must be repeated.
    */
   void add(Step step, Consumer<Optional<Verdict>> then) {
-    int gid = operations.map().map(map -> map.shard(step.shard()).owner()).orElse(0);
+    int gid = nodeState.map().map(map -> map.shard(step.shard()).owner()).orElse(0);
     outboxes.computeIfAbsent(gid, any -> new Outbox()).queued.add(new PendingStep(step, then));
     resolves += step instanceof Step.Resolve ? 1 : 0;
   }
@@ -85,7 +84,7 @@ final class StepSender {
   /** Follows the leader that the replica here knows, which saves a failed try after an election. */
   void roleChanged(int gid) {
     answering.remove(gid);
-    int leader = operations.group(gid).map(group -> group.raft().status().leader()).orElse(0);
+    int leader = nodeState.group(gid).map(group -> group.raft().status().leader()).orElse(0);
     membersOf(gid).ifPresent(members -> leaders.led(members, leader));
   }
 
@@ -112,7 +111,7 @@ final class StepSender {
     boolean mayWait =
         resolves >= BUSY_RESOLVES || steps.stream().allMatch(Step.Forget.class::isInstance);
     Optional<GroupMembers> members = membersOf(gid);
-    if (members.isEmpty() || operations.group(gid).filter(OpenGroup::isLedHere).isPresent()) {
+    if (members.isEmpty() || nodeState.ledGroup(gid).isPresent()) {
       local.propose(gid, steps, mayWait, then);
       return;
     }
@@ -136,10 +135,7 @@ final class StepSender {
   }
 
   private Optional<GroupMembers> membersOf(int gid) {
-    return operations
-        .map()
-        .map(map -> map.groups().get(gid))
-        .filter(group -> !group.nodes().isEmpty());
+    return nodeState.members(gid).filter(group -> !group.nodes().isEmpty());
   }
 
   private void call(

@@ -1,8 +1,7 @@
 package io.flotilla.shardkv.usage;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.ShardMap;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Map;
 import java.util.SortedSet;
@@ -13,14 +12,14 @@ import java.util.TreeMap;
  * by the loop.
  */
 public final class StoredBytes {
-  private final Operations operations;
+  private final NodeState nodeState;
   private final UsageService usage;
 
   /** A group stays here when it loses the lead, so that it need not be counted again. */
   private final Map<Integer, GroupBytes> groups = new TreeMap<>();
 
-  public StoredBytes(Operations operations, UsageService usage) {
-    this.operations = operations;
+  public StoredBytes(NodeState nodeState, UsageService usage) {
+    this.nodeState = nodeState;
     this.usage = usage;
   }
 
@@ -31,11 +30,11 @@ public final class StoredBytes {
   public Map<Integer, Map<ByteString, Long>> below(SortedSet<ByteString> prefixes) {
     groups.values().removeIf(GroupBytes::isClosed);
     groups.values().forEach(group -> group.keepOnly(prefixes));
-    int shards = operations.map().map(ShardMap::shardCount).orElse(0);
+    int shards = nodeState.shardCount();
     Map<Integer, Map<ByteString, Long>> led = new TreeMap<>();
-    for (OpenGroup open : operations.groups()) {
+    for (OpenGroup open : nodeState.groups()) {
       if (open.isLedHere() && shards > 0 && !prefixes.isEmpty()) {
-        int gid = open.raft().id().gid();
+        int gid = open.gid();
         GroupBytes group =
             groups.computeIfAbsent(gid, any -> new GroupBytes(open.machine(), usage, shards));
         led.put(gid, group.known());

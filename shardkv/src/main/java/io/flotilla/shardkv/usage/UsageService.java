@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.usage;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
@@ -8,13 +7,12 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.UsageRequest;
 import io.flotilla.internal.v1.UsageResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.state.ShardState;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.KeyHead;
@@ -40,20 +38,20 @@ public final class UsageService {
 
   private final EventLoop loop;
   private final RandomGenerator random;
-  private final Operations operations;
+  private final NodeState nodeState;
   private int running;
 
-  public UsageService(EventLoop loop, RandomGenerator random, Operations operations) {
+  public UsageService(EventLoop loop, RandomGenerator random, NodeState nodeState) {
     this.loop = loop;
     this.random = random;
-    this.operations = operations;
+    this.nodeState = nodeState;
   }
 
   /** Answers one request. */
   public void serve(UsageRequest request, Reply<UsageResponse> reply) {
-    int shards = operations.map().map(ShardMap::shardCount).orElse(0);
+    int shards = nodeState.shardCount();
     Optional<OpenGroup> group =
-        operations
+        nodeState
             .group(new GroupId(request.getGid(), request.getIncarnation()))
             .filter(open -> shards > 0 && (request.getAnyReplica() || open.isLedHere()));
     if (group.isEmpty()) {
@@ -61,7 +59,7 @@ public final class UsageService {
     } else if (request.getPrefix().size() > KeyLimits.KEY_BYTES_MAX
         || request.getShardsList().stream().anyMatch(shard -> shard < 0 || shard >= shards)) {
       reply.fail(RpcFailure.Code.INVALID_ARGUMENT, "there is no such prefix or shard");
-    } else if (running >= SURVEYS_MAX * Iterables.size(operations.groups())) {
+    } else if (running >= SURVEYS_MAX * nodeState.groups().size()) {
       reply.fail(RpcFailure.Code.BUSY, SURVEYS_MAX + " others are counting already");
     } else {
       running++;
@@ -83,7 +81,7 @@ public final class UsageService {
 
   private long rowsHere() {
     long rows = 0;
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       for (int shard : group.machine().servedShards()) {
         rows += group.machine().shard(shard).tally().rows();
       }

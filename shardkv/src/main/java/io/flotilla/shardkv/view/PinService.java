@@ -11,16 +11,15 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.PinRequest;
 import io.flotilla.internal.v1.PinResponse;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.group.PinnedGroup;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Scans;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
@@ -38,19 +37,19 @@ public final class PinService {
   private final NodeAccess node;
   private final EventLoop loop;
   private final Caller caller;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final ViewPins pins;
 
   /** Not the queue of live scans, which must not wait for the file loop. */
   private final Scans reads;
 
-  public PinService(NodeAccess node, Operations operations, ViewPins pins) {
+  public PinService(NodeAccess node, NodeState nodeState, ViewPins pins) {
     this.node = node;
     this.loop = node.seams().loop();
     this.caller = Caller.on(loop, node.seams().rpc());
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.pins = pins;
-    this.reads = new Scans(loop, operations.room(), operations.traffic(), operations::level);
+    this.reads = new Scans(loop, nodeState);
   }
 
   /** Binds the methods. */
@@ -78,7 +77,7 @@ public final class PinService {
   private void passOn(
       Method<PinRequest, PinResponse> method, PinRequest request, Reply<PinResponse> reply) {
     Optional<NodeAddress> keeper =
-        operations.map().stream()
+        nodeState.map().stream()
             .flatMap(map -> map.replicaNodes().stream())
             .filter(member -> member.node() == request.getNode())
             .findFirst();
@@ -121,9 +120,9 @@ public final class PinService {
     Operation read = Operation.parseFrom(request.getOperation());
     Optional<String> problem =
         read.hasGet() || read.hasScan()
-            ? Intake.problemOf(read, operations.map().map(ShardMap::shardCount).orElse(0))
+            ? Intake.problemOf(read, nodeState.shardCount())
             : Optional.of("a view serves only gets and scans");
-    if (problem.isPresent() && operations.map().isPresent()) {
+    if (problem.isPresent() && nodeState.map().isPresent()) {
       reply.fail(Code.INVALID_ARGUMENT, problem.get());
     } else {
       reads.add(WaitingCall.of(reply, loop.nanoTime()), over -> begin(request, read, reply, over));

@@ -19,10 +19,10 @@ import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.view.PinnedView;
 import io.flotilla.client.view.Views;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.queue.TaskLimiter;
 import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.OpenViewRequest;
@@ -50,7 +50,7 @@ public final class PlainViews {
 
   private final EventLoop loop;
   private final String cluster;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final Views views;
 
   /** Starts the work for a call. It may throw a {@link FlotillaException}. */
@@ -59,11 +59,11 @@ public final class PlainViews {
   }
 
   public PlainViews(
-      NodeAccess node, Scope scope, ClientSeams seams, MapWatch maps, Operations operations) {
+      NodeAccess node, Scope scope, ClientSeams seams, MapWatch maps, NodeState nodeState) {
     List<String> self = List.of(node.config().clientAddress());
     this.loop = seams.loop();
     this.cluster = node.identity().cluster();
-    this.operations = operations;
+    this.nodeState = nodeState;
     PendingWork cuts = new PendingWork(seams.loop());
     this.views = new Views(seams, self, new Cuts(seams, self, maps, cuts));
     scope.onClose(views::abandon);
@@ -124,14 +124,14 @@ public final class PlainViews {
   }
 
   private PinnedView resume(ByteString token) {
-    if (operations.map().isEmpty()) {
+    if (nodeState.map().isEmpty()) {
       throw new FlotillaException(FlotillaException.Code.UNAVAILABLE, "this node has no map yet");
     }
-    return views.resume(token, cluster, operations.map().get().shardCount());
+    return views.resume(token, cluster, nodeState.map().get().shardCount());
   }
 
   private <Q, R extends MessageLite> LoopServer.Handler<Q, R> queued(Work<Q, R> work) {
-    TaskLimiter limiter = operations.room().limiter("calls on views", RUNNING_MAX, WAITING_MAX);
+    TaskLimiter limiter = nodeState.room().limiter("calls on views", RUNNING_MAX, WAITING_MAX);
     return (request, reply) -> {
       Call call = reply.call();
       // The answer must arrive before the caller's deadline, because it names the cause.

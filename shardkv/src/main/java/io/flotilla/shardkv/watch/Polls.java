@@ -9,8 +9,8 @@ import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.history.StoredRun;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Row;
@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 /** Decides how each poll is answered: from the history, by a read index, or by another node. */
 final class Polls {
   private final String cluster;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final Map<Integer, WatchedReplica> replicas;
   private final History history;
   private final Optional<DiskPolls> disk;
@@ -35,14 +35,14 @@ final class Polls {
 
   Polls(
       String cluster,
-      Operations operations,
+      NodeState nodeState,
       Map<Integer, WatchedReplica> replicas,
       History history,
       Optional<DiskPolls> disk,
       PollLinks links,
       WatchStats stats) {
     this.cluster = cluster;
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.replicas = replicas;
     this.history = history;
     this.disk = disk;
@@ -52,16 +52,16 @@ final class Polls {
 
   /** Takes a new poll, which becomes due now or later. */
   void begin(Poll poll) {
-    if (operations.map().isEmpty() || !poll.request.getCluster().equals(cluster)) {
+    if (nodeState.map().isEmpty() || !poll.request.getCluster().equals(cluster)) {
       poll.refuse(RpcFailure.Code.UNAVAILABLE, "this node has no map of the cluster");
       return;
     }
-    Optional<String> problem = poll.problem(operations.map().get().shardCount());
+    Optional<String> problem = poll.problem(nodeState.map().get().shardCount());
     Optional<WatchedReplica> replica = replicaOf(poll);
     if (problem.isPresent()) {
       poll.refuse(RpcFailure.Code.INVALID_ARGUMENT, problem.get());
     } else if (!poll.request.getForwardTo().isEmpty()) {
-      forward(poll, operations.map().get());
+      forward(poll, nodeState.map().get());
     } else if (poll.request.getMode() == PollRequest.Mode.HEAD) {
       replica.ifPresentOrElse(
           here -> readHeads(poll, here.group),
@@ -90,7 +90,7 @@ final class Polls {
     PollResponse.Builder response = responseFrom(replica);
     Optional<Topic> topic =
         replica.filter(here -> response.getIsLeader()).flatMap(here -> here.topic(poll));
-    HistoryRead read = new HistoryRead(history, poll, operations.level(), stats, response);
+    HistoryRead read = new HistoryRead(history, poll, nodeState.level(), stats, response);
     if (!poll.request.getIsPrefix()
         && topic.isPresent()
         && topic.get().lists(poll.positions[0])
@@ -118,7 +118,7 @@ final class Polls {
   private PollResponse responseOf(Poll poll, List<StoredRun> runs) {
     Optional<WatchedReplica> replica = replicaOf(poll);
     PollResponse.Builder response = responseFrom(replica);
-    runs.forEach(new HistoryRead(history, poll, operations.level(), stats, response)::readRun);
+    runs.forEach(new HistoryRead(history, poll, nodeState.level(), stats, response)::readRun);
     for (int i = 0; i < poll.positions.length; i++) {
       describe(poll.shard(i), poll.positions[i], replica, response);
     }

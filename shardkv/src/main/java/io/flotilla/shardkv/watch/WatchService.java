@@ -15,7 +15,7 @@ import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.WatchMemory;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.history.DiskHistory;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -40,7 +40,7 @@ public final class WatchService {
 
   private final EventLoop loop;
   private final Meter meter;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final WatchStats stats = new WatchStats();
   private final TreeMap<Integer, WatchedReplica> replicas = new TreeMap<>();
 
@@ -63,7 +63,7 @@ public final class WatchService {
   public WatchService(
       ClientSeams seams,
       Meter meter,
-      Operations operations,
+      NodeState nodeState,
       MapWatch maps,
       long historyBytes,
       Optional<DiskHistory> disk,
@@ -71,14 +71,13 @@ public final class WatchService {
     this.disk = disk;
     this.loop = seams.loop();
     this.meter = meter;
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.history =
         new History(historyBytes, () -> replicas.values().forEach(WatchedReplica::wakeOutdated));
     this.watchers = new Watchers(seams, List.of(), maps, WATCH_BYTES_MAX);
     Optional<DiskPolls> diskPolls = disk.map(files -> new DiskPolls(files, history, isOpening));
     this.polls =
-        new Polls(
-            maps.cluster(), operations, replicas, history, diskPolls, watchers.links(), stats);
+        new Polls(maps.cluster(), nodeState, replicas, history, diskPolls, watchers.links(), stats);
     this.probe = new LeaderProbe(maps.cluster(), watchers.links());
   }
 
@@ -130,9 +129,9 @@ public final class WatchService {
 
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
-    closed(group.raft().id().gid());
+    closed(group.gid());
     WatchedReplica replica = new WatchedReplica(group, history, disk, stats, watched::add);
-    replicas.put(group.raft().id().gid(), replica);
+    replicas.put(group.gid(), replica);
     replica.start();
   }
 
@@ -187,6 +186,6 @@ public final class WatchService {
     List.copyOf(connections).forEach(PollConnection::heartbeat);
     List.copyOf(watched).forEach(WatchedReplica::tick);
     watched.removeIf(replica -> !replica.isWatched());
-    operations.map().ifPresent(map -> probe.tick(watched, map));
+    nodeState.map().ifPresent(map -> probe.tick(watched, map));
   }
 }

@@ -8,6 +8,7 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.gate.Shortages;
+import io.flotilla.shardkv.service.replica.NodeState;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
@@ -25,7 +26,8 @@ public final class LoneOperations {
   public static Operations on(
       EventLoop loop, Meter meter, IntSupplier level, WallClock clock, DoubleSupplier pressure) {
     Shortages room = new Shortages(group -> Optional.empty(), group -> Optional.empty(), pressure);
-    return new Operations(loop, meter, level, new OneClock(clock), room, () -> 0);
+    return new Operations(
+        loop, meter, new NodeState(loop, meter, level, () -> 0), new OneClock(clock), room);
   }
 
   private record OneClock(WallClock clock) implements GroupTime {

@@ -96,8 +96,8 @@ class OperationsTest {
     execute(put("a"));
     execute(get());
     execute(scan(5));
-    assertThat(operations.traffic().operations(shard)).isEqualTo(2);
-    assertThat(operations.traffic().operations(1 - shard)).isZero();
+    assertThat(operations.nodeState().traffic().operations(shard)).isEqualTo(2);
+    assertThat(operations.nodeState().traffic().operations(1 - shard)).isZero();
   }
 
   @Test // the process may have paused during the lookup
@@ -275,7 +275,7 @@ class OperationsTest {
     group.grantReads();
     group.isBusy = true;
     execute(put("c"));
-    operations.stats().flush();
+    operations.nodeState().stats().flush();
 
     assertThat(meter.counters())
         .isEqualTo(
@@ -291,7 +291,7 @@ class OperationsTest {
   @Test
   void slowCallsAreAllCountedButOnlySomeAreReported() {
     List<SlowOperation> slow = new ArrayList<>();
-    operations.stats().reportSlow(100_000_000, slow::add);
+    operations.nodeState().stats().reportSlow(100_000_000, slow::add);
     map(1, 1);
     freeze();
     for (int i = 0; i < 30; i++) {
@@ -300,7 +300,7 @@ class OperationsTest {
     simulation.runFor(200_000_000);
     execute(put("late"));
     map(9, 2);
-    operations.stats().flush();
+    operations.nodeState().stats().flush();
 
     assertThat(outcomes).hasSize(31);
     assertThat(meter.counted("flotilla_shard_slow_operations_total")).isEqualTo(30);
@@ -323,7 +323,7 @@ class OperationsTest {
   }
 
   private int parkedCalls() {
-    return operations.room().queue(WaitingRoom.Reason.MOVE).calls();
+    return operations.nodeState().room().queue(WaitingRoom.Reason.MOVE).calls();
   }
 
   private void freeze() {

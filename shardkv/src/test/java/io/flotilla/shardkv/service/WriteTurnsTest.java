@@ -99,7 +99,7 @@ final class WriteTurnsTest {
   }
 
   private void serve(long logBytesMax) {
-    operations.opened(log.open(operations.room(), logBytesMax));
+    operations.opened(log.open(operations.nodeState().room(), logBytesMax));
     operations.mapChanged(ShardMap.empty(1));
     log.apply(new KvCommand.BeginImport(List.of(log.stamp(1, 0, 1)), 0));
     log.apply(new KvCommand.Activate(List.of(log.stamp(1, 0, 1))));

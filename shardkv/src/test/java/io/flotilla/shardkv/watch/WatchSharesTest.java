@@ -41,7 +41,13 @@ final class WatchSharesTest {
   private final MapWatch maps = MapWatch.at(seams, ClientConfig.of(List.of("controller:1")), "c");
   private final WatchService service =
       new WatchService(
-          seams, Meter.NONE, LoneOperations.on(loop), maps, 1 << 20, Optional.empty(), () -> false);
+          seams,
+          Meter.NONE,
+          LoneOperations.on(loop).nodeState(),
+          maps,
+          1 << 20,
+          Optional.empty(),
+          () -> false);
   private final Watchers watchers = new Watchers(seams, List.of(), maps, 1 << 20);
 
   @Test

@@ -80,7 +80,7 @@ final class FleetNode {
     return running
         .data()
         .node()
-        .flatMap(data -> data.operations().map())
+        .flatMap(data -> data.state().map())
         .map(ShardMap::version)
         .orElse(-1L);
   }

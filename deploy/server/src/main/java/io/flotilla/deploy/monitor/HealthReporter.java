@@ -92,7 +92,7 @@ record HealthReporter(
     }
     Stream.concat(
             state.map(ControllerState::map).stream(),
-            data.flatMap(running -> running.operations().map()).stream())
+            data.flatMap(running -> running.state().map()).stream())
         .max(Comparator.comparingLong(ShardMap::version))
         // With the map in every report, a check would grow with the square of the cluster.
         .filter(map -> state.isPresent() || knownMapVersion == 0 || map.version() > knownMapVersion)

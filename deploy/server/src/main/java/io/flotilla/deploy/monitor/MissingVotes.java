@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 record MissingVotes(NodeAccess node, ControllerRole controller, Optional<DataNode> data) {
   /** The reason for {@code /readyz}; empty if no vote is missing. */
   String reason() {
-    Optional<ShardMap> map = data.flatMap(running -> running.operations().map());
+    Optional<ShardMap> map = data.flatMap(running -> running.state().map());
     Optional<GroupMembers> seats =
         controller.state().flatMap(state -> state.group(0)).or(controller::members);
     if ((data.isPresent() && map.isEmpty()) || (seats.isEmpty() && mayHaveLostASeat())) {

@@ -225,7 +225,7 @@ public final class NodeMonitor {
     for (Reason reason : Reason.values()) {
       meter.gauge("flotilla_shard_operations_waiting", reason.name(), waiting(reason));
     }
-    int queued = data.map(running -> running.operations().room().queued()).orElse(0);
+    int queued = data.map(running -> running.state().room().queued()).orElse(0);
     meter.gauge("flotilla_shard_operations_waiting", "SLOT", queued);
 
     meter.gauge("flotilla_controller_leader", controller.leads() ? 1 : 0);
@@ -235,7 +235,7 @@ public final class NodeMonitor {
   }
 
   private int waiting(Reason reason) {
-    return data.map(running -> running.operations().room().queue(reason).calls()).orElse(0);
+    return data.map(running -> running.state().room().queue(reason).calls()).orElse(0);
   }
 
   private void updateReadiness() {

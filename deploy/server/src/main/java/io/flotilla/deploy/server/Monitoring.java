@@ -146,8 +146,7 @@ final class Monitoring implements AutoCloseable {
         Optional<DataNode> data = dataRole.flatMap(DataRole::node);
         SlowLog slowLog = new SlowLog(InstantSource.system(), slowFile);
         data.ifPresent(
-            running ->
-                running.operations().stats().reportSlow(config.slowOperationNanos(), slowLog));
+            running -> running.state().stats().reportSlow(config.slowOperationNanos(), slowLog));
         data.ifPresent(running -> running.recorder().onEntry(entries));
         NodeMonitor started = new NodeMonitor(node, controller, data, process, events);
         headroom = node.host().space()::headroomBytes;

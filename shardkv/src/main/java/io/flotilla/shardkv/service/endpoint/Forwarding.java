@@ -12,6 +12,7 @@ import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.queue.TaskLimiter;
 import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
@@ -31,12 +32,14 @@ final class Forwarding {
   private final EventLoop loop;
   private final Caller peers;
   private final Operations operations;
+  private final NodeState nodeState;
   private final TreeMap<Integer, TaskLimiter> limiters = new TreeMap<>();
 
   Forwarding(EventLoop loop, Rpc rpc, Operations operations) {
     this.loop = loop;
     this.peers = Caller.direct(rpc);
     this.operations = operations;
+    this.nodeState = operations.nodeState();
   }
 
   /** Executes an operation here, or at the node that it names. */
@@ -71,15 +74,14 @@ final class Forwarding {
   }
 
   private boolean namesLeaderHere(Operation request) {
-    return operations
-        .group(request.getGroup())
-        .filter(
-            group -> group.isLedHere() && group.raft().status().leader() == request.getForwardTo())
+    return nodeState
+        .ledGroup(request.getGroup())
+        .filter(group -> group.raft().status().leader() == request.getForwardTo())
         .isPresent();
   }
 
   private Optional<NodeAddress> target(Operation request) {
-    return operations.map().map(map -> map.groups().get(request.getGroup())).stream()
+    return nodeState.members(request.getGroup()).stream()
         .flatMap(group -> group.nodes().stream())
         .filter(node -> node.node() == request.getForwardTo())
         // A node that has lost its disk is listed twice, with its present address last.
@@ -92,7 +94,7 @@ final class Forwarding {
     TaskLimiter queue =
         limiters.computeIfAbsent(
             node.node(),
-            id -> operations.room().limiter("forwarded calls", RUNNING_MAX, WAITING_MAX));
+            id -> nodeState.room().limiter("forwarded calls", RUNNING_MAX, WAITING_MAX));
     queue.add(
         WaitingCall.of(operation, operation::complete),
         over -> new Hop(operation, over).start(node));

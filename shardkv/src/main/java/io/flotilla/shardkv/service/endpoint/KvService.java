@@ -20,6 +20,7 @@ import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Sender;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -50,6 +51,7 @@ public final class KvService {
   private final EventLoop loop;
   private final Rpc rpc;
   private final Operations operations;
+  private final NodeState nodeState;
   private final FlotillaClient scans;
   private final Supplier<Set<Integer>> cutOffPeers;
   private final Forwarding forwarding;
@@ -76,9 +78,10 @@ public final class KvService {
     this.loop = loop;
     this.rpc = rpc;
     this.operations = operations;
+    this.nodeState = operations.nodeState();
     this.scans = scans;
     this.forwarding = new Forwarding(loop, rpc, operations);
-    this.backlogs = new Backlogs(loop, operations.room(), forwarding);
+    this.backlogs = new Backlogs(loop, nodeState.room(), forwarding);
   }
 
   /** Binds every method of the service except OpenSession. */
@@ -90,9 +93,9 @@ public final class KvService {
             server.bind(
                 method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
     new UnaryBatches(loop, unary.keySet(), this::start).bind(server);
-    new PlainScan(loop, scans, operations.room()).bind(server);
-    new PlainTransact(loop, scans, operations).bind(server);
-    new PlainDeleteRange(loop, scans, operations).bind(server);
+    new PlainScan(loop, scans, nodeState.room()).bind(server);
+    new PlainTransact(loop, scans, nodeState).bind(server);
+    new PlainDeleteRange(loop, scans, nodeState).bind(server);
     server.bind(Kv.FORWARDED, this::executeForwarded);
   }
 
@@ -102,7 +105,7 @@ public final class KvService {
   }
 
   private RpcStream.Listener accept(RpcStream stream) {
-    return new BatchConnection(stream, cluster, loop, backlogs, operations.stats(), observer);
+    return new BatchConnection(stream, cluster, loop, backlogs, nodeState.stats(), observer);
   }
 
   private void unary(Operation.Builder operation, Reply<?> reply) {
@@ -118,7 +121,7 @@ public final class KvService {
 
   /** Fills in the routing fields and executes the operation, here or one hop away. */
   private void start(Operation.Builder operation, long remainingNanos, Caller caller) {
-    Optional<ShardMap> map = operations.map();
+    Optional<ShardMap> map = nodeState.map();
     if (map.isEmpty()) {
       refuse(Refusals.unavailable("this node has no map yet"), caller);
       return;
@@ -141,7 +144,7 @@ public final class KvService {
   }
 
   private void route(Operation operation, ShardMap map, long remainingNanos, Caller caller) {
-    Optional<OpenGroup> here = operations.group(operation.getGroup());
+    Optional<OpenGroup> here = nodeState.group(operation.getGroup());
     if (here.isPresent() && (here.get().isLedHere() || Intake.isStale(operation))) {
       execute(operation, remainingNanos, caller);
     } else if (here.isPresent() && operation.hasGet()) {
@@ -160,7 +163,7 @@ public final class KvService {
     long deadline = Intake.deadline(now, remainingNanos);
     PendingOperation operation =
         new PendingOperation(
-            get, now, deadline, outcome -> finish(outcome, caller), operations.stats());
+            get, now, deadline, outcome -> finish(outcome, caller), nodeState.stats());
     operation.admitted(now);
     operations.getOnFollower(
         group,
@@ -195,7 +198,7 @@ public final class KvService {
   }
 
   private void routeAway(Operation operation, ShardMap map, long remainingNanos, Caller caller) {
-    Optional<OpenGroup> here = operations.group(operation.getGroup());
+    Optional<OpenGroup> here = nodeState.group(operation.getGroup());
     GroupMembers members = map.groups().get(operation.getGroup());
     if (members == null || members.nodes().isEmpty()) {
       refuse(Refusals.unavailable("no group serves the shard now"), caller);
@@ -285,7 +288,7 @@ public final class KvService {
         callerOf(
             reply,
             outcome -> {
-              operations.stats().flush();
+              nodeState.stats().flush();
               reply.answer(fitted(outcome, reply));
             }));
   }
@@ -298,12 +301,12 @@ public final class KvService {
 
   /** Refuses a call that has not reached {@link Operations}, which counts its own refusals. */
   private void refuse(Outcome outcome, Caller caller) {
-    operations.stats().refused(outcome.getRefusal().getCode());
+    nodeState.stats().refused(outcome.getRefusal().getCode());
     finish(outcome, caller);
   }
 
   private void finish(Outcome outcome, Caller caller) {
-    operations.stats().flush();
+    nodeState.stats().flush();
     caller.answer(outcome);
   }
 
@@ -311,8 +314,8 @@ public final class KvService {
     if (ReadResults.fits(outcome, reply.bytes().memory())) {
       return outcome;
     }
-    operations.stats().refused(Refusal.Code.BUSY);
-    operations.stats().flush();
+    nodeState.stats().refused(Refusal.Code.BUSY);
+    nodeState.stats().flush();
     return Refusals.busy();
   }
 

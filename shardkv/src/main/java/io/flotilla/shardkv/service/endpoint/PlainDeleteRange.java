@@ -9,10 +9,10 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.RangeDelete;
 import io.flotilla.client.request.PublicApi.Kv;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
 import java.util.concurrent.CompletableFuture;
@@ -24,14 +24,14 @@ final class PlainDeleteRange {
 
   private final EventLoop loop;
   private final FlotillaClient client;
-  private final Operations operations;
+  private final NodeState nodeState;
   private int running;
   private long begun;
 
-  PlainDeleteRange(EventLoop loop, FlotillaClient client, Operations operations) {
+  PlainDeleteRange(EventLoop loop, FlotillaClient client, NodeState nodeState) {
     this.loop = loop;
     this.client = client;
-    this.operations = operations;
+    this.nodeState = nodeState;
   }
 
   void bind(LoopServer server) {
@@ -39,10 +39,10 @@ final class PlainDeleteRange {
   }
 
   private void delete(DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
-    if (operations.level() < FeatureLevel.FOURTH) {
+    if (nodeState.level() < FeatureLevel.FOURTH) {
       reply.fail(
           UnaryCalls.failure(
-              Refusals.unsupported(FeatureLevel.FOURTH, operations.level()).getRefusal()));
+              Refusals.unsupported(FeatureLevel.FOURTH, nodeState.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {
       reply.fail(RpcFailure.Code.BUSY, "too many range deletes run on this node");
     } else {
@@ -56,7 +56,7 @@ final class PlainDeleteRange {
     RangeDelete delete =
         new RangeDelete(client, deleted)
             .withId(++begun)
-            .onBehalfOf(reply.call().access().name(), false, operations.level());
+            .onBehalfOf(reply.call().access().name(), false, nodeState.level());
     Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
     reply.bytes().onCancelled(() -> deleted.cancel(false));
     var unused =

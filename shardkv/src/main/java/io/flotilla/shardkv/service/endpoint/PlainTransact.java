@@ -8,11 +8,11 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.request.PublicApi.Kv;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.RequestChecks;
 import io.flotilla.shardkv.service.message.TransactionIntake;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import java.time.Duration;
@@ -31,13 +31,13 @@ final class PlainTransact {
 
   private final EventLoop loop;
   private final FlotillaClient client;
-  private final Operations operations;
+  private final NodeState nodeState;
   private int running;
 
-  PlainTransact(EventLoop loop, FlotillaClient client, Operations operations) {
+  PlainTransact(EventLoop loop, FlotillaClient client, NodeState nodeState) {
     this.loop = loop;
     this.client = client;
-    this.operations = operations;
+    this.nodeState = nodeState;
   }
 
   void bind(LoopServer server) {
@@ -46,8 +46,8 @@ final class PlainTransact {
 
   private void transact(TransactRequest request, Reply<TransactResponse> reply) {
     int level = TransactionIntake.levelOf(request);
-    if (operations.level() < level) {
-      reply.fail(UnaryCalls.failure(Refusals.unsupported(level, operations.level()).getRefusal()));
+    if (nodeState.level() < level) {
+      reply.fail(UnaryCalls.failure(Refusals.unsupported(level, nodeState.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {
       reply.fail(RpcFailure.Code.BUSY, "too many transactions run on this node");
     } else {

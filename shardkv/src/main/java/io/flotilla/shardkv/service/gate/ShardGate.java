@@ -9,10 +9,9 @@ import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.queue.WaitQueue;
 import io.flotilla.shardkv.service.queue.WaitingCall;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Lets a call pass if its group serves the shard. Otherwise it parks the call while the shard
@@ -20,21 +19,12 @@ import java.util.function.Supplier;
  */
 public final class ShardGate {
   private final WaitQueue parked;
-  private final Supplier<Optional<ShardMap>> map;
-  private final Predicate<OpenGroup> isLedHere;
+  private final NodeState nodeState;
   private final Admission admission;
 
-  /**
-   * @param isLedHere whether the node still has a replica, and leads with it
-   */
-  public ShardGate(
-      WaitQueue parked,
-      Supplier<Optional<ShardMap>> map,
-      Predicate<OpenGroup> isLedHere,
-      Admission admission) {
+  public ShardGate(WaitQueue parked, NodeState nodeState, Admission admission) {
     this.parked = parked;
-    this.map = map;
-    this.isLedHere = isLedHere;
+    this.nodeState = nodeState;
     this.admission = admission;
   }
 
@@ -51,13 +41,13 @@ public final class ShardGate {
     if (!state.phase().parks()) {
       operation.complete(Refusals.wrongOwner(state.forward()));
     } else if (hasMovedAway(group, shard)) {
-      ShardEntry entry = map.get().orElseThrow().shard(shard);
+      ShardEntry entry = nodeState.map().orElseThrow().shard(shard);
       operation.complete(Refusals.wrongOwner(new ShardState.Forward(entry.owner(), entry.epoch())));
     } else {
       parked.hold(
           shard,
           WaitingCall.of(operation),
-          () -> !isLedHere.test(group) || !parks(group, shard),
+          () -> !nodeState.ledGroup(group.gid()).equals(Optional.of(group)) || !parks(group, shard),
           () -> admission.admit(operation, true));
     }
     return false;
@@ -74,12 +64,12 @@ public final class ShardGate {
    */
   private boolean hasMovedAway(OpenGroup group, int shard) {
     ShardState state = group.machine().shard(shard);
-    Optional<ShardMap> newest = map.get();
+    Optional<ShardMap> newest = nodeState.map();
     // A restarted node may replay a freeze before it has a map.
     if (newest.isEmpty() || state.phase() != Phase.FROZEN) {
       return false;
     }
     ShardEntry entry = newest.get().shard(shard);
-    return entry.owner() != group.raft().id().gid() && entry.epoch() >= state.transit().epoch();
+    return entry.owner() != group.gid() && entry.epoch() >= state.transit().epoch();
   }
 }

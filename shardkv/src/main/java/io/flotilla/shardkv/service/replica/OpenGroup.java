@@ -23,6 +23,10 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
     this(new PausableGroup(raft, opener, room), machine, new LogGate(room, logBytesMax));
   }
 
+  public int gid() {
+    return raft.id().gid();
+  }
+
   /** Whether the local replica considers itself the leader. */
   public boolean isLedHere() {
     return raft.isLeader();

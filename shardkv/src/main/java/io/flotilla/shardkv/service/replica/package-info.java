@@ -2,6 +2,7 @@
  * The replicas of this node, as its services use them.
  *
  * <pre>
+ * NodeState        where services look up replicas, the map and the feature level
  * OpenGroup        one replica, with its Raft group and its state machine
  * ├ PausableGroup  holds proposals while a cut is taken
  * │ └ EraOpener    logs a new era before a leader's first proposal

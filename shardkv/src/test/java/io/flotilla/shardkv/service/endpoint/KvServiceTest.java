@@ -75,7 +75,7 @@ class KvServiceTest {
   @BeforeEach
   void serve() {
     service().bind(new LoopServer(loop, simulation.network().server(node, ADDRESS)));
-    operations.opened(group.open(operations.room()));
+    operations.opened(group.open(operations.nodeState().room()));
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));
     TreeMap<Integer, GroupMembers> groups = new TreeMap<>();

@@ -23,6 +23,7 @@ import io.flotilla.shardkv.service.call.Caller;
 import io.flotilla.shardkv.service.call.Sender;
 import io.flotilla.shardkv.service.gate.Shortages;
 import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.sim.SimEventLoop;
@@ -73,12 +74,11 @@ final class WaitingRoomTest {
       new Operations(
           loop,
           Meter.NONE,
-          () -> FeatureLevel.LATEST,
+          new NodeState(loop, Meter.NONE, () -> FeatureLevel.LATEST, () -> 0),
           new Clocks(),
-          new Shortages(any -> Optional.empty(), any -> Optional.empty(), () -> pressure),
-          () -> 0);
+          new Shortages(any -> Optional.empty(), any -> Optional.empty(), () -> pressure));
   private final SoloGroup log = new SoloGroup(1, loop);
-  private final OpenGroup group = log.open(operations.room());
+  private final OpenGroup group = log.open(operations.nodeState().room());
 
   @BeforeEach
   void serveTheShard() {
@@ -260,7 +260,7 @@ final class WaitingRoomTest {
   }
 
   private WaitQueue queue(Reason reason) {
-    return operations.room().queue(reason);
+    return operations.nodeState().room().queue(reason);
   }
 
   private Client send(Operation.Builder call) {

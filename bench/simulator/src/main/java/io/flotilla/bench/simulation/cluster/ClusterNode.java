@@ -25,6 +25,7 @@ import io.flotilla.shardkv.node.TimeCheck;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.DiskOutage;
 import io.flotilla.sim.SimNode;
@@ -147,6 +148,11 @@ public final class ClusterNode {
     return isStarted()
         ? running.map(RunningNode::data).flatMap(DataRole::node).map(found -> found.operations())
         : Optional.empty();
+  }
+
+  /** The replicas and the map of the data node, while it runs. */
+  public Optional<NodeState> state() {
+    return operations().map(Operations::nodeState);
   }
 
   /** The controller's state as applied here, while it runs. */

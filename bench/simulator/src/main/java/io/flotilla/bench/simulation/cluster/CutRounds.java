@@ -10,7 +10,7 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.internal.v1.CutRoundRequest;
 import io.flotilla.internal.v1.CutRoundRequest.Round;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import java.util.List;
@@ -82,7 +82,7 @@ public final class CutRounds implements RpcServer {
 
   private void limitEnded() {
     if (--runningLimits == 0) {
-      for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
+      for (OpenGroup group : node.state().map(NodeState::groups).orElse(List.of())) {
         Check.that(
             !group.raft().pauses(Pause.DECIDES),
             "cuts: group %s on node%d holds its writers beyond the limit",

@@ -12,9 +12,9 @@ import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
-import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.queue.WaitQueue;
 import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -81,7 +81,7 @@ public final class Liveness {
 
   private static Optional<Problem> shortage(SimCluster cluster) {
     for (ClusterNode node : cluster.nodes()) {
-      for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
+      for (OpenGroup group : node.state().map(NodeState::groups).orElse(List.of())) {
         Optional<String> shortage =
             group.isLedHere()
                 ? node.host().orElseThrow().space().shortage(group.raft())
@@ -136,7 +136,7 @@ public final class Liveness {
   private Optional<Problem> waitingCalls() {
     for (ClusterNode node : cluster.nodes()) {
       for (Reason reason : Reason.values()) {
-        Optional<WaitQueue> queue = node.operations().map(open -> open.room().queue(reason));
+        Optional<WaitQueue> queue = node.state().map(open -> open.room().queue(reason));
         if (queue.filter(waits -> waits.calls() != 0 || waits.bytes() != 0).isPresent()) {
           return Problem.of("node" + node.id() + " still counts calls that wait for", reason);
         }

@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class OpenedMachines {
       return;
     }
     tasksByNode[node.id()] = node.process().tasks();
-    for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
+    for (OpenGroup group : node.state().map(NodeState::groups).orElse(List.of())) {
       if (known.add(group.machine())) {
         listener.accept(node, group.machine());
       }

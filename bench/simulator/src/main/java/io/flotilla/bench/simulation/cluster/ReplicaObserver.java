@@ -9,7 +9,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.raft.transport.Frame;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +118,7 @@ public final class ReplicaObserver {
         look(at, one, controller.get());
       }
     }
-    for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
+    for (OpenGroup group : node.state().map(NodeState::groups).orElse(List.of())) {
       GroupId id = group.raft().id();
       Found one = at.found.get(id);
       if (one == null

@@ -149,8 +149,8 @@ public final class SimCluster {
   /** The newest map on any running node. */
   public Optional<ShardMap> knownMap() {
     return nodes.stream()
-        .flatMap(node -> node.operations().stream())
-        .flatMap(operations -> operations.map().stream())
+        .flatMap(node -> node.state().stream())
+        .flatMap(nodeState -> nodeState.map().stream())
         .max(Comparator.comparingLong(ShardMap::version));
   }
 
@@ -201,8 +201,8 @@ public final class SimCluster {
         "feature level " + level,
         () ->
             nodes.stream()
-                .flatMap(node -> node.operations().stream())
-                .allMatch(operations -> operations.level() == level));
+                .flatMap(node -> node.state().stream())
+                .allMatch(nodeState -> nodeState.level() == level));
   }
 
   /** Whether this is, or once was, asked while all nodes ran at the newest feature level. */
@@ -212,7 +212,7 @@ public final class SimCluster {
             || nodes.stream()
                 .allMatch(
                     node ->
-                        node.operations()
+                        node.state()
                             .filter(found -> found.level() == FeatureLevel.LATEST)
                             .isPresent());
     return hasReachedLatestLevel;

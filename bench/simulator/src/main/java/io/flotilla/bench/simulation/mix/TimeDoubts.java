@@ -20,7 +20,7 @@ import io.flotilla.raft.detour.Relay;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardListener;
 import io.flotilla.shardkv.rules.state.ShardState;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -134,8 +134,8 @@ public final class TimeDoubts implements Judge {
   private void outageEnds(int gid, long millis) {
     BitSet held = new BitSet();
     for (ClusterNode node : cluster.nodes()) {
-      node.operations()
-          .flatMap(operations -> operations.group(gid))
+      node.state()
+          .flatMap(nodeState -> nodeState.group(gid))
           .map(OpenGroup::machine)
           .ifPresent(
               machine ->
@@ -294,7 +294,7 @@ public final class TimeDoubts implements Judge {
     }
 
     private void failed(Wait wait) {
-      int level = node.operations().map(Operations::level).orElse(0);
+      int level = node.state().map(NodeState::level).orElse(0);
       allowances.clocks().missed(cluster.trueMillis(), level >= FeatureLevel.FIFTH);
       waitEnds(wait.holdsUp(localMillis()));
       wait.failed(localMillis());
@@ -317,7 +317,7 @@ public final class TimeDoubts implements Judge {
     /** Only the leases of the groups that the node leads wait for its readings. */
     List<Integer> led() {
       List<Integer> gids = new ArrayList<>();
-      for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
+      for (OpenGroup group : node.state().map(NodeState::groups).orElse(List.of())) {
         if (group.isLedHere()) {
           gids.add(group.raft().id().gid());
         }

@@ -76,7 +76,7 @@ final class MembershipFaults {
     network.isolate(node.process());
     node.execute(
         () ->
-            node.operations()
+            node.state()
                 .flatMap(groups -> groups.group(GROUP.gid()))
                 .ifPresent(group -> group.raft().changeMembers(fewer, result -> {})));
     scene.until(

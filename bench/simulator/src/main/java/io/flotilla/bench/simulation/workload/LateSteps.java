@@ -5,6 +5,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.shardkv.rules.command.TransactionId;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
@@ -76,13 +77,13 @@ public final class LateSteps {
   /** A decision that a fault has kept will also reach the second lock. */
   private void repeatIfDecided(TransactionId id, Operation prepare) {
     if (cluster.nodes().stream()
-        .flatMap(node -> node.operations().stream())
+        .flatMap(node -> node.state().stream())
         .anyMatch(node -> holdsDecision(node, id))) {
       cluster.nodes().forEach(node -> repeat(node, prepare));
     }
   }
 
-  private static boolean holdsDecision(Operations node, TransactionId id) {
+  private static boolean holdsDecision(NodeState node, TransactionId id) {
     return node.map()
         .flatMap(map -> node.group(map.shard(id.home()).owner()))
         .flatMap(home -> home.machine().transactions().decision(id))

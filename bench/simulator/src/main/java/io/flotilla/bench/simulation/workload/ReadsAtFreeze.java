@@ -7,7 +7,7 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.Stamp;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -60,10 +60,12 @@ public final class ReadsAtFreeze {
     long deadline = leader.nanoTime() + DEADLINE_NANOS;
     leader
         .operations()
-        .ifPresent(node -> node.execute(read, deadline, outcome -> judge(node, read, outcome)));
+        .ifPresent(
+            node ->
+                node.execute(read, deadline, outcome -> judge(node.nodeState(), read, outcome)));
   }
 
-  private static void judge(Operations node, Operation read, Outcome outcome) {
+  private static void judge(NodeState node, Operation read, Outcome outcome) {
     if (outcome.hasGet() || outcome.getScan().getCoveredCount() > 0) {
       Phase phase =
           node.group(read.getGroup())

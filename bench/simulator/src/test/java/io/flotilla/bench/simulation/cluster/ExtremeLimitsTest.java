@@ -41,7 +41,7 @@ final class ExtremeLimitsTest {
     write(client, 0);
     ClusterNode leader =
         cluster.nodes().stream()
-            .filter(node -> node.operations().orElseThrow().group(1).orElseThrow().isLedHere())
+            .filter(node -> node.state().orElseThrow().group(1).orElseThrow().isLedHere())
             .findFirst()
             .orElseThrow();
     leader.process().crash(true);

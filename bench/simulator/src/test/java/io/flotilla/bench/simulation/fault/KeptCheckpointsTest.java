@@ -48,6 +48,6 @@ final class KeptCheckpointsTest {
 
     simulation.runFor(SECOND);
 
-    assertThat(node.operations().orElseThrow().groups()).hasSize(1);
+    assertThat(node.state().orElseThrow().groups()).hasSize(1);
   }
 }

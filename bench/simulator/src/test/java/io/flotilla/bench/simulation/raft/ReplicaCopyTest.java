@@ -198,7 +198,7 @@ final class ReplicaCopyTest {
         .cluster()
         .nodes()
         .get(node - 1)
-        .operations()
+        .state()
         .flatMap(all -> all.group(1))
         .orElseThrow()
         .machine();

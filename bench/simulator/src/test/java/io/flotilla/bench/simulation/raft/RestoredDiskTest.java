@@ -329,7 +329,7 @@ final class RestoredDiskTest {
   }
 
   private long chainOf(int id) {
-    KvMachine machine = node(id).operations().orElseThrow().group(1).orElseThrow().machine();
+    KvMachine machine = node(id).state().orElseThrow().group(1).orElseThrow().machine();
     return Iterables.getLast(machine.chainPoints()).chain();
   }
 

@@ -14,7 +14,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.RaftConfig;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.FaultPlan;
@@ -86,7 +86,7 @@ public final class LabCluster {
         "every server has its replica",
         () ->
             lab.cluster.nodes().stream()
-                .allMatch(node -> node.operations().flatMap(all -> all.group(1)).isPresent()));
+                .allMatch(node -> node.state().flatMap(all -> all.group(1)).isPresent()));
     return lab;
   }
 
@@ -364,7 +364,7 @@ public final class LabCluster {
   }
 
   private static Iterable<OpenGroup> groupsAt(ClusterNode node) {
-    return node.operations().map(Operations::groups).orElse(List.of());
+    return node.state().map(NodeState::groups).orElse(List.of());
   }
 
   /** The total size of all replicas: rows, and log entries that no checkpoint covers. */

@@ -250,7 +250,7 @@ public final class RedisScene {
         .mapToLong(
             gid ->
                 scene.cluster().nodes().stream()
-                    .flatMap(node -> node.operations().flatMap(all -> all.group(gid)).stream())
+                    .flatMap(node -> node.state().flatMap(all -> all.group(gid)).stream())
                     .mapToLong(group -> group.machine().applied().index())
                     .max()
                     .orElseThrow())

@@ -79,7 +79,7 @@ public final class TransactionScene {
         .cluster()
         .nodes()
         .get(scene.leader(gid).orElseThrow() - 1)
-        .operations()
+        .state()
         .orElseThrow()
         .group(gid)
         .orElseThrow()
@@ -101,10 +101,10 @@ public final class TransactionScene {
         "no lock or decision is left",
         () ->
             scene.cluster().nodes().stream()
-                .flatMap(node -> node.operations().stream())
+                .flatMap(node -> node.state().stream())
                 .flatMap(
-                    operations ->
-                        Stream.of(LEFT, 2, 3, RIGHT).flatMap(gid -> operations.group(gid).stream()))
+                    nodeState ->
+                        Stream.of(LEFT, 2, 3, RIGHT).flatMap(gid -> nodeState.group(gid).stream()))
                 .map(group -> group.machine().transactions())
                 .allMatch(TransactionRows::isEmpty));
   }

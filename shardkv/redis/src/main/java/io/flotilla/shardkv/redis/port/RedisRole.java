@@ -18,7 +18,7 @@ import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.store.DiskRoom;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -97,32 +97,32 @@ public final class RedisRole implements NodeRole {
   public void start(NodeAccess node) {
     Seams seams = node.seams();
     DataNode store = data.node().orElseThrow();
-    Operations operations = store.operations();
+    NodeState nodeState = store.state();
     FlotillaClient client = store.openClient();
     Optional<Topology> topology =
         clusterAddress.map(
-            address -> new Topology(seams, operations, node.identity().node(), address));
+            address -> new Topology(seams, nodeState, node.identity().node(), address));
     topology.ifPresent(it -> it.bind(new LoopServer(seams.loop(), seams.server())));
     ScriptSources scripts =
         new ScriptSources(
             seams,
             options.lanes(),
-            () -> Topology.otherNodes(operations, node.identity().node()),
-            operations::distanceNanos);
+            () -> Topology.otherNodes(nodeState, node.identity().node()),
+            nodeState::distanceNanos);
     scripts.bind(new LoopServer(seams.loop(), seams.server()));
     Channels channels =
         new Channels(
             seams,
             new Channels.Cluster(
                 node.self(),
-                () -> operations.map().isPresent(),
-                () -> Topology.otherNodes(operations, node.identity().node()),
-                operations::distanceNanos),
+                () -> nodeState.map().isPresent(),
+                () -> Topology.otherNodes(nodeState, node.identity().node()),
+                nodeState::distanceNanos),
             log);
     MissingCommands missing = new MissingCommands(seams.meter(), log);
     Warnings warnings = new Warnings(seams.loop()::nanoTime, log);
     Function<Optional<Topology>, PortContext> faces =
-        its -> face(node, operations, client, scripts, channels, missing, warnings, its);
+        its -> face(node, nodeState, client, scripts, channels, missing, warnings, its);
     PortContext single = faces.apply(Optional.empty());
     single.data().joinOthers(seams, node.identity().node());
     running =
@@ -162,7 +162,7 @@ public final class RedisRole implements NodeRole {
 
   private PortContext face(
       NodeAccess node,
-      Operations operations,
+      NodeState nodeState,
       FlotillaClient client,
       ScriptSources scripts,
       Channels channels,
@@ -171,8 +171,8 @@ public final class RedisRole implements NodeRole {
       Optional<Topology> topology) {
     Seams seams = node.seams();
     EventLoop loop = seams.loop();
-    Supplier<Optional<ShardMap>> map = operations::map;
-    SiteRole role = new SiteRole(loop, operations, client);
+    Supplier<Optional<ShardMap>> map = nodeState::map;
+    SiteRole role = new SiteRole(loop, nodeState, client);
     return new PortContext(
         loop,
         seams.meter(),
@@ -182,10 +182,10 @@ public final class RedisRole implements NodeRole {
             client,
             topology.isPresent() ? CLUSTER_DEADLINE : SINGLE_DEADLINE,
             () -> map.get().map(ShardMap::shardCount).orElse(0),
-            operations::level,
+            nodeState::level,
             clock::millis,
             seams.random(),
-            operations.stats().hotKeys(),
+            nodeState.stats().hotKeys(),
             new DiskRoom(map, node.host().space()::isKnownToHaveRoom),
             missing::countInScript,
             options),

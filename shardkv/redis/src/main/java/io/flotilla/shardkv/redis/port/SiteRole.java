@@ -1,9 +1,8 @@
 package io.flotilla.shardkv.redis.port;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Purpose;
@@ -24,7 +23,7 @@ final class SiteRole {
   private static final long FRESH_NANOS = 1_000_000_000;
 
   private final EventLoop loop;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final FlotillaClient client;
 
   /** At most one for each command under way. */
@@ -33,9 +32,9 @@ final class SiteRole {
   private boolean wasStandby;
   private long staleNanos;
 
-  SiteRole(EventLoop loop, Operations operations, FlotillaClient client) {
+  SiteRole(EventLoop loop, NodeState nodeState, FlotillaClient client) {
     this.loop = loop;
-    this.operations = operations;
+    this.nodeState = nodeState;
     this.client = client.withDeadline(PATIENCE);
     this.staleNanos = loop.nanoTime();
   }
@@ -81,8 +80,8 @@ final class SiteRole {
   }
 
   private Optional<Boolean> ofLocalShard() {
-    int shards = operations.map().map(ShardMap::shardCount).orElse(0);
-    for (OpenGroup group : operations.groups()) {
+    int shards = nodeState.shardCount();
+    for (OpenGroup group : nodeState.groups()) {
       for (int shard = 0; shard < shards && group.machine().isOpen(); shard++) {
         if (group.machine().shard(shard).phase().serves()) {
           return isReservedForStandby(group, shard);

@@ -16,7 +16,7 @@ import io.flotilla.internal.v1.RedisNodeRequest;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Masters.Share;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -56,7 +56,7 @@ final class Topology {
 
   private final EventLoop loop;
   private final Caller caller;
-  private final Operations operations;
+  private final NodeState nodeState;
   private final RedisNode self;
   private final List<Runnable> waiting = new ArrayList<>();
   private final List<Consumer<Share>> beginning = new ArrayList<>();
@@ -66,10 +66,10 @@ final class Topology {
   private OptionalLong surveyedNanos = OptionalLong.empty();
   private boolean isWithdrawn;
 
-  Topology(Seams seams, Operations operations, int node, HostPort address) {
+  Topology(Seams seams, NodeState nodeState, int node, HostPort address) {
     this.loop = seams.loop();
     this.caller = Caller.on(loop, seams.rpc());
-    this.operations = operations;
+    this.nodeState = nodeState;
     // Redis writes an IPv6 address without brackets.
     String host = address.host().replaceAll("[\\[\\]]", "");
     this.self = RedisNode.newBuilder().setNode(node).setHost(host).setPort(address.port()).build();
@@ -106,7 +106,7 @@ final class Topology {
   }
 
   long version() {
-    return operations.map().map(ShardMap::version).orElse(0L);
+    return nodeState.map().map(ShardMap::version).orElse(0L);
   }
 
   boolean isFresh() {
@@ -187,7 +187,7 @@ final class Topology {
   }
 
   private List<ShardEntry> shards() {
-    return operations.map().map(ShardMap::shards).orElse(List.of(ShardEntry.NONE));
+    return nodeState.map().map(ShardMap::shards).orElse(List.of(ShardEntry.NONE));
   }
 
   /** The other nodes get a copy, because this one forgets its record when it restarts. */
@@ -201,13 +201,13 @@ final class Topology {
   }
 
   private Map<Integer, String> otherNodes() {
-    return otherNodes(operations, self.getNode());
+    return otherNodes(nodeState, self.getNode());
   }
 
   /** The client addresses of the other nodes that have replicas. */
-  static Map<Integer, String> otherNodes(Operations operations, int own) {
+  static Map<Integer, String> otherNodes(NodeState nodeState, int own) {
     Map<Integer, String> others =
-        NodeAddress.clients(operations.map().map(ShardMap::replicaNodes).orElse(List.of()));
+        NodeAddress.clients(nodeState.map().map(ShardMap::replicaNodes).orElse(List.of()));
     others.remove(own);
     return others;
   }
@@ -289,7 +289,7 @@ final class Topology {
     return leaderOf(gid)
         .or(
             () ->
-                operations.map().map(map -> map.groups().get(gid)).stream()
+                nodeState.members(gid).stream()
                     .flatMap(group -> group.nodeIds().stream())
                     .map(nodes::get)
                     .filter(Objects::nonNull)
@@ -299,7 +299,7 @@ final class Topology {
 
   /** A replica here knows better than a survey. */
   private Optional<RedisNode> leaderOf(int gid) {
-    return operations
+    return nodeState
         .group(gid)
         .map(group -> group.raft().status().leader())
         .or(() -> Optional.ofNullable(claims.get(gid)).map(Claim::node))
@@ -307,11 +307,11 @@ final class Topology {
   }
 
   private boolean leads(int gid) {
-    return operations.group(gid).filter(OpenGroup::isLedHere).isPresent();
+    return nodeState.ledGroup(gid).isPresent();
   }
 
   private ShardEntry entryOf(int slot) {
-    return operations
+    return nodeState
         .map()
         .map(map -> map.shard(slot / (KeySlot.SLOTS / map.shardCount())))
         .orElse(ShardEntry.NONE);
@@ -322,10 +322,10 @@ final class Topology {
     if (isForScan) {
       node.addAllToldMasters(told.recent(loop.nanoTime()));
     }
-    for (OpenGroup group : operations.groups()) {
+    for (OpenGroup group : nodeState.groups()) {
       GroupStatus status = group.raft().status();
       if (status.isLeader()) {
-        node.addLeadsBuilder().setGid(group.raft().id().gid()).setTerm(status.term());
+        node.addLeadsBuilder().setGid(group.gid()).setTerm(status.term());
       }
     }
     return node.build();

@@ -84,7 +84,7 @@ public final class Sweeper implements NodeRole {
           group -> {
             PageReaper reaper =
                 new PageReaper(scope, seams, client, group, backlog, pauseNanos / GATHER_SHARE);
-            reapers.put(group.raft().id().gid(), reaper);
+            reapers.put(group.gid(), reaper);
             group.machine().listeners().onKey(reaper);
           });
       next();
@@ -101,12 +101,12 @@ public final class Sweeper implements NodeRole {
     private void begin() {
       Map<Integer, Findings> before = findings;
       findings = new TreeMap<>();
-      reapers.keySet().removeIf(gid -> node.operations().group(gid).isEmpty());
+      reapers.keySet().removeIf(gid -> node.state().group(gid).isEmpty());
       for (PageReaper reaper : reapers.values()) {
         OpenGroup group = reaper.group();
         if (group.machine().isOpen()
             && group.isLedHere()
-            && node.operations().level() >= FeatureLevel.SIXTH) {
+            && node.state().level() >= FeatureLevel.SIXTH) {
           for (int shard : group.machine().servedShards()) {
             if (new LocalShard(group, shard).mayHavePages()) {
               Findings known = before.getOrDefault(shard, new Findings());

@@ -319,7 +319,7 @@ final class MirrorTest implements MirrorListener {
 
   private long entries() {
     long entries = 0;
-    for (OpenGroup group : standby.cluster().nodes().get(0).operations().orElseThrow().groups()) {
+    for (OpenGroup group : standby.cluster().nodes().get(0).state().orElseThrow().groups()) {
       entries += group.machine().applied().index();
     }
     return entries;
@@ -328,7 +328,7 @@ final class MirrorTest implements MirrorListener {
   /** Grows when the standby changes a key. */
   private long counters() {
     long sum = 0;
-    for (OpenGroup group : standby.cluster().nodes().get(0).operations().orElseThrow().groups()) {
+    for (OpenGroup group : standby.cluster().nodes().get(0).state().orElseThrow().groups()) {
       for (int shard : group.machine().servedShards()) {
         sum += group.machine().shard(shard).tally().counter();
       }

@@ -4,7 +4,6 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Streams;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -228,8 +227,8 @@ final class ResumedRestoreTest {
   }
 
   private List<OpenGroup> groups() {
-    return target.nodes().get(0).operations().stream()
-        .flatMap(operations -> Streams.stream(operations.groups()))
+    return target.nodes().get(0).state().stream()
+        .flatMap(nodeState -> nodeState.groups().stream())
         .toList();
   }
 }

@@ -95,7 +95,7 @@ final class DivergedReplicaTest {
     await(admin.join(JoinRequest.newBuilder().addGroups(other).build()));
     await(admin.leave(LeaveRequest.newBuilder().addGids(GROUP.gid()).build()));
 
-    until("the group's end", () -> victim.operations().orElseThrow().group(GROUP.gid()).isEmpty());
+    until("the group's end", () -> victim.state().orElseThrow().group(GROUP.gid()).isEmpty());
     simulation.runFor(10 * SECOND);
     assertThat(simulation.meter().gauged("flotilla_shard_groups_diverged")).isZero();
   }
@@ -144,7 +144,7 @@ final class DivergedReplicaTest {
   /** The distinct chain hashes of the replicas. */
   private List<Long> chains() {
     return cluster.nodes().stream()
-        .map(node -> node.operations().orElseThrow().group(GROUP.gid()).orElseThrow())
+        .map(node -> node.state().orElseThrow().group(GROUP.gid()).orElseThrow())
         .map(group -> group.machine().chain())
         .distinct()
         .toList();

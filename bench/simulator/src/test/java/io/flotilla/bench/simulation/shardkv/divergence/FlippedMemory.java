@@ -22,7 +22,7 @@ final class FlippedMemory {
    * it.
    */
   static void flip(ClusterNode node, GroupId group, ByteString key, int shards) {
-    KvMachine machine = node.operations().orElseThrow().group(group.gid()).orElseThrow().machine();
+    KvMachine machine = node.state().orElseThrow().group(group.gid()).orElseThrow().machine();
     try {
       ByteString value = machine.reads().get(KeySlot.shard(key, shards), key).orElseThrow().value();
       UnsafeByteOperations.unsafeWriteTo(value, new Flip());

@@ -240,7 +240,7 @@ final class FeedHistoryTest extends WatchScene {
   }
 
   private static OpenGroup groupOn(ClusterNode node) {
-    return StreamSupport.stream(node.operations().orElseThrow().groups().spliterator(), false)
+    return StreamSupport.stream(node.state().orElseThrow().groups().spliterator(), false)
         .filter(group -> group.raft().id().gid() == 4)
         .findFirst()
         .orElseThrow();

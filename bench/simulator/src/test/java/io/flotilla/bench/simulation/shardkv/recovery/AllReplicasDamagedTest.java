@@ -160,7 +160,7 @@ final class AllReplicasDamagedTest {
 
   private void checkpoint() {
     for (ClusterNode node : cluster.nodes()) {
-      OpenGroup replica = node.operations().orElseThrow().group(1).orElseThrow();
+      OpenGroup replica = node.state().orElseThrow().group(1).orElseThrow();
       node.process().loop("main").execute(() -> replica.raft().checkpoint(() -> {}));
     }
     simulation.runFor(SECOND);

@@ -136,7 +136,7 @@ final class DamageScene {
     simulation.runFor(SECOND / 2);
     for (ClusterNode node : cluster.nodes()) {
       if (node.process().isAlive()) {
-        OpenGroup replica = node.operations().orElseThrow().group(1).orElseThrow();
+        OpenGroup replica = node.state().orElseThrow().group(1).orElseThrow();
         node.process().loop("main").execute(() -> replica.raft().checkpoint(() -> {}));
       }
     }

@@ -92,7 +92,7 @@ final class LostMajorityTest {
         () ->
             cluster.nodes().stream()
                 .allMatch(
-                    node -> node.operations().map(all -> all.group(LOST).isEmpty()).orElse(false)));
+                    node -> node.state().map(all -> all.group(LOST).isEmpty()).orElse(false)));
   }
 
   @Test // it holds the last copy

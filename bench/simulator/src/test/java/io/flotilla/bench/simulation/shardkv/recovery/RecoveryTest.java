@@ -145,7 +145,7 @@ final class RecoveryTest {
         "all nodes allow transactions",
         () ->
             outage.cluster.nodes().stream()
-                .allMatch(node -> node.operations().orElseThrow().level() >= FeatureLevel.THIRD));
+                .allMatch(node -> node.state().orElseThrow().level() >= FeatureLevel.THIRD));
     // The two leaders cannot reach each other, so the lock stays.
     outage.simulation.network().partition(List.of(outage.node(1)), List.of(outage.node(3)));
     outage.await(
@@ -205,8 +205,7 @@ final class RecoveryTest {
   void recoversAGroupWhoseSecondReplicaIsDamaged() {
     outage.lead(2, 2);
     SimNode damaged = outage.node(3);
-    OpenGroup replica =
-        outage.cluster.nodes().get(2).operations().orElseThrow().group(2).orElseThrow();
+    OpenGroup replica = outage.cluster.nodes().get(2).state().orElseThrow().group(2).orElseThrow();
     damaged.loop("main").execute(() -> replica.raft().checkpoint(() -> {}));
     outage.simulation.runFor(Outage.SECOND);
     outage.strike();
@@ -399,7 +398,7 @@ final class RecoveryTest {
         "no replica is left",
         () ->
             outage.cluster.nodes().stream()
-                .map(node -> node.operations().orElseThrow())
+                .map(node -> node.state().orElseThrow())
                 .allMatch(held -> held.group(3).isEmpty() && held.group(4).isEmpty()));
     outage.verify();
   }

@@ -6,7 +6,7 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.shardkv.redis.sweep.Sweeper;
-import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
@@ -48,7 +48,7 @@ final class PagedScene {
   List<PageKey> rowsOf(String key) {
     int shard = shardOf(key);
     for (ClusterNode node : scene.cluster().nodes()) {
-      for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
+      for (OpenGroup group : node.state().map(NodeState::groups).orElse(List.of())) {
         if (group.isLedHere() && group.machine().shard(shard).phase().serves()) {
           return rowsIn(group, shard)
               .filter(page -> page.head().toStringUtf8().equals(key))

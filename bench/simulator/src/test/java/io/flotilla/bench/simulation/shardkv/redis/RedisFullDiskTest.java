@@ -24,7 +24,7 @@ final class RedisFullDiskTest {
           node ->
               node.configureMore(config -> config.withQuota(new DiskQuota("/data", MARGIN_BYTES))));
   private final ShardMap map =
-      redis.scene.cluster().nodes().get(1).operations().orElseThrow().map().orElseThrow();
+      redis.scene.cluster().nodes().get(1).state().orElseThrow().map().orElseThrow();
   private final RedisLink link = redis.connect(nodeIn(true, true));
 
   @BeforeEach

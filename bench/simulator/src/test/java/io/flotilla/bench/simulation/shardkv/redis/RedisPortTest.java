@@ -143,7 +143,7 @@ final class RedisPortTest {
       link.send("INCR key\r\n");
       if (round == 10) {
         // The entry is committed, and its answer is lost.
-        OpenGroup group = doomed.operations().orElseThrow().group(gid()).orElseThrow();
+        OpenGroup group = doomed.state().orElseThrow().group(gid()).orElseThrow();
         long before = group.raft().status().commitIndex();
         until(() -> group.raft().status().commitIndex() > before);
         doomed.process().crash(true);
@@ -318,7 +318,7 @@ final class RedisPortTest {
     return cluster.nodes().stream()
         .filter(
             node ->
-                node.operations()
+                node.state()
                     .flatMap(all -> all.group(gid()))
                     .filter(OpenGroup::isLedHere)
                     .isPresent())

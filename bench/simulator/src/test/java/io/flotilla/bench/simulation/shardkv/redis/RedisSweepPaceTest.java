@@ -120,7 +120,7 @@ class RedisSweepPaceTest {
   private long pages() {
     long pages = 0;
     for (ClusterNode node : scene.cluster().nodes()) {
-      for (OpenGroup group : node.operations().orElseThrow().groups()) {
+      for (OpenGroup group : node.state().orElseThrow().groups()) {
         for (int shard : group.machine().servedShards()) {
           // A shard that was never written has no count.
           pages +=

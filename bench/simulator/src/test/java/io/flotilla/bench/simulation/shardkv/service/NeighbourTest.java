@@ -124,7 +124,7 @@ final class NeighbourTest {
             .cluster()
             .nodes()
             .get(scene.leader(1).orElseThrow() - 1)
-            .operations()
+            .state()
             .orElseThrow()
             .group(1)
             .orElseThrow();

@@ -49,7 +49,7 @@ final class ReleasedSpaceTest {
 
   private List<Long> diskBytes() {
     return cluster.nodes().stream()
-        .map(node -> node.operations().orElseThrow().group(SOURCE).orElseThrow())
+        .map(node -> node.state().orElseThrow().group(SOURCE).orElseThrow())
         .map(group -> group.machine().stats().diskBytes())
         .toList();
   }

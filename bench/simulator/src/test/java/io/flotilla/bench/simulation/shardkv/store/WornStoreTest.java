@@ -282,7 +282,7 @@ final class WornStoreTest {
       BooleanSupplier isThere =
           () ->
               node.controllerState().orElseThrow().moves().isEmpty()
-                  && node.operations()
+                  && node.state()
                       .orElseThrow()
                       .group(gid)
                       .orElseThrow()

@@ -57,8 +57,8 @@ final class SettleNotesTest {
         .cluster()
         .nodes()
         .get(node - 1)
-        .operations()
-        .flatMap(operations -> operations.group(1))
+        .state()
+        .flatMap(nodeState -> nodeState.group(1))
         .filter(group -> !group.machine().transactions().locks().isEmpty())
         .isPresent();
   }

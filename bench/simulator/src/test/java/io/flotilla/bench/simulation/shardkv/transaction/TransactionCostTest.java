@@ -52,7 +52,7 @@ final class TransactionCostTest {
     int[] most = {0};
     simulation.afterEveryEvent(
         () -> {
-          for (OpenGroup group : cluster.nodes().get(0).operations().orElseThrow().groups()) {
+          for (OpenGroup group : cluster.nodes().get(0).state().orElseThrow().groups()) {
             most[0] = Math.max(most[0], group.machine().transactions().decisions().size());
           }
         });
@@ -157,24 +157,24 @@ final class TransactionCostTest {
     return bytes("key-" + random.nextInt(keys));
   }
 
-  private Cost cost(int operations, int outstanding, Supplier<CompletableFuture<?>> operation) {
+  private Cost cost(int nodeState, int outstanding, Supplier<CompletableFuture<?>> operation) {
     run(200, 64, this::putInTwoGroups);
     simulation.runFor(SECOND / 10);
     Cost before = counts();
-    run(operations, outstanding, operation);
+    run(nodeState, outstanding, operation);
     Cost after = counts();
     return new Cost(
-        (after.syncs - before.syncs) * 1_000 / operations,
-        (after.frames - before.frames) * 1_000 / operations,
-        (after.calls - before.calls) * 1_000 / operations,
-        (after.entries - before.entries) * 1_000 / operations,
-        (after.bytes - before.bytes) / operations,
-        (after.millis - before.millis) * 1_000 / operations);
+        (after.syncs - before.syncs) * 1_000 / nodeState,
+        (after.frames - before.frames) * 1_000 / nodeState,
+        (after.calls - before.calls) * 1_000 / nodeState,
+        (after.entries - before.entries) * 1_000 / nodeState,
+        (after.bytes - before.bytes) / nodeState,
+        (after.millis - before.millis) * 1_000 / nodeState);
   }
 
   private Cost counts() {
     long entries = 0;
-    for (OpenGroup group : cluster.nodes().get(0).operations().orElseThrow().groups()) {
+    for (OpenGroup group : cluster.nodes().get(0).state().orElseThrow().groups()) {
       entries += group.raft().status().last().index();
     }
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -188,8 +188,8 @@ final class TransactionCostTest {
   }
 
   /** A closed loop. */
-  private void run(int operations, int outstanding, Supplier<CompletableFuture<?>> operation) {
-    int end = begun + operations;
+  private void run(int nodeState, int outstanding, Supplier<CompletableFuture<?>> operation) {
+    int end = begun + nodeState;
     for (int i = 0; i < outstanding; i++) {
       next(end, operation);
     }

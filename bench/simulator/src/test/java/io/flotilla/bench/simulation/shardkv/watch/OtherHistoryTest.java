@@ -410,7 +410,7 @@ final class OtherHistoryTest {
     ClusterNode node = site.cluster.nodes().get(0);
     node.execute(
         () ->
-            node.operations()
+            node.state()
                 .orElseThrow()
                 .groups()
                 .forEach(group -> group.raft().checkpoint(() -> {})));

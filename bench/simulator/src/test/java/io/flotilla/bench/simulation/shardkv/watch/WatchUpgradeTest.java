@@ -51,7 +51,7 @@ final class WatchUpgradeTest {
     }
     scene.pass(SECOND);
     assertThat(reader.lines()).containsExactly("k=1", "k=11");
-    assertThat(scene.cluster().nodes().get(0).operations().orElseThrow().level()).isEqualTo(level);
+    assertThat(scene.cluster().nodes().get(0).state().orElseThrow().level()).isEqualTo(level);
 
     restartAt(FeatureLevel.LATEST);
     scene.cluster().finishUpgrade();
@@ -99,9 +99,9 @@ final class WatchUpgradeTest {
 
     scene.until(
         "a replica is open",
-        () -> node.operations().filter(found -> found.groups().iterator().hasNext()).isPresent());
+        () -> node.state().filter(found -> found.groups().iterator().hasNext()).isPresent());
 
-    assertThat(node.operations().orElseThrow().level()).isEqualTo(FeatureLevel.LATEST);
+    assertThat(node.state().orElseThrow().level()).isEqualTo(FeatureLevel.LATEST);
   }
 
   /** The controller tells the level together with its seats. */

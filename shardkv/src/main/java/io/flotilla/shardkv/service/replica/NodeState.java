@@ -1,0 +1,115 @@
+package io.flotilla.shardkv.service.replica;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.service.call.OperationStats;
+import io.flotilla.shardkv.service.call.Traffic;
+import io.flotilla.shardkv.service.queue.WaitingRoom;
+import io.flotilla.shardkv.top.HotKeys;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * What the services of a data node look up: its open replicas, the newest map, and the queues and
+ * counters that they share. Owned by the loop.
+ */
+public final class NodeState {
+  private final IntSupplier level;
+  private final LongSupplier distance;
+  private final WaitingRoom room;
+  private final Traffic traffic;
+  private final OperationStats stats;
+  private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
+  private Optional<ShardMap> map = Optional.empty();
+
+  public NodeState(EventLoop loop, Meter meter, IntSupplier level, LongSupplier distance) {
+    this.level = level;
+    this.distance = distance;
+    this.room = new WaitingRoom(loop);
+    this.traffic = new Traffic(loop);
+    this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
+  }
+
+  /**
+   * Only {@code Operations} adds and removes replicas and sets the map, so that its gates learn of
+   * it.
+   */
+  public void add(OpenGroup group) {
+    groups.put(group.gid(), group);
+  }
+
+  public void remove(int gid) {
+    groups.remove(gid);
+  }
+
+  public void setMap(ShardMap newer) {
+    map = Optional.of(newer);
+    traffic.cover(newer.shardCount());
+  }
+
+  /** The feature level that proposals may use. */
+  public int level() {
+    return level.getAsInt();
+  }
+
+  /** The round trip to the farthest peer without load, up to 300 ms. */
+  public long distanceNanos() {
+    return distance.getAsLong();
+  }
+
+  /** The newest map this node has seen. */
+  public Optional<ShardMap> map() {
+    return map;
+  }
+
+  /** The number of shards, or 0 until there is a map. */
+  public int shardCount() {
+    return map.map(ShardMap::shardCount).orElse(0);
+  }
+
+  /** The members of any group, according to the map. */
+  public Optional<GroupMembers> members(int gid) {
+    return map.map(known -> known.groups().get(gid));
+  }
+
+  /** The replica of {@code gid} here, if there is one. */
+  public Optional<OpenGroup> group(int gid) {
+    return Optional.ofNullable(groups.get(gid));
+  }
+
+  /** The local replica of this incarnation of the group, if there is one. */
+  public Optional<OpenGroup> group(GroupId id) {
+    return group(id.gid()).filter(open -> open.raft().id().equals(id));
+  }
+
+  /** The replica of {@code gid} here, if it considers itself the leader. */
+  public Optional<OpenGroup> ledGroup(int gid) {
+    return group(gid).filter(OpenGroup::isLedHere);
+  }
+
+  /** All replicas here, by gid. */
+  public Collection<OpenGroup> groups() {
+    return groups.values();
+  }
+
+  /** The calls that wait. */
+  public WaitingRoom room() {
+    return room;
+  }
+
+  /** The recent client load. */
+  public Traffic traffic() {
+    return traffic;
+  }
+
+  /** The measurements of the calls. */
+  public OperationStats stats() {
+    return stats;
+  }
+}
