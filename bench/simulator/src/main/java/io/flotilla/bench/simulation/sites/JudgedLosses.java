@@ -82,7 +82,7 @@ final class JudgedLosses {
   }
 
   /**
-   * docs/use/commands.md: a key "conflicts if it has neither its expected nor its lost state". So a
+   * docs/run/standby.md: a key "conflicts if it has neither its expected nor its lost state". So a
    * replay must restore each key that the successor has left alone, and none that it has changed.
    *
    * @param early the successor's own changes before the first list began

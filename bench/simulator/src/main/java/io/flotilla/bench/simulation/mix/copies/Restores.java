@@ -114,7 +114,8 @@ final class Restores {
     for (Cut cut : reported) {
       Check.that(Series.holds(newest, cut.positions()), "archive: it has lost the %s", cut);
     }
-    // docs/run/backups.md: "If your time occurs twice after its backup, it stops at the first."
+    // docs/run/backups.md: if the clocks showed a time twice, "the restore goes to the earlier
+    // moment".
     boolean hasOneOrder =
         IntStream.range(1, cuts.size())
             .noneMatch(at -> cuts.get(at).time().isBefore(cuts.get(at - 1).time()));
