@@ -101,7 +101,7 @@ public final class SeedRun {
 
   /**
    * docs/use/expiry.md: "The leader removes due keys in the background", by clocks that it reads
-   * "once a second" (docs/guarantees.md).
+   * "once a second" (bench/simulator/allowances.md).
    */
   private static final long REAPED_NANOS = 2 * SECOND;
 
