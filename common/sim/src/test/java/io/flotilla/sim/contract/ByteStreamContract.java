@@ -114,7 +114,7 @@ public abstract class ByteStreamContract {
     assertThat(get(() -> closer.closes.get() + other.closes.get())).isEqualTo(2);
   }
 
-  final void connect() throws Exception {
+  protected final void connect() throws Exception {
     String address = listen(server);
     run(() -> dialer().dial(address, client, failure -> {}));
     await(() -> client.stream != null);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The additional contract of real loops, which covers threading bugs. */
-abstract class RealLoopContract extends EventLoopContract {
+public abstract class RealLoopContract extends EventLoopContract {
   /** What has been reported as fatal, on any loop. */
   protected final List<Throwable> fatal = new CopyOnWriteArrayList<>();
 

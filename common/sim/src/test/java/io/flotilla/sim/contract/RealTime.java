@@ -7,13 +7,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Polls a condition in real time, with a timeout. */
-final class RealTime {
+public final class RealTime {
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
   private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   private RealTime() {}
 
-  static void await(BooleanSupplier condition) {
+  public static void await(BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - start > WAIT_NANOS_MAX) {

@@ -1,4 +1,4 @@
-package io.flotilla.bench.simulation.shardkv.feed;
+package io.flotilla.bench.simulation.client.feed;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,9 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.base.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
 /** A sealed file reads back exactly as written, or not at all. */

@@ -1,4 +1,4 @@
-package io.flotilla.sim.contract;
+package io.flotilla.sim.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
@@ -15,6 +15,8 @@ import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.sim.contract.ByteStreamContract;
+import io.flotilla.sim.contract.RealTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.flotilla.sim.contract;
+package io.flotilla.sim.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,8 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.sim.contract.RealTime;
+import io.flotilla.sim.contract.RpcStreamContract;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;

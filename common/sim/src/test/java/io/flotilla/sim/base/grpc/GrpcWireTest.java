@@ -1,4 +1,4 @@
-package io.flotilla.sim.contract;
+package io.flotilla.sim.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +8,8 @@ import io.flotilla.base.grpc.loop.NetworkLoop;
 import io.flotilla.base.grpc.wire.GrpcWire;
 import io.flotilla.base.grpc.wire.WireLimits;
 import io.flotilla.base.rpc.Wire;
+import io.flotilla.sim.contract.RealTime;
+import io.flotilla.sim.contract.WireContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,8 +1,9 @@
-package io.flotilla.sim;
+package io.flotilla.sim.base.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.flotilla.bench.simulation.shardkv.transaction;
+package io.flotilla.bench.simulation.client.transaction;
 
 import static io.flotilla.bench.simulation.scene.TransactionScene.A;
 import static io.flotilla.bench.simulation.scene.TransactionScene.B;

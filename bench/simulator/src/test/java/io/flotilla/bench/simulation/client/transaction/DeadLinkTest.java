@@ -1,4 +1,4 @@
-package io.flotilla.bench.simulation.shardkv.transaction;
+package io.flotilla.bench.simulation.client.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,8 @@
-package io.flotilla.sim.contract;
+package io.flotilla.sim.base.runtime;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.sim.contract.RealLoopContract;
 
 /** The loop that has a thread to itself. */
 final class ThreadEventLoopTest extends RealLoopContract {

@@ -1,4 +1,4 @@
-package io.flotilla.sim.contract;
+package io.flotilla.sim.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import io.flotilla.base.grpc.server.GrpcServerHost;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.sim.contract.RealLoopContract;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;

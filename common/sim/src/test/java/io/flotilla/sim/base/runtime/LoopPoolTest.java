@@ -1,9 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.base.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.sim.SimEventLoop;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package io.flotilla.sim.contract;
+package io.flotilla.sim.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,8 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.sim.contract.RealTime;
+import io.flotilla.sim.contract.RpcContract;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,4 +1,4 @@
-package io.flotilla.sim.contract;
+package io.flotilla.sim.base.grpc;
 
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
