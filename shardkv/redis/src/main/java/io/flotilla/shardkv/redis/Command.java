@@ -6,8 +6,11 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An entry in the table of commands, with the fields that {@code COMMAND} reports.
@@ -18,11 +21,9 @@ import java.util.Optional;
  * @param lastKey the index of the last key; if negative, it counts from the end. It is 0 if the
  *     word before the first key gives their number, and for XREAD.
  * @param keyStep the distance between two keys
- * @param isStoring whether its first argument is one more key, to which it writes what it has
- *     computed from the others
  */
 public record Command(
-    String name, int arity, Kind kind, int firstKey, int lastKey, int keyStep, boolean isStoring) {
+    String name, int arity, Kind kind, int firstKey, int lastKey, int keyStep, Set<Flag> flags) {
   /** What a command does, which decides its flags and the role that it needs. */
   public enum Kind {
     /** It uses no data. */
@@ -35,14 +36,44 @@ public record Command(
     ADMIN
   }
 
-  /** A command that uses all its keys alike. */
+  /** How a command differs from most. */
+  public enum Flag {
+    /** Its first argument is one more key, to which it writes what it computes from the others. */
+    STORES,
+    /** Its keys follow the word STREAMS. */
+    STREAM_KEYS,
+    /** It runs a script. */
+    SCRIPT,
+    /** It sends a message to a channel. */
+    PUBLISHES,
+    /** It changes or shows subscriptions. */
+    PUBSUB,
+    /** It needs no login. */
+    NO_AUTH,
+    /** It needs no rights, because its refusal would change what the next commands do. */
+    NO_RIGHTS,
+    /** It is refused inside MULTI. */
+    NO_MULTI,
+    /** It ends a MULTI, even if it is refused. */
+    ENDS_MULTI,
+    /** A subscriber may send it in version 2 of the protocol. */
+    WHILE_SUBSCRIBED,
+    /** Its reply says whether the cluster is a standby. */
+    SHOWS_ROLE,
+    /** Its reply names the leaders of slots. */
+    SHOWS_TOPOLOGY,
+    /** It is answered even if the port has no room for replies. */
+    IGNORES_BUDGET
+  }
+
+  /** A command without flags. */
   public Command(String name, int arity, Kind kind, int firstKey, int lastKey, int keyStep) {
-    this(name, arity, kind, firstKey, lastKey, keyStep, /* isStoring= */ false);
+    this(name, arity, kind, firstKey, lastKey, keyStep, EnumSet.noneOf(Flag.class));
   }
 
   /** A command that only reads the keys at these places, and replaces its first argument. */
   public static Command storing(String name, int arity, int firstKey, int lastKey) {
-    return new Command(name, arity, Kind.WRITE, firstKey, lastKey, 1, /* isStoring= */ true);
+    return new Command(name, arity, Kind.WRITE, firstKey, lastKey, 1).with(Flag.STORES);
   }
 
   /** A command without keys. */
@@ -55,6 +86,17 @@ public record Command(
     return new Command(name, arity, kind, 1, 1, 1);
   }
 
+  /** This command with further flags. */
+  public Command with(Flag... more) {
+    Set<Flag> all = EnumSet.copyOf(flags);
+    Collections.addAll(all, more);
+    return new Command(name, arity, kind, firstKey, lastKey, keyStep, all);
+  }
+
+  public boolean has(Flag flag) {
+    return flags.contains(flag);
+  }
+
   /** Whether the request has a possible number of words. */
   public boolean fits(Request request) {
     return arity >= 0 ? request.size() == arity : request.size() >= -arity;
@@ -64,11 +106,11 @@ public record Command(
   public List<ByteString> keys(Request request) {
     int start = keysStart(request);
     int end = keysEnd(request);
-    if (end == start + 1 && !isStoring) {
+    if (end == start + 1 && !has(Flag.STORES)) {
       return List.of(request.word(start));
     }
     List<ByteString> keys = new ArrayList<>();
-    if (isStoring) {
+    if (has(Flag.STORES)) {
       keys.add(request.word(1));
     }
     for (int index = start; index < end; index += keyStep) {
@@ -77,17 +119,7 @@ public record Command(
     return keys;
   }
 
-  /** Whether it is one of the forms of EVAL. */
-  public boolean runsScript() {
-    return name.startsWith("eval");
-  }
-
-  /** Whether it is PUBLISH or SPUBLISH. */
-  public boolean publishes() {
-    return name.endsWith("publish");
-  }
-
-  /** The key whose rights hold for the channel of a request that {@link #publishes}. */
+  /** The key whose rights hold for the channel of a request that publishes. */
   public static ByteString channelKey(Request request) {
     return Databases.prefix(request.database()).concat(request.word(1));
   }
@@ -102,7 +134,7 @@ public record Command(
    */
   int keysStart(Request request) {
     int start = firstKey;
-    while (readsStreams()
+    while (has(Flag.STREAM_KEYS)
         && start < request.size()
         && !request.keyword(start - 1).equals("streams")) {
       start += 2;
@@ -110,13 +142,9 @@ public record Command(
     return start;
   }
 
-  private boolean readsStreams() {
-    return name.equals("xread");
-  }
-
   /** The index after the last key. A request with an impossible number of keys has none. */
   int keysEnd(Request request) {
-    if (readsStreams()) {
+    if (has(Flag.STREAM_KEYS)) {
       int words = request.size() - keysStart(request);
       return words <= 0 || words % 2 != 0 ? 0 : request.size() - words / 2;
     } else if (countsKeys()) {
@@ -130,7 +158,7 @@ public record Command(
 
   /** The role that the caller needs on one of the keys of a request. */
   public Access.Role role(Request request, ByteString key) {
-    boolean isWritten = kind == Kind.WRITE && (!isStoring || key.equals(request.word(1)));
+    boolean isWritten = kind == Kind.WRITE && (!has(Flag.STORES) || key.equals(request.word(1)));
     return isWritten ? Access.Role.WRITE : Access.Role.READ;
   }
 
@@ -144,7 +172,7 @@ public record Command(
     if (kind == Kind.ADMIN) {
       ByteString prefix = flushedPrefix(request);
       return access.check(prefix.isEmpty() ? Access.Role.ADMIN : Access.Role.WRITE, prefix);
-    } else if (publishes()) {
+    } else if (has(Flag.PUBLISHES)) {
       return access.check(Access.Role.WRITE, channelKey(request));
     }
     for (ByteString key : keys(request)) {

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public final class Databases {
       return request;
     }
     List<ByteString> words = new ArrayList<>(request.words());
-    if (command.isStoring()) {
+    if (command.has(Flag.STORES)) {
       words.set(1, prefix(database).concat(words.get(1)));
     }
     int end = command.keysEnd(request);

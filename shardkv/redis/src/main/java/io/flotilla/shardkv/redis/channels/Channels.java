@@ -10,7 +10,6 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ChannelMessage;
 import io.flotilla.raft.host.Seams;
-import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
@@ -29,16 +28,6 @@ import java.util.stream.IntStream;
 
 /** The pub/sub of one node, which the connections of both faces share. Owned by the loop. */
 public final class Channels {
-  /** The commands of pub/sub, except for those that publish. */
-  public static final List<Command> COMMANDS =
-      List.of(
-          entry("subscribe", -2),
-          entry("psubscribe", -2),
-          entry("ssubscribe", -2),
-          entry("unsubscribe", -1),
-          entry("punsubscribe", -1),
-          entry("sunsubscribe", -1),
-          entry("pubsub", -2));
 
   private static final Reply FULL =
       new Reply.Failure("TRYAGAIN too many messages wait at this node");
@@ -193,9 +182,5 @@ public final class Channels {
     if (refusal.isPresent()) {
       throw new CommandError(Failures.of(refusal.get()));
     }
-  }
-
-  private static Command entry(String name, int arity) {
-    return Command.keyless(name, arity, Command.Kind.CONNECTION);
   }
 }

@@ -4,12 +4,12 @@ import static io.flotilla.shardkv.redis.Command.Kind.ADMIN;
 import static io.flotilla.shardkv.redis.Command.Kind.CONNECTION;
 import static io.flotilla.shardkv.redis.Command.Kind.READ;
 import static io.flotilla.shardkv.redis.Command.Kind.WRITE;
+import static io.flotilla.shardkv.redis.rows.Rule.read;
+import static io.flotilla.shardkv.redis.rows.Rule.write;
 
 import io.flotilla.shardkv.redis.Command;
-import io.flotilla.shardkv.redis.resp.Reply;
-import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.rows.Deadline.Form;
-import io.flotilla.shardkv.redis.rows.Rows;
 import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.rows.Rule.Needs;
 import io.flotilla.shardkv.redis.types.TypeCommands;
@@ -17,17 +17,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** All commands of this package, with the arities and key positions of Redis. Immutable. */
+/** All commands that use data, with the arities and key positions of Redis. Immutable. */
 public final class CommandTable {
 
   /** The commands that {@code ConnectionState} and {@code Keyspace} serve. */
   private static final List<Command> WITHOUT_RULE =
       List.of(
-          Command.keyless("multi", 1, CONNECTION),
-          Command.keyless("exec", 1, CONNECTION),
+          // After a refused MULTI, its commands would run one by one.
+          Command.keyless("multi", 1, CONNECTION).with(Flag.NO_RIGHTS),
+          Command.keyless("exec", 1, CONNECTION).with(Flag.ENDS_MULTI),
           Command.keyless("discard", 1, CONNECTION),
           Command.keyless("unwatch", 1, CONNECTION),
           new Command("watch", -2, READ, 1, -1, 1),
@@ -118,14 +118,6 @@ public final class CommandTable {
 
   public static Optional<Rule> ruleOf(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
-  }
-
-  private static Rule read(String name, int arity, BiFunction<Request, Rows, Reply> function) {
-    return new Rule(Command.onKey(name, arity, READ), Needs.VALUE, function);
-  }
-
-  private static Rule write(String name, int arity, BiFunction<Request, Rows, Reply> function) {
-    return new Rule(Command.onKey(name, arity, WRITE), Needs.VALUE, function);
   }
 
   private static Rule deadline(String name, Form form) {

@@ -9,6 +9,7 @@ import io.flotilla.lua.runtime.LeftOut;
 import io.flotilla.lua.runtime.LimitExceeded;
 import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
@@ -88,9 +89,8 @@ final class Eval {
 
   static Rule rule(String name, Command.Kind kind) {
     return new Rule(
-        new Command(name, -FIRST_KEY, kind, FIRST_KEY, 0, 1),
+        new Command(name, -FIRST_KEY, kind, FIRST_KEY, 0, 1).with(Flag.SCRIPT),
         Rule.Needs.VALUE,
-        /* hasScript= */ true,
         (request, rows) ->
             rows.together(new Eval(request, rows, kind == Command.Kind.READ)::withinLimits));
   }
@@ -173,7 +173,7 @@ final class Eval {
     if (isReadOnly && command.get().kind() == Command.Kind.WRITE) {
       return ONLY_READS;
     }
-    if (command.get().publishes()) {
+    if (command.get().has(Flag.PUBLISHES)) {
       return publish(Databases.place(command.get(), call, database));
     }
     return rule.isPresent()

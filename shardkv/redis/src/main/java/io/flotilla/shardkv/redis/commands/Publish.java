@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -25,7 +26,7 @@ public final class Publish {
 
   static Rule rule(String name) {
     return new Rule(
-        Command.keyless(name, 3, Command.Kind.WRITE),
+        Command.keyless(name, 3, Command.Kind.WRITE).with(Flag.PUBLISHES),
         Rule.Needs.HEAD,
         (request, rows) -> {
           check(request);

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.rows.RowWrites;
 import io.flotilla.shardkv.redis.rows.ScriptAttempt;
 import io.flotilla.shardkv.redis.store.HeldValues;
@@ -96,7 +97,7 @@ final class CommitJobs {
 
   boolean hasScript() {
     for (Job job : all) {
-      if (job.rule().hasScript()) {
+      if (job.has(Flag.SCRIPT)) {
         return true;
       }
     }

@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.forward.InboundBatch;
@@ -128,10 +129,9 @@ public record Job(
     return connection instanceof InboundBatch batch ? Optional.of(batch) : Optional.empty();
   }
 
-  /** Whether it is a PUBLISH, or an EXEC with one. */
-  public boolean publishes() {
-    return rule.command().publishes()
-        || (rule.function() instanceof Multi.Exec exec && exec.commands().publishes());
+  /** Whether its command has the flag. An EXEC has those for the scripts and messages in it. */
+  public boolean has(Flag flag) {
+    return rule.command().has(flag);
   }
 
   public boolean isRead() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The commands between MULTI and EXEC. Pure, except for the commands that use no data. */
 public final class Multi {
@@ -137,10 +139,6 @@ public final class Multi {
     return List.copyOf(keys);
   }
 
-  boolean publishes() {
-    return steps.stream().anyMatch(step -> step.rule().command().publishes());
-  }
-
   /** The commands that use data. */
   public List<Request> requests() {
     return steps.stream().map(Step::request).toList();
@@ -150,13 +148,16 @@ public final class Multi {
   public Rule rule(WatchedKeys watched) {
     boolean writes =
         steps.stream().anyMatch(step -> step.rule().command().kind() == Command.Kind.WRITE);
+    Flag[] inherited =
+        Stream.of(Flag.SCRIPT, Flag.PUBLISHES)
+            .filter(flag -> steps.stream().anyMatch(step -> step.rule().command().has(flag)))
+            .toArray(Flag[]::new);
     return new Rule(
-        Command.keyless("exec", 1, writes ? Command.Kind.WRITE : Command.Kind.READ),
+        Command.keyless("exec", 1, writes ? Command.Kind.WRITE : Command.Kind.READ).with(inherited),
         steps.stream()
             .map(step -> step.rule().needs())
             .max(Comparator.naturalOrder())
             .orElse(Rule.Needs.HEAD),
-        steps.stream().anyMatch(step -> step.rule().hasScript()),
         new Exec(this, watched));
   }
 

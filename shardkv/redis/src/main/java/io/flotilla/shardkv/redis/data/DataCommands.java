@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
 /** The data commands of one node, which all its connections share. Owned by the loop. */
 public final class DataCommands {
   /** The section {@code keyspace} of INFO, which reads keys. */
-  public static final Command INFO_KEYSPACE = Command.keyless("info", 2, Command.Kind.READ);
+  public static final Command INFO_KEYSPACE = Command.keyless("info", -2, Command.Kind.READ);
 
   /**
    * What the node has chosen for its commands.

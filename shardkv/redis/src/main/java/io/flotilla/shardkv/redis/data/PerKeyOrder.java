@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.scheduling.KeyQueues;
 import io.flotilla.shardkv.redis.store.Store;
@@ -60,7 +61,7 @@ final class PerKeyOrder implements CommandOrder {
         over -> queues.add(job.started(store.newDeadlineNanos(), isFirst, reply -> over.run()));
     Mode mode = isQueued ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
     // A script that declares no keys may use any, and a message may announce any earlier write.
-    boolean isAlone = (job.rule().hasScript() && job.keys().isEmpty()) || job.publishes();
+    boolean isAlone = (job.has(Flag.SCRIPT) && job.keys().isEmpty()) || job.has(Flag.PUBLISHES);
     held.add(new Entry(isAlone ? Mode.ALONE : mode, job.keys(), task));
     admit();
   }

@@ -1,42 +1,20 @@
 package io.flotilla.shardkv.redis.port;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Executes the commands that use no data, and holds what they set. Owned by the loop. */
 final class ConnectionCommands {
-  private static final List<Command> BEFORE_LOGIN =
-      List.of(entry("auth", -2), entry("hello", -1), entry("quit", -1), entry("reset", 1));
 
-  private static final List<Command> AFTER_LOGIN =
-      List.of(
-          entry("asking", 1),
-          entry("client", -2),
-          entry("cluster", -2),
-          entry("command", -1),
-          entry("config", -2),
-          entry("echo", 2),
-          entry("function", -2),
-          entry("info", -1),
-          entry("ping", -1),
-          entry("readonly", 1),
-          entry("readwrite", 1),
-          entry("role", 1),
-          entry("script", -2),
-          entry("select", 2),
-          entry("time", 1),
-          entry("wait", 3));
-
-  private static final List<String> SHOWING_ROLE = List.of("hello", "info", "role");
   private static final int NAME_BYTES_MAX = 1 << 10;
   private static final Reply NO_INTEGER = Reply.error("value is not an integer or out of range");
   private static final Reply NO_CLUSTER = Reply.error("This instance has cluster support disabled");
@@ -52,20 +30,6 @@ final class ConnectionCommands {
     this.port = port;
     this.login = login;
     this.id = id;
-  }
-
-  /** The commands that the port executes itself. */
-  static List<Command> table() {
-    return List.of(BEFORE_LOGIN, AFTER_LOGIN).stream().flatMap(List::stream).toList();
-  }
-
-  static boolean needsNoLogin(Command command) {
-    return command.kind() == Command.Kind.CONNECTION && BEFORE_LOGIN.contains(command);
-  }
-
-  /** Whether the reply needs the {@link SiteRole}. */
-  static boolean showsRole(Command command) {
-    return command.kind() == Command.Kind.CONNECTION && SHOWING_ROLE.contains(command.name());
   }
 
   /** The error for a subcommand that the port lacks, or that has the wrong arguments. */
@@ -86,6 +50,10 @@ final class ConnectionCommands {
     return login;
   }
 
+  ServerCommands server() {
+    return port.server();
+  }
+
   int protocol() {
     return protocol;
   }
@@ -98,28 +66,28 @@ final class ConnectionCommands {
    * Queues a command inside MULTI. It runs after the commit, so it is tried now, when a refusal can
    * still stop the other commands.
    */
-  Reply queue(Command command, Request request, DataConnection data) {
+  Reply queue(Supplier<Reply> command, Request request, DataConnection data) {
     Reply tried = tryOut(command, request);
     if (Reply.isRefusal(tried)) {
       data.spoil();
       return tried;
     }
     // A later SELECT may have changed the database by then.
-    boolean isFinal = command.name().equals("select");
-    return data.queue(request, isFinal ? () -> tried : () -> execute(command, request));
+    boolean isFinal = request.keyword(0).equals("select");
+    return data.queue(request, isFinal ? () -> tried : command);
   }
 
   /**
    * Executes a command, and undoes what it has changed. The commands after EXEC get their database
    * before it is known whether EXEC commits, so a SELECT must not change it.
    */
-  private Reply tryOut(Command command, Request request) {
+  private Reply tryOut(Supplier<Reply> command, Request request) {
     if (ClientCommands.isKill(request)) {
       return Refusal.OTHER.error("CLIENT KILL is not allowed inside MULTI");
     }
     ByteString oldName = name;
     int oldDatabase = database;
-    Reply reply = execute(command, request);
+    Reply reply = command.get();
     name = oldName;
     if (database != oldDatabase) {
       database = oldDatabase;
@@ -135,11 +103,8 @@ final class ConnectionCommands {
     login.reset(() -> done.accept(new Reply.Status("RESET")));
   }
 
-  /** Executes AUTH or HELLO. */
-  void greet(Command command, Request request, Consumer<Reply> done) {
-    if (command.name().equals("hello")) {
-      hello(request, done);
-    } else if (request.size() > 3) {
+  void auth(Request request, Consumer<Reply> done) {
+    if (request.size() > 3) {
       done.accept(Reply.SYNTAX_ERROR);
     } else if (request.size() == 3) {
       login.authenticate(request.word(1), request.word(2), done);
@@ -153,29 +118,18 @@ final class ConnectionCommands {
     }
   }
 
-  /** Executes a command that needs a login. */
-  Reply execute(Command command, Request request) {
-    return switch (command.name()) {
-      case "ping", "echo" -> Reply.pong(request);
-      case "select" -> select(request);
-      case "client" -> client(request);
-      case "wait" -> await(request);
-      case "command" -> port.server().command(request);
-      case "config" -> port.server().config(request);
-      case "info" -> port.server().info(request, port.role().isStandby());
-      case "role" -> ServerCommands.role(port.role().isStandby());
-      case "time" -> port.server().time();
-      case "function" ->
-          request.keyword(1).equals("flush")
-              ? Reply.OK
-              : unknownSubcommand(request, "no functions, but it has EVAL");
-      case "cluster" ->
-          port.topology().map(known -> ClusterCommands.execute(known, request)).orElse(NO_CLUSTER);
-      default -> port.topology().isPresent() ? Reply.OK : NO_CLUSTER;
-    };
+  Reply function(Request request) {
+    return request.keyword(1).equals("flush")
+        ? Reply.OK
+        : unknownSubcommand(request, "no functions, but it has EVAL");
   }
 
-  private void hello(Request request, Consumer<Reply> done) {
+  /** Executes a command that only the cluster face has. */
+  Reply inCluster(Function<Topology, Reply> command) {
+    return port.topology().map(command).orElse(NO_CLUSTER);
+  }
+
+  void hello(Request request, Consumer<Reply> done) {
     Optional<Long> version =
         request.size() > 1 ? integer(request, 1) : Optional.of((long) protocol);
     if (version.isEmpty()) {
@@ -235,7 +189,7 @@ final class ConnectionCommands {
         Reply.array());
   }
 
-  private Reply select(Request request) {
+  Reply select(Request request) {
     Reply reply = checkDatabase(request);
     if (reply.equals(Reply.OK)) {
       database = Integer.parseInt(request.text(1));
@@ -253,7 +207,7 @@ final class ConnectionCommands {
     return Databases.exists(index.get()) ? Reply.OK : Databases.OUT_OF_RANGE;
   }
 
-  private Reply client(Request request) {
+  Reply client(Request request) {
     if (ClientCommands.isKill(request)) {
       return new ClientCommands(port.traffic(), this).kill(request);
     }
@@ -293,7 +247,7 @@ final class ConnectionCommands {
   }
 
   /** The reply follows those of the earlier writes, which a majority has on disk by then. */
-  private Reply await(Request request) {
+  Reply await(Request request) {
     Optional<Long> timeout = integer(request, 2);
     if (integer(request, 1).isEmpty()) {
       return NO_INTEGER;
@@ -310,9 +264,5 @@ final class ConnectionCommands {
     return text.matches("0|-?[1-9][0-9]{0,17}")
         ? Optional.of(Long.parseLong(text))
         : Optional.empty();
-  }
-
-  private static Command entry(String name, int arity) {
-    return Command.keyless(name, arity, Command.Kind.CONNECTION);
   }
 }

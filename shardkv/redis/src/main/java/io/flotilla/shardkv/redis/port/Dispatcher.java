@@ -9,6 +9,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.RedisNode;
 import io.flotilla.shardkv.redis.BlockedCommand;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
@@ -21,22 +22,29 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Checks the requests of one connection in the order of Redis: name, arity, login, rights and slot.
- * It passes on those that remain. Owned by the loop.
+ * It gives those that remain to their handlers in {@link PortCommands}. Owned by the loop.
  */
 final class Dispatcher {
   private static final int NO_SLOT = -1;
   private static final int SEVERAL_SLOTS = -2;
   private static final int HTTP_WORD_BYTES_MAX = 5;
-  private static final List<String> UNCHECKED = List.of("multi", "select");
   private static final Reply CROSS_SLOT =
       new Reply.Failure("CROSSSLOT Keys in request don't hash to the same slot");
   private static final Reply NO_RECEIVERS = Reply.of(0);
   private static final Reply UNHEARD =
       new Reply.Failure("READONLY this cluster is a standby or is demoted; publish at the primary");
+
+  /** A request for a known command, and the place of its reply. */
+  record Call(PortCommands.Entry entry, Request request, Place place) {
+    Command command() {
+      return entry.command();
+    }
+  }
 
   private final PortContext port;
   private final Runnable onResumed;
@@ -129,25 +137,34 @@ final class Dispatcher {
    * @param hasRoom whether the node has memory for a command that uses data
    */
   void dispatch(Request request, Place place, boolean hasRoom) {
-    Optional<Command> known = port.server().find(request.keyword(0));
+    Optional<PortCommands.Entry> known = PortCommands.find(request, data.isQueuing());
     count(request, known.isPresent());
     if (known.isEmpty()) {
       refuse(DataCommands.unknown(request, data.isQueuing()), place);
       return;
     }
-    Command command = known.get();
+    Command command = known.get().command();
     redirections.ifPresent(chosen -> chosen.note(command));
     if (!command.fits(request)) {
       refuseArity(command, place);
-    } else if (ConnectionCommands.showsRole(command) && !port.role().isKnown()) {
-      await(
-          port.role()::find, () -> admit(countingKeys(command, request), request, place, hasRoom));
+      return;
+    }
+    Call call =
+        new Call(known.get(), Databases.place(command, request, connection.database()), place);
+    if (command.has(Flag.SHOWS_ROLE) && !port.role().isKnown()) {
+      await(port.role()::find, () -> admit(call, hasRoom));
     } else {
-      admit(
-          countingKeys(command, request),
-          Databases.place(command, request, connection.database()),
-          place,
-          hasRoom);
+      admit(call, hasRoom);
+    }
+  }
+
+  /** A WATCH without keys guards nothing, so as in Redis it leaves the coming EXEC alone. */
+  private void refuseArity(Command command, Place place) {
+    Reply error = Reply.wrongArity(command.name());
+    if (command.has(Flag.ENDS_MULTI)) {
+      refuse(command, error, place);
+    } else {
+      refuse(error, place);
     }
   }
 
@@ -157,24 +174,6 @@ final class Dispatcher {
     String name = RedisCommands.nameOf(request);
     if ((!isKnown || RedisCommands.isMissingSubcommand(name)) && !isAnonymous()) {
       port.missing().count(name);
-    }
-  }
-
-  private Command countingKeys(Command command, Request request) {
-    return command.name().equals("info")
-            && ServerCommands.wantsKeyspace(request)
-            && !data.isQueuing()
-        ? DataCommands.INFO_KEYSPACE
-        : command;
-  }
-
-  /** A WATCH without keys guards nothing, so as in Redis it leaves the coming EXEC alone. */
-  private void refuseArity(Command command, Place place) {
-    Reply error = Reply.wrongArity(command.name());
-    if (command.name().equals("watch")) {
-      refuse(error, place);
-    } else {
-      refuse(command, error, place);
     }
   }
 
@@ -190,36 +189,33 @@ final class Dispatcher {
         });
   }
 
-  private void admit(Command command, Request request, Place place, boolean hasRoom) {
-    Optional<Reply> whileSubscribed = subscriptions.refusal(command, request);
+  private void admit(Call call, boolean hasRoom) {
+    Command command = call.command();
+    Optional<Reply> whileSubscribed = subscriptions.refusal(command, call.request());
     if (whileSubscribed.isPresent()) {
-      refuse(whileSubscribed.get(), place);
-    } else if (ConnectionCommands.needsNoLogin(command)) {
-      changeConnection(command, request, place);
+      refuse(whileSubscribed.get(), call.place());
+    } else if (command.has(Flag.NO_AUTH)) {
+      execute(call);
     } else {
-      check(command, request, hasRoom)
-          .ifPresentOrElse(
-              refusal -> refuse(command, refusal, place), () -> locate(command, request, place));
+      check(command, call.request(), hasRoom)
+          .ifPresentOrElse(refusal -> refuse(command, refusal, call.place()), () -> locate(call));
     }
   }
 
   /** Answers with an error, which inside MULTI also fails the transaction. */
   void refuse(Reply error, Place place) {
-    if (data.isQueuing()) {
-      data.spoil();
-    }
+    data.spoil();
     place.answer(error, connection.protocol());
   }
 
   /** The same for a request of which only the name is known. */
   void refuse(String name, Reply error, Place place) {
-    port.server()
-        .find(name)
+    PortCommands.command(name)
         .ifPresentOrElse(command -> refuse(command, error, place), () -> refuse(error, place));
   }
 
   private void refuse(Command command, Reply error, Place place) {
-    if (command.name().equals("exec") && error instanceof Reply.Failure failure) {
+    if (command.has(Flag.ENDS_MULTI) && error instanceof Reply.Failure failure) {
       data.reset();
       String reason = failure.line().replaceFirst("^ERR ", "");
       refuse(
@@ -236,14 +232,12 @@ final class Dispatcher {
     if (isAnonymous()) {
       return Optional.of(login.refusal());
     }
-    Access access = login.access().orElseThrow();
+    Access access = access();
     boolean usesData = command.kind() != Command.Kind.CONNECTION;
     if (usesData && !hasRoom) {
       return Optional.of(Failures.of(CallerMemory.FULL));
     }
-    // After a refused MULTI, its commands would run one by one. They and EXEC are checked instead.
-    // After a refused SELECT, a DEL or FLUSHDB would hit the keys of another database.
-    if (access instanceof Access.Unrestricted || UNCHECKED.contains(command.name())) {
+    if (access instanceof Access.Unrestricted || command.has(Flag.NO_RIGHTS)) {
       return Optional.empty();
     }
     // This is the only check, because the port reaches the store with the rights of its node.
@@ -254,193 +248,199 @@ final class Dispatcher {
     return refusal.map(Failures::of);
   }
 
-  private void changeConnection(Command command, Request request, Place place) {
-    Consumer<Reply> done =
-        reply -> {
-          isWaiting = false;
-          place.answer(reply, connection.protocol());
-        };
-    if (command.name().equals("quit")) {
-      subscriptions.clear();
-      done.accept(Reply.OK);
-      onQuit.run();
-    } else if (command.name().equals("reset")) {
-      subscriptions.clear();
-      data.reset();
-      place.choose(ReplyQueue.Mode.ON);
-      isWaiting = true;
-      connection.reset(done);
-    } else if (data.isQueuing()) {
-      refuse(Reply.error("Command not allowed inside a transaction"), place);
-    } else {
-      isWaiting = true;
-      connection.greet(command, request, done);
-    }
-  }
-
   /** On the cluster face, sends the client to the leader of the command's slot. */
-  private void locate(Command command, Request request, Place place) {
+  private void locate(Call call) {
     if (port.topology().isEmpty()) {
-      execute(command, request, place);
+      execute(call);
       return;
     }
     Topology topology = port.topology().get();
     if (!data.isQueuing()) {
       queuedSlot = NO_SLOT;
     }
-    int slot = slotOf(command.keys(request));
+    Command command = call.command();
+    int slot = slotOf(command.keys(call.request()));
     if (slot == SEVERAL_SLOTS) {
-      refuse(command, CROSS_SLOT, place);
-    } else if (queuedSlot == SEVERAL_SLOTS && command.name().equals("exec")) {
+      refuse(command, CROSS_SLOT, call.place());
+    } else if (queuedSlot == SEVERAL_SLOTS && command.has(Flag.ENDS_MULTI)) {
       data.reset();
-      refuse(CROSS_SLOT, place);
-    } else if (place.isSilent() || !needsTopology(command, slot, topology)) {
+      refuse(CROSS_SLOT, call.place());
+    } else if (call.place().isSilent() || !needsTopology(command, slot, topology)) {
       // A client that gets no MOVED would lose all its writes to a slot whose leader has changed.
-      executeIn(slot, command, request, place);
+      executeIn(slot, call);
     } else if (topology.isFresh()) {
-      redirect(slot, command, request, place);
+      redirect(slot, call);
     } else {
-      await(topology::refresh, () -> redirect(slot, command, request, place));
+      await(topology::refresh, () -> redirect(slot, call));
     }
   }
 
   /** A transaction that has begun here also ends here. */
   private boolean needsTopology(Command command, int slot, Topology topology) {
     return slot == NO_SLOT
-        ? command.kind() == Command.Kind.READ || command.name().equals("cluster")
+        ? command.kind() == Command.Kind.READ || command.has(Flag.SHOWS_TOPOLOGY)
         : slot != queuedSlot && !topology.isServedHere(slot);
   }
 
-  private void redirect(int slot, Command command, Request request, Place place) {
+  private void redirect(int slot, Call call) {
     if (slot == NO_SLOT) {
-      redirections.orElseThrow().beforeKeyless(request);
+      redirections.orElseThrow().beforeKeyless(call.request());
     }
     Optional<RedisNode> leader =
         slot == NO_SLOT ? Optional.empty() : redirections.orElseThrow().target(slot);
     if (leader.isPresent()) {
-      refuse(
-          command,
-          new Reply.Failure("MOVED " + slot + " " + ClusterCommands.address(leader.get())),
-          place);
+      String moved = "MOVED " + slot + " " + ClusterCommands.address(leader.get());
+      refuse(call.command(), new Reply.Failure(moved), call.place());
     } else {
-      executeIn(slot, command, request, place);
+      executeIn(slot, call);
     }
   }
 
-  private void executeIn(int slot, Command command, Request request, Place place) {
+  private void executeIn(int slot, Call call) {
     if (slot != NO_SLOT) {
       queuedSlot = queuedSlot == NO_SLOT || queuedSlot == slot ? slot : SEVERAL_SLOTS;
     }
-    execute(command, request, place);
+    execute(call);
   }
 
-  private void execute(Command command, Request request, Place place) {
-    if (command.name().equals("script")) {
-      await(over -> script(request, place, over), () -> {});
-    } else if (Subscriptions.serves(command)) {
-      subscribe(request, place);
-    } else if (command.name().equals("client") && request.keyword(1).equals("reply")) {
-      chooseReplies(request, place);
-    } else if (!command.runsScript()) {
-      pass(command, request, place);
-    } else if (port.scripts().lacks(command, request)) {
-      await(over -> port.scripts().fetch(request, over), () -> evaluate(command, request, place));
+  private void execute(Call call) {
+    if (call.command().has(Flag.NO_MULTI) && data.isQueuing()) {
+      refuse(Reply.error("Command not allowed inside a transaction"), call.place());
     } else {
-      evaluate(command, request, place);
+      call.entry().handler().accept(this, call);
     }
   }
 
-  private void subscribe(Request request, Place place) {
-    if (data.isQueuing()) {
-      refuse(Reply.error("Command not allowed inside a transaction"), place);
+  void auth(Call call) {
+    connection.auth(call.request(), awaitLogin(call));
+  }
+
+  void hello(Call call) {
+    connection.hello(call.request(), awaitLogin(call));
+  }
+
+  void reset(Call call) {
+    subscriptions.clear();
+    data.reset();
+    call.place().choose(ReplyQueue.Mode.ON);
+    connection.reset(awaitLogin(call));
+  }
+
+  /** Starts no further command until the returned callback has the reply. */
+  private Consumer<Reply> awaitLogin(Call call) {
+    isWaiting = true;
+    return reply -> {
+      isWaiting = false;
+      answer(call, reply);
+    };
+  }
+
+  void quit(Call call) {
+    subscriptions.clear();
+    answer(call, Reply.OK);
+    onQuit.run();
+  }
+
+  void ping(Call call) {
+    if (subscriptions.isConfined()) {
+      answer(call, Subscriptions.pong(call.request()));
     } else {
-      await(over -> subscriptions.execute(request, place, over), () -> {});
+      onConnection(call, (on, request) -> Reply.pong(request));
     }
   }
 
-  private void chooseReplies(Request request, Place place) {
+  void pubsub(Call call) {
+    await(over -> subscriptions.execute(call.request(), call.place(), over), () -> {});
+  }
+
+  void clientReply(Call call) {
+    Request request = call.request();
     Optional<ReplyQueue.Mode> mode =
         Stream.of(ReplyQueue.Mode.values())
             .filter(each -> request.size() == 3 && each.name().equalsIgnoreCase(request.text(2)))
             .findFirst();
-    if (data.isQueuing()) {
-      refuse(Reply.error("Command not allowed inside a transaction"), place);
-    } else {
-      mode.ifPresent(place::choose);
-      place.answer(mode.isPresent() ? Reply.OK : Reply.SYNTAX_ERROR, connection.protocol());
-    }
+    mode.ifPresent(call.place()::choose);
+    answer(call, mode.isPresent() ? Reply.OK : Reply.SYNTAX_ERROR);
   }
 
   /** SCRIPT acts at once even inside MULTI, so that a queued EVALSHA finds what it has loaded. */
-  private void script(Request request, Place place, Runnable over) {
-    port.scripts()
-        .execute(
-            request,
-            login.access().orElseThrow(),
-            reply -> {
-              answerOrQueue(request, reply, place);
-              over.run();
-            });
+  void script(Call call) {
+    Consumer<Reply> done = reply -> answerOrQueue(call, reply);
+    await(
+        over -> port.scripts().execute(call.request(), access(), done.andThen(any -> over.run())),
+        () -> {});
   }
 
-  private void evaluate(Command command, Request request, Place place) {
+  void eval(Call call) {
+    if (port.scripts().lacks(call.command(), call.request())) {
+      await(over -> port.scripts().fetch(call.request(), over), () -> resolveScript(call));
+    } else {
+      resolveScript(call);
+    }
+  }
+
+  private void resolveScript(Call call) {
     port.scripts()
         .resolve(
-            command,
-            request,
-            withSource -> pass(command, withSource, place),
-            error -> answerOrQueue(request, error, place));
+            call.command(),
+            call.request(),
+            withSource -> onData(new Call(call.entry(), withSource, call.place())),
+            error -> answerOrQueue(call, error));
   }
 
-  private void answerOrQueue(Request request, Reply reply, Place place) {
+  private void answerOrQueue(Call call, Reply reply) {
     // SAFETY redis-refused-scripts-fail-exec: the other commands would commit without the script
     if (data.isQueuing() && !Reply.isRefusal(reply)) {
-      place.answer(data.queue(request, () -> reply), connection.protocol());
+      answer(call, data.queue(call.request(), () -> reply));
     } else {
-      refuse(reply, place);
+      refuse(reply, call.place());
     }
   }
 
-  private void pass(Command command, Request request, Place place) {
-    int protocol = connection.protocol();
-    if (command.equals(DataCommands.INFO_KEYSPACE)) {
-      data.execute(
-          command,
-          request,
-          login.access().orElseThrow(),
-          place,
-          keys ->
-              place.answerRead(
-                  port.server().info(request, port.role().isStandby(), keys), protocol));
-    } else if (!ServerCommands.isOfPort(command)) {
-      Access access = login.access().orElseThrow();
-      data.execute(
-          command,
-          request,
-          access,
-          place,
-          command.kind() == Command.Kind.READ
-              ? reply -> place.answerRead(reply, protocol)
-              : reply ->
-                  port.channels()
-                      .publish(
-                          reply, access, place, last -> answer(command, last, place, protocol)));
-      data.blocked().ifPresent(blocked -> await(over -> follow(blocked, over), () -> {}));
-    } else if (subscriptions.isConfined()) {
-      place.answer(Subscriptions.pong(request), protocol);
-    } else if (data.isQueuing()) {
-      place.answer(connection.queue(command, request, data), protocol);
-    } else if (command.name().equals("client")) {
-      // An operator needs the list most when the port has no room for another client.
-      place.answer(connection.execute(command, request), protocol);
+  void onConnection(Call call, PortCommands.Local command) {
+    Request request = call.request();
+    Supplier<Reply> reply = () -> command.execute(connection, request);
+    if (data.isQueuing()) {
+      answer(call, connection.queue(reply, request, data));
+    } else if (call.command().has(Flag.IGNORES_BUDGET)) {
+      answer(call, reply.get());
     } else {
-      place.answerRead(connection.execute(command, request), protocol);
+      call.place().answerRead(reply.get(), connection.protocol());
     }
+  }
+
+  void infoKeyspace(Call call) {
+    int protocol = connection.protocol();
+    Consumer<Reply> done =
+        keys -> call.place().answerRead(port.server().info(call.request(), keys), protocol);
+    data.execute(call.command(), call.request(), access(), call.place(), done);
+  }
+
+  /** The reply has the protocol and the rights of this moment, which a later HELLO may change. */
+  void onData(Call call) {
+    int protocol = connection.protocol();
+    Access access = access();
+    Place place = call.place();
+    Consumer<Reply> published = reply -> answerWrite(call.command(), reply, place, protocol);
+    Consumer<Reply> done =
+        call.command().kind() == Command.Kind.READ
+            ? reply -> place.answerRead(reply, protocol)
+            : reply -> port.channels().publish(reply, access, place, published);
+    data.execute(call.command(), call.request(), access, place, done);
+    data.blocked().ifPresent(blocked -> await(over -> follow(blocked, over), () -> {}));
+  }
+
+  private Access access() {
+    return login.access().orElseThrow();
+  }
+
+  private void answer(Call call, Reply reply) {
+    call.place().answer(reply, connection.protocol());
   }
 
   /** A standby has no subscribers, and only an error sends a publisher to the primary. */
-  private void answer(Command command, Reply reply, Place place, int protocol) {
-    if (command.publishes() && reply.equals(NO_RECEIVERS)) {
+  private void answerWrite(Command command, Reply reply, Place place, int protocol) {
+    if (command.has(Flag.PUBLISHES) && reply.equals(NO_RECEIVERS)) {
       SiteRole role = port.role();
       role.whenKnown(() -> place.answer(role.isStandby() ? UNHEARD : reply, protocol));
     } else {

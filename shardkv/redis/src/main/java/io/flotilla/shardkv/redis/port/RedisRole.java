@@ -189,7 +189,7 @@ public final class RedisRole implements NodeRole {
             new DiskRoom(map, node.host().space()::isKnownToHaveRoom),
             missing::countInScript,
             options),
-        new ServerCommands(loop, clock, host, topology.isPresent(), traffic, map),
+        new ServerCommands(loop, clock, host, topology.isPresent(), traffic, role, map),
         role,
         new BlockedClients(loop, seams.meter(), traffic, role, channels),
         scripts,

@@ -6,11 +6,10 @@ import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Glob;
-import io.flotilla.shardkv.redis.channels.Channels;
-import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.time.Duration;
@@ -22,14 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/** Holds the table of all commands, and says what libraries ask about a server. On the loop. */
+/** Says what libraries ask about a server. On the loop. */
 final class ServerCommands {
   /** The release whose replies the port gives. Libraries choose their commands by it. */
   static final String REDIS_VERSION = "7.0.15";
-
-  private static final List<Command> OF_PORT = ConnectionCommands.table();
 
   /** The settings of a Redis that comes closest to this port. */
   private static final List<String> SETTINGS =
@@ -53,9 +49,9 @@ final class ServerCommands {
   private final RedisRole.Host host;
   private final boolean isCluster;
   private final Traffic traffic;
+  private final SiteRole role;
   private final Supplier<Optional<ShardMap>> map;
   private final long startedNanos;
-  private final Map<String, Command> commands = new LinkedHashMap<>();
   private long lastMicros;
 
   /** The most memory that INFO has seen. */
@@ -67,6 +63,7 @@ final class ServerCommands {
       RedisRole.Host host,
       boolean isCluster,
       Traffic traffic,
+      SiteRole role,
       Supplier<Optional<ShardMap>> map) {
     this.loop = loop;
     this.clock = clock;
@@ -75,22 +72,11 @@ final class ServerCommands {
     this.traffic = traffic;
     this.map = map;
     this.startedNanos = loop.nanoTime();
-    Stream.of(DataCommands.table(), OF_PORT, Channels.COMMANDS)
-        .flatMap(List::stream)
-        .forEach(command -> commands.put(command.name(), command));
+    this.role = role;
   }
 
   static String lines(String... lines) {
     return String.join("\r\n", lines) + "\r\n";
-  }
-
-  /** Whether {@link ConnectionCommands} executes the command. */
-  static boolean isOfPort(Command command) {
-    return command.kind() == Command.Kind.CONNECTION && OF_PORT.contains(command);
-  }
-
-  Optional<Command> find(String name) {
-    return Optional.ofNullable(commands.get(name));
   }
 
   /** The clock has only milliseconds, so the calls within one count up its microseconds. */
@@ -116,16 +102,18 @@ final class ServerCommands {
   Reply command(Request request) {
     String subcommand = request.size() == 1 ? "info" : request.keyword(1);
     if (subcommand.equals("info") && request.size() <= 2) {
-      return new Reply.Array(commands.values().stream().map(ServerCommands::describe).toList());
+      return new Reply.Array(PortCommands.all().map(ServerCommands::describe).toList());
     } else if (subcommand.equals("info") && request.size() <= WORDS_MAX) {
       return new Reply.Array(
           keywords(request, 2).stream()
-              .map(name -> find(name).map(ServerCommands::describe).orElse(Reply.NIL))
+              .map(
+                  name ->
+                      PortCommands.command(name).map(ServerCommands::describe).orElse(Reply.NIL))
               .toList());
     } else if (subcommand.equals("count") && request.size() == 2) {
-      return Reply.of(commands.size());
+      return Reply.of(PortCommands.all().count());
     } else if (subcommand.equals("list") && request.size() == 2) {
-      return new Reply.Array(commands.keySet().stream().map(Reply::of).toList());
+      return new Reply.Array(PortCommands.all().map(Command::name).map(Reply::of).toList());
     } else if (subcommand.equals("getkeys") && request.size() > 2) {
       return keysOf(new Request(request.words().subList(2, request.size())));
     }
@@ -160,8 +148,8 @@ final class ServerCommands {
   }
 
   /** A standby knows neither the address of its primary nor whether its mirror runs. */
-  static Reply role(boolean isStandby) {
-    return isStandby
+  Reply role() {
+    return role.isStandby()
         ? Reply.array(Reply.of("slave"), Reply.of("?"), Reply.of(0), Reply.of("none"), Reply.of(-1))
         : Reply.array(Reply.of("master"), Reply.of(0), Reply.array());
   }
@@ -172,14 +160,14 @@ final class ServerCommands {
   }
 
   /** Puts the other sections that the request names before its counted {@code keyspace}. */
-  Reply info(Request request, boolean isStandby, Reply keyspace) {
-    String others = info(request, isStandby).text();
+  Reply info(Request request, Reply keyspace) {
+    String others = info(request).text();
     return keyspace instanceof Reply.Verbatim counted && !others.isEmpty()
         ? new Reply.Verbatim(others + "\r\n" + counted.text())
         : keyspace;
   }
 
-  Reply.Verbatim info(Request request, boolean isStandby) {
+  Reply.Verbatim info(Request request) {
     Duration uptime = Duration.ofNanos(loop.nanoTime() - startedNanos);
     Map<String, String> sections = new LinkedHashMap<>();
     sections.put(
@@ -202,7 +190,8 @@ final class ServerCommands {
             "loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"));
     sections.put("Stats", traffic.stats() + lines("evicted_keys:0"));
     sections.put(
-        "Replication", lines(isStandby ? "role:slave" : "role:master", "connected_slaves:0"));
+        "Replication",
+        lines(role.isStandby() ? "role:slave" : "role:master", "connected_slaves:0"));
     sections.put("Cluster", lines("cluster_enabled:" + (isCluster ? 1 : 0)));
     List<String> asked = keywords(request, 1);
     if (!asked.isEmpty() && asked.stream().noneMatch(ALL_SECTIONS::contains)) {
@@ -233,7 +222,7 @@ final class ServerCommands {
   }
 
   private Reply keysOf(Request request) {
-    Optional<Command> command = find(request.keyword(0));
+    Optional<Command> command = PortCommands.command(request.keyword(0));
     if (command.isEmpty()) {
       return Reply.error("Invalid command specified");
     } else if (command.get().firstKey() == 0) {
@@ -253,9 +242,9 @@ final class ServerCommands {
         };
     // Clients ask COMMAND GETKEYS for keys that have no fixed places.
     boolean isMovable = command.countsKeys();
-    int fixedKeys = command.isStoring() ? 1 : 0;
+    int fixedKeys = command.has(Flag.STORES) ? 1 : 0;
     List<String> flags = isMovable ? List.of(flag, "movablekeys") : List.of(flag);
-    if (command.publishes() || Subscriptions.serves(command)) {
+    if (command.has(Flag.PUBLISHES) || command.has(Flag.PUBSUB)) {
       // By this flag, the cluster client of redis-py finds a node for a command without keys.
       flags = List.of("pubsub");
     }
@@ -264,7 +253,7 @@ final class ServerCommands {
         Reply.of(command.name()),
         Reply.of(command.arity()),
         new Reply.Members(flags.stream().<Reply>map(Reply.Status::new).toList()),
-        Reply.of(isMovable || command.isStoring() ? fixedKeys : command.firstKey()),
+        Reply.of(isMovable || command.has(Flag.STORES) ? fixedKeys : command.firstKey()),
         Reply.of(isMovable ? fixedKeys : command.lastKey()),
         Reply.of(isMovable ? fixedKeys : command.keyStep()),
         none,

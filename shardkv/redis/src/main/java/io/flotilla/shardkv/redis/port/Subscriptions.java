@@ -3,19 +3,17 @@ package io.flotilla.shardkv.redis.port;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.RedisCommands;
-import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.channels.Subscriber;
 import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.util.List;
 import java.util.Optional;
 
 /** Joins a connection to its {@link Subscriber}. Owned by the loop. */
 final class Subscriptions implements Subscriber.Connection {
-  private static final List<String> WHILE_SUBSCRIBED = List.of("ping", "quit", "reset");
   private static final ByteString KEY_EVENTS = ByteString.copyFromUtf8("__key");
   private static final String NO_KEY_EVENTS =
       "a Redis client has subscribed to keyspace notifications, which Flotilla never sends;"
@@ -42,10 +40,6 @@ final class Subscriptions implements Subscriber.Connection {
     this.subscriber = port.channels().open(this);
   }
 
-  static boolean serves(Command command) {
-    return command.kind() == Command.Kind.CONNECTION && Channels.COMMANDS.contains(command);
-  }
-
   /** Whether the client cannot tell replies from messages, so that it has only a few commands. */
   boolean isConfined() {
     return subscriber.isSubscribed() && protocol() == 2;
@@ -53,9 +47,7 @@ final class Subscriptions implements Subscriber.Connection {
 
   /** Why the connection cannot take this command now. */
   Optional<Reply> refusal(Command command, Request request) {
-    if (!isConfined()
-        || command.name().endsWith("subscribe")
-        || WHILE_SUBSCRIBED.contains(command.name())) {
+    if (!isConfined() || command.has(Flag.WHILE_SUBSCRIBED)) {
       return Optional.empty();
     }
     String name = RedisCommands.nameOf(request);
@@ -75,7 +67,7 @@ final class Subscriptions implements Subscriber.Connection {
             Reply.of("pong"), Reply.of(request.size() == 2 ? request.word(1) : ByteString.EMPTY));
   }
 
-  /** Executes a command that it {@link #serves}. No other command starts before {@code over}. */
+  /** Executes a command of pub/sub. No other command starts before {@code over}. */
   void execute(Request request, Place place, Runnable over) {
     if (request.keyword(0).equals("pubsub")) {
       port.channels()

@@ -16,6 +16,7 @@
  * RedisConnection         reads requests while there is room for their replies
  * ├ ReplyQueue            sends the replies in order
  * └ Dispatcher            checks a request, and redirects it or passes it on
+ *   ├ PortCommands        the table of commands, with their flags and handlers
  *   ├ Login               who the caller is
  *   ├ Redirections        the nodes to which this client may be sent
  *   ├ Subscriptions       its part in pub/sub

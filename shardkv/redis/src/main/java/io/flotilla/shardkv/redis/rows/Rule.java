@@ -6,13 +6,8 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.function.BiFunction;
 
-/**
- * What a command does with its keys.
- *
- * @param hasScript whether it runs a script, so that it needs {@code ScriptRuns}
- */
-public record Rule(
-    Command command, Needs needs, boolean hasScript, BiFunction<Request, Rows, Reply> function) {
+/** What a command does with its keys. */
+public record Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> function) {
   /** How much a command must know about a key. Each includes the ones before it. */
   public enum Needs {
     /** Whether it exists, and its deadline. */
@@ -22,8 +17,14 @@ public record Rule(
     VERSION
   }
 
-  public Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> function) {
-    this(command, needs, /* hasScript= */ false, function);
+  /** A command that reads the value of its only key. */
+  public static Rule read(String name, int arity, BiFunction<Request, Rows, Reply> function) {
+    return new Rule(Command.onKey(name, arity, Command.Kind.READ), Needs.VALUE, function);
+  }
+
+  /** A command that may also change its only key. */
+  public static Rule write(String name, int arity, BiFunction<Request, Rows, Reply> function) {
+    return new Rule(Command.onKey(name, arity, Command.Kind.WRITE), Needs.VALUE, function);
   }
 
   public Reply apply(Request request, Rows rows) {

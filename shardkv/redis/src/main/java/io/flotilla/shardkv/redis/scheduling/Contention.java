@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.store.Store;
 import java.util.Arrays;
@@ -111,10 +112,7 @@ final class Contention {
   /** Keys of one slot need no prefix, because any of them leads there. */
   private Optional<ByteString> prefixOfWideScript(Job job) {
     List<ByteString> keys = job.keys();
-    if (!job.rule().hasScript()
-        || keys.size() < WIDE_KEYS_MIN
-        || shareSlot(keys)
-        || !mayForward()) {
+    if (!job.has(Flag.SCRIPT) || keys.size() < WIDE_KEYS_MIN || shareSlot(keys) || !mayForward()) {
       return Optional.empty();
     }
     ByteString lowest = Collections.min(keys, KeyOrder.UNSIGNED);

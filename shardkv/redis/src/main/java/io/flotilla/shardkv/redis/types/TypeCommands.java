@@ -1,6 +1,10 @@
 package io.flotilla.shardkv.redis.types;
 
+import static io.flotilla.shardkv.redis.rows.Rule.read;
+import static io.flotilla.shardkv.redis.rows.Rule.write;
+
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -113,7 +117,7 @@ public final class TypeCommands {
           read("xlen", 2, StreamReads::xlen),
           read("xrange", -4, with(StreamReads::range, false)),
           read("xrevrange", -4, with(StreamReads::range, true)),
-          rule(new Command("xread", -4, READ, 2, 0, 1), new XreadCommand()));
+          rule(new Command("xread", -4, READ, 2, 0, 1).with(Flag.STREAM_KEYS), new XreadCommand()));
 
   private static final List<Rule> BLOCKING_POPS =
       List.of(
@@ -176,14 +180,6 @@ public final class TypeCommands {
     return rule(
         new Command(name, -5, WRITE, 3, 0, 1),
         new BlockingPop(kind, 1, form.compose(Pops::shifted)));
-  }
-
-  private static Rule read(String name, int arity, BiFunction<Request, Rows, Reply> function) {
-    return rule(Command.onKey(name, arity, READ), function);
-  }
-
-  private static Rule write(String name, int arity, BiFunction<Request, Rows, Reply> function) {
-    return rule(Command.onKey(name, arity, WRITE), function);
   }
 
   /** A command whose first argument is the number of its keys. */
