@@ -7,12 +7,12 @@ import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.DataRole;
-import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.redis.rows.PageCache;
 import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.shardkv.redis.script.ScriptLanes;
+import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.redis.sweep.Sweeper;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNetwork;
@@ -74,7 +74,7 @@ final class NodeRedis {
             clock,
             (origin, accepted, refused) -> accepted.accept(Access.FULL),
             Optional.of(HostPort.parse(cluster)),
-            new DataCommands.Options(
+            new Store.Options(
                 ordersPipelines,
                 /* mayFlushAll= */ true,
                 new ScriptLanes(this::openScriptLane),

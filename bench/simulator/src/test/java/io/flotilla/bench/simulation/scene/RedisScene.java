@@ -23,6 +23,7 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.ScriptLanes;
 import io.flotilla.shardkv.redis.store.DiskRoom;
+import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.top.HotKeys;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
@@ -162,20 +163,17 @@ public final class RedisScene {
       ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
       this.client =
           FlotillaClient.over(seams, ClientConfig.of(List.of(ClusterNode.clientAddress(1))));
-      this.commands =
-          new DataCommands(
-              loop,
-              client,
-              Duration.ofSeconds(10),
+      Store.Node node =
+          new Store.Node(
               scene::shards,
               () -> FeatureLevel.LATEST,
               scene.cluster()::trueMillis,
               random,
               new HotKeys(loop),
-              new DiskRoom(Optional::empty, node -> false),
+              new DiskRoom(Optional::empty, any -> false),
               missing -> {},
-              new DataCommands.Options(
-                  true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)));
+              new Store.Options(true, /* mayFlushAll= */ false, new ScriptLanes(machine::loop)));
+      this.commands = new DataCommands(new Store(loop, client, Duration.ofSeconds(10), node));
     }
 
     public String execute(String text, Access access) {

@@ -10,9 +10,9 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.RedisConfig;
 import io.flotilla.deploy.server.os.Resources;
 import io.flotilla.shardkv.DataRole;
-import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.redis.script.ScriptLanes;
+import io.flotilla.shardkv.redis.store.Store;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class RedisPorts implements AutoCloseable {
                   System::currentTimeMillis,
                   logins,
                   config.advertised(),
-                  new DataCommands.Options(
+                  new Store.Options(
                       config.isOrdered(), config.mayFlushAll(), new ScriptLanes(loops)),
                   new RedisRole.Host(
                       Resources.version(),

@@ -175,7 +175,7 @@ public final class Commit {
     }
     priorities =
         new KeyPriorities(
-            jobs.inTime().client(), store.client()::groupOf, store.random().nextLong() | 1);
+            jobs.inTime().client(), store.client()::groupOf, store.node().random().nextLong() | 1);
     // A leader takes no more in one request. A script usually reaches its contended keys first.
     List<ByteString> keys = jobs.keys().stream().limit(TransactionLimits.KEYS_MAX).toList();
     store.when(

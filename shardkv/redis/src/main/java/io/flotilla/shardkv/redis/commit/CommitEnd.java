@@ -83,8 +83,8 @@ final class CommitEnd {
   /** Answers the first jobs. */
   void answer(List<Reply> replies) {
     release.run();
-    missing.forEach(store.onMissing());
-    if (store.hotKeys().isOn() && replies.size() > 1) {
+    missing.forEach(store.node().onMissing());
+    if (store.node().hotKeys().isOn() && replies.size() > 1) {
       reportShared(jobs.all.subList(0, replies.size()));
     }
     for (int i = 0; i < replies.size(); i++) {
@@ -100,7 +100,7 @@ final class CommitEnd {
     for (Job job : answered) {
       for (ByteString key : job.keys()) {
         if (!(job.isRead() ? read : written).add(key)) {
-          store.hotKeys().shared(key, job.isRead());
+          store.node().hotKeys().shared(key, job.isRead());
         }
       }
     }
@@ -140,7 +140,7 @@ final class CommitEnd {
     if ((count > 1 || jobs.isPipeline())
         && (isCrowded || REFUSALS_OF_SOME.contains(failure.code()))) {
       handBack();
-    } else if (jobs.held.isRefused() && jobs.first().memory().mayWait()) {
+    } else if (jobs.held.isRefused() && jobs.first().caller().memory().mayWait()) {
       waitForRoom();
     } else {
       release.run();
@@ -153,10 +153,11 @@ final class CommitEnd {
   void waitForRoom() {
     Job job = jobs.first();
     LongConsumer over = setAside();
-    job.memory()
+    job.caller()
+        .memory()
         .await(
             () -> {
-              if (job.memory().isClosed()) {
+              if (job.caller().memory().isClosed()) {
                 job.fail(HeldValues.noRoom());
                 over.accept(job.deadlineNanos());
               } else {

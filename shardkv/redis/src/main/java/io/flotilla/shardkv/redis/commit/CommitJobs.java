@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.rows.RowWrites;
 import io.flotilla.shardkv.redis.rows.ScriptAttempt;
@@ -30,7 +31,7 @@ final class CommitJobs {
     this.store = store;
     this.all = all;
     this.keys = Job.keysOf(all);
-    this.held = new HeldValues(all.get(0).memory());
+    this.held = new HeldValues(all.get(0).caller().memory());
   }
 
   /** The job with the earliest deadline. */
@@ -64,11 +65,12 @@ final class CommitJobs {
     if (!isOfSlot || all.size() == 1) {
       return List.of();
     }
-    int user = first().access().number();
-    List<ByteString> prefixes = first().access().writablePrefixes();
+    Access first = first().caller().access();
+    List<ByteString> prefixes = first.writablePrefixes();
     for (Job job : all) {
+      Access access = job.caller().access();
       // SAFETY redis-undeclared-keys-are-not-shared: they would be used with another job's rights
-      if (job.access().number() != user || !job.access().writablePrefixes().equals(prefixes)) {
+      if (access.number() != first.number() || !access.writablePrefixes().equals(prefixes)) {
         return List.of();
       }
     }
@@ -116,10 +118,10 @@ final class CommitJobs {
     Optional<Map<ByteString, Long>> moved = writes.flatMap(RowWrites::moved);
     if (moved.isPresent()) {
       // A move always passes the user's quota, but it may fill the disks of another group.
-      return store.disks().fits(moved.get()) ? timed.addingNothing() : timed;
+      return store.node().disks().fits(moved.get()) ? timed.addingNothing() : timed;
     }
     for (Job job : all) {
-      Optional<String> reason = job.isRead() ? Optional.empty() : job.access().overQuota();
+      Optional<String> reason = job.isRead() ? Optional.empty() : job.caller().access().overQuota();
       if (reason.isPresent()) {
         return timed.overQuota(reason.get());
       }

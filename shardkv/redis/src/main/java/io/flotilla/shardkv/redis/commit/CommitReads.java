@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +78,7 @@ final class CommitReads {
   /** Reads the rows of all keys of the jobs. */
   void begin(Runnable then) {
     beganNanos = store.loop().nanoTime();
-    beganMillis = store.epochMillis().getAsLong();
+    beganMillis = store.node().epochMillis().getAsLong();
     clockNanos = beganNanos;
     stored.clear();
     read(jobs.keys(), then);
@@ -90,15 +91,8 @@ final class CommitReads {
 
   private void read(List<ByteString> keys, Runnable then) {
     boolean needsValues = jobs.all.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
-    Store inTime = jobs.inTime();
-    List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
-    for (ByteString key : keys) {
-      Operation.Builder get =
-          needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key);
-      gets.add(jobs.held.counting(inTime.call(key, get.setUnconfirmed(isUnconfirmed))));
-    }
     store.when(
-        Futures.all(gets),
+        getAll(keys, needsValues, isUnconfirmed),
         outcomes -> {
           for (int i = 0; i < keys.size(); i++) {
             stored.put(keys.get(i), outcomes.get(i).getGet());
@@ -106,6 +100,18 @@ final class CommitReads {
           then.run();
         },
         failed);
+  }
+
+  private CompletableFuture<List<Outcome>> getAll(
+      List<ByteString> keys, boolean needsValues, boolean mayBeOutdated) {
+    Store inTime = jobs.inTime();
+    List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
+    for (ByteString key : keys) {
+      Operation.Builder get =
+          needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key);
+      gets.add(jobs.held.counting(inTime.call(key, get.setUnconfirmed(mayBeOutdated))));
+    }
+    return Futures.all(gets);
   }
 
   /**
@@ -128,16 +134,9 @@ final class CommitReads {
     }
     List<Name> now = names.subList(0, Math.min(names.size(), PAGES_AT_ONCE));
     Runnable next = () -> readPages(names.subList(now.size(), names.size()), then, onConflict);
-    Store inTime = jobs.inTime();
+    List<ByteString> keys = now.stream().map(name -> name.key().bytes()).toList();
     store.when(
-        Futures.all(
-            now.stream()
-                .map(name -> name.key().bytes())
-                .map(
-                    key ->
-                        jobs.held.counting(
-                            inTime.call(key, Requests.get(key, ReadLevel.LINEARIZABLE))))
-                .toList()),
+        getAll(keys, /* needsValues= */ true, /* mayBeOutdated= */ false),
         outcomes -> {
           Set<ByteString> heads = new LinkedHashSet<>();
           for (int i = 0; i < now.size(); i++) {
@@ -206,12 +205,12 @@ final class CommitReads {
 
   /** The rows before the first job. */
   Rows rows() {
-    return new Rows(stored, times, store.epochMillis().getAsLong(), pages);
+    return new Rows(stored, times, store.node().epochMillis().getAsLong(), pages, Optional.empty());
   }
 
   /** The same for scripts, whose runs all start at one time. */
   Rows rows(ScriptAttempt attempt) {
-    return new Rows(stored, times, beganMillis, pages, attempt);
+    return new Rows(stored, times, beganMillis, pages, Optional.of(attempt));
   }
 
   /** How far the time that a script has seen is ahead of the clocks. */

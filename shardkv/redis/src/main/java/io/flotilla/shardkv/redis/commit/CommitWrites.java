@@ -46,7 +46,7 @@ record CommitWrites(
     }
     if (draft.plan().stages.isEmpty()) {
       // Only a head of this very commit can name these versions, so its outcome does not matter.
-      draft.plan().pages.forEach(store.pages()::keep);
+      draft.plan().pages.forEach(store.node().options().pages()::keep);
       publish(draft, priorities);
       return;
     }
@@ -71,7 +71,7 @@ record CommitWrites(
 
   private void publish(Draft draft, KeyPriorities priorities) {
     List<Compare> compares = draft.compares();
-    List<Write> writes = draft.writes(store.level().getAsInt());
+    List<Write> writes = draft.writes(store.level());
 
     // SAFETY redis-unconfirmed-rows-are-checked: a replaced leader would give an old value
     if (writes.isEmpty() && reads.isUnconfirmed()) {
@@ -144,7 +144,7 @@ record CommitWrites(
   private void offer(Transaction transaction, List<Reply> replies, KeyPriorities priorities) {
     Map<InboundBatch, List<Reply>> byBatch = new LinkedHashMap<>();
     for (int i = 0; i < replies.size(); i++) {
-      if (jobs.all.get(i).connection() instanceof InboundBatch batch) {
+      if (jobs.all.get(i).caller().connection() instanceof InboundBatch batch) {
         byBatch.computeIfAbsent(batch, any -> new ArrayList<>(1)).add(replies.get(i));
       }
     }

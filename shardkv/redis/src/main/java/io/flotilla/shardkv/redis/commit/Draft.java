@@ -68,7 +68,7 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
     Map<Object, Long> replyBytes = new LinkedHashMap<>();
     int sharing = 1;
     for (Job job : jobs) {
-      boolean hasEnough = replyBytes.getOrDefault(job.connection(), 0L) > REPLY_BYTES_MAX;
+      boolean hasEnough = replyBytes.getOrDefault(job.caller().connection(), 0L) > REPLY_BYTES_MAX;
       if (!replies.isEmpty() && (hasEnough || mustWait(job, rows))) {
         break;
       }
@@ -88,7 +88,7 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
       if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
         break;
       }
-      replyBytes.merge(job.connection(), ReplyWriter.bytesMax(reply), Long::sum);
+      replyBytes.merge(job.caller().connection(), ReplyWriter.bytesMax(reply), Long::sum);
       passing.follow(job, rows);
       // SAFETY redis-created-keys-are-written: a WATCH would miss a key that came and went
       if (!passing.gone.isEmpty()) {

@@ -31,11 +31,6 @@ import java.util.stream.Stream;
  * @param mayOverlap whether it is an increment that follows no command of its connection on the
  *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
  * @param guards the watched keys of an EXEC, if it has any
- * @param memory the room that its connection has for it
- * @param connection tells the jobs of one connection from those of others; an {@link InboundBatch}
- *     if that connection is at another node, and a {@link Retrier} for the attempt of a blocking
- *     command
- * @param access the rights for the keys that a script has not declared
  */
 public record Job(
     Rule rule,
@@ -44,10 +39,19 @@ public record Job(
     long deadlineNanos,
     boolean mayOverlap,
     Optional<WatchedKeys> guards,
-    ReplyRoom memory,
-    Object connection,
-    Access access,
+    Caller caller,
     Consumer<Reply> done) {
+  /**
+   * Who has sent a job.
+   *
+   * @param memory the room that its connection has for it
+   * @param connection tells the jobs of one connection from those of others; an {@link
+   *     InboundBatch} if that connection is at another node, and a {@link Retrier} for the attempt
+   *     of a blocking command
+   * @param access the rights for the keys that a script has not declared
+   */
+  public record Caller(ReplyRoom memory, Object connection, Access access) {}
+
   /** A blocking command, which makes a job of each attempt and has the last word on its write. */
   public interface Retrier {
     boolean mayCommit(Reply reply);
@@ -74,24 +78,15 @@ public record Job(
    * @param onReply runs before the reply is passed on
    */
   public Job started(long newDeadlineNanos, boolean isFirstOnKey, Consumer<Reply> onReply) {
+    boolean overlaps = isFirstOnKey && Shortcuts.isIncrement(rule);
     return new Job(
-        rule,
-        request,
-        keys,
-        newDeadlineNanos,
-        isFirstOnKey && Shortcuts.isIncrement(rule),
-        guards,
-        memory,
-        connection,
-        access,
-        onReply.andThen(done));
+        rule, request, keys, newDeadlineNanos, overlaps, guards, caller, onReply.andThen(done));
   }
 
   /** The job with a deadline that is at least {@code nanos}, after it has waited for its client. */
   public Job extendedTo(long nanos) {
     long later = deadlineNanos + Math.max(0, nanos - deadlineNanos);
-    return new Job(
-        rule, request, keys, later, mayOverlap, guards, memory, connection, access, done);
+    return new Job(rule, request, keys, later, mayOverlap, guards, caller, done);
   }
 
   /** An attempt at this blocking command. The least of its {@code sources} is its first key. */
@@ -105,9 +100,7 @@ public record Job(
         nanos,
         /* mayOverlap= */ false,
         guards,
-        memory,
-        retrier,
-        access,
+        new Caller(caller.memory, retrier, caller.access),
         retrier::answered);
   }
 
@@ -117,7 +110,7 @@ public record Job(
 
   /** Whether a write may be sent now, by which the job gets this reply. */
   public boolean mayCommit(Reply reply) {
-    return !(connection instanceof Retrier retrier) || retrier.mayCommit(reply);
+    return !(caller.connection instanceof Retrier retrier) || retrier.mayCommit(reply);
   }
 
   /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */
@@ -126,7 +119,7 @@ public record Job(
   }
 
   public Optional<InboundBatch> inbound() {
-    return connection instanceof InboundBatch batch ? Optional.of(batch) : Optional.empty();
+    return caller.connection instanceof InboundBatch batch ? Optional.of(batch) : Optional.empty();
   }
 
   /** Whether its command has the flag. An EXEC has those for the scripts and messages in it. */
@@ -140,19 +133,15 @@ public record Job(
 
   /** Asks for room for the reply of a read, which can wait until its client has taken others. */
   boolean lacksRoomFor(Reply reply) {
-    return isRead() && !memory.admit(ReplyWriter.bytesMax(reply)) && memory.mayWait();
-  }
-
-  String name() {
-    return rule.command().name();
+    return isRead() && !caller.memory.admit(ReplyWriter.bytesMax(reply)) && caller.memory.mayWait();
   }
 
   /** Answers after a failure of the store, which may have hit a write that it committed with. */
   public void fail(FlotillaException failure) {
-    if (connection instanceof InboundBatch batch) {
+    if (caller.connection instanceof InboundBatch batch) {
       batch.giveBack();
       return;
-    } else if (connection instanceof Retrier retrier) {
+    } else if (caller.connection instanceof Retrier retrier) {
       retrier.failed(failure);
       return;
     }

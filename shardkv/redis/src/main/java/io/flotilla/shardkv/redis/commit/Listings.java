@@ -35,12 +35,11 @@ final class Listings {
   /** Lists the keys of all shards, with the rights of the job's caller. */
   void make(Request request, Store store, Job job, Runnable then) {
     cursors = cursors.or(() -> Optional.of(new Cursors()));
-    new Keyspace(
-            store, cursors.orElseThrow(), Optional.empty(), job.memory(), /* mayFlushAll= */ false)
+    new Keyspace(store, cursors.orElseThrow(), Optional.empty(), job.caller().memory())
         .execute(
             ListingRules.ruleOf(request.keyword(0)).orElseThrow().command(),
             request,
-            job.access(),
+            job.caller().access(),
             reply -> {
               replies.put(request, reply);
               bytes += ReplyWriter.bytesMax(reply);

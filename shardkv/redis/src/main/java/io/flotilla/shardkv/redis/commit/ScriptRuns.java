@@ -4,16 +4,15 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.shardkv.redis.Failures;
-import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.ScriptAttempt;
+import io.flotilla.shardkv.redis.script.ScriptLanes;
 import io.flotilla.shardkv.redis.script.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.service.call.Sender;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -28,14 +27,14 @@ final class ScriptRuns {
   private static final int FIRST_GUESSES = 8;
 
   private final Store store;
+  private final ScriptLanes lanes;
   private final CommitJobs jobs;
   private final CommitReads reads;
   private final CommitEnd end;
+  private final Job.Caller caller;
   private final int keysMax;
-  private final long seed;
-  private final List<ByteString> sharedPrefixes;
+  private final ScriptAttempt.Scope scope;
 
-  private final Map<ScriptAttempt.Use, Reply> refusals = new LinkedHashMap<>();
   private final Listings listings = new Listings();
   private int chargedUses;
   private int guessed;
@@ -47,12 +46,21 @@ final class ScriptRuns {
 
   ScriptRuns(Store store, CommitJobs jobs, CommitReads reads, CommitEnd end) {
     this.store = store;
+    this.lanes = store.node().options().lanes();
     this.jobs = jobs;
     this.reads = reads;
     this.end = end;
-    this.seed = store.random().nextLong();
+    this.caller = jobs.first().caller();
     this.keysMax = store.scriptKeysMax();
-    this.sharedPrefixes = jobs.sharedPrefixes();
+    this.scope =
+        new ScriptAttempt.Scope(
+            lanes.programs,
+            keysMax,
+            store.node().random().nextLong(),
+            jobs.all.size() > 1,
+            jobs.sharedPrefixes(),
+            new LinkedHashMap<>(),
+            listings::find);
     useFirstLane();
   }
 
@@ -78,18 +86,15 @@ final class ScriptRuns {
   void draft(Consumer<Draft> then, Runnable onSlow) {
     Runnable again = () -> draft(then, onSlow);
     String subject = jobs.hasScript() ? "the script" : "the command";
-    store
-        .lanes()
-        .run(
-            lane,
-            new Sender(jobs.first().access().number(), jobs.first().connection()),
-            this::draftInTime,
-            store.loop(),
-            made ->
-                made.ifPresentOrElse(
-                    draft ->
-                        check(draft.attempt().uses(), again, () -> follow(draft, then, onSlow)),
-                    () -> end.giveUp(subject + " has waited too long for others or for keys")));
+    lanes.run(
+        lane,
+        new Sender(caller.access().number(), caller.connection()),
+        this::draftInTime,
+        store.loop(),
+        made ->
+            made.ifPresentOrElse(
+                draft -> check(draft.attempt().uses(), again, () -> follow(draft, then, onSlow)),
+                () -> end.giveUp(subject + " has waited too long for others or for keys")));
   }
 
   private void follow(Draft draft, Consumer<Draft> then, Runnable onSlow) {
@@ -123,7 +128,7 @@ final class ScriptRuns {
   }
 
   private void list(Request request, Runnable then) {
-    jobs.first()
+    caller
         .access()
         .charge(1)
         .map(RpcFailure::message)
@@ -141,16 +146,7 @@ final class ScriptRuns {
     int guessesMax =
         Math.min(
             FIRST_GUESSES * jobs.all.size() + 2 * chargedUses - guessed, keysMax - chargedUses);
-    return new ScriptAttempt(
-            store.lanes().programs,
-            lane,
-            keysMax,
-            guessesMax,
-            seed,
-            jobs.all.size() > 1,
-            sharedPrefixes,
-            refusals)
-        .knowing(listings::find);
+    return new ScriptAttempt(scope, lane, guessesMax);
   }
 
   /** The keys that the next run will probably use, as far as the caller may use them. */
@@ -160,8 +156,8 @@ final class ScriptRuns {
         .filter(
             use ->
                 jobs.all.size() == 1
-                    ? jobs.first().access().check(use.role(), use.key()).isEmpty()
-                    : sharedPrefixes.stream().anyMatch(use.key()::startsWith))
+                    ? caller.access().check(use.role(), use.key()).isEmpty()
+                    : scope.sharedPrefixes().stream().anyMatch(use.key()::startsWith))
         .map(ScriptAttempt.Use::key);
   }
 
@@ -170,12 +166,12 @@ final class ScriptRuns {
    * are compared, as for any other reply.
    */
   private void check(Set<ScriptAttempt.Use> uses, Runnable again, Runnable allowed) {
-    Access access = jobs.first().access();
+    Access access = caller.access();
     for (ScriptAttempt.Use use : uses) {
       Optional<RpcFailure> refusal = access.check(use.role(), use.key());
       // SAFETY redis-undeclared-keys-need-rights: the node's client may use all keys
       if (refusal.isPresent()) {
-        refusals.put(use, Failures.of(refusal.get()));
+        scope.refusals().put(use, Failures.of(refusal.get()));
         again.run();
         return;
       }

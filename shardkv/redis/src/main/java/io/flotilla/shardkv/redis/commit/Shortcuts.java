@@ -89,7 +89,7 @@ final class Shortcuts {
   }
 
   private static Optional<CompletableFuture<Reply>> single(Store store, Job job) {
-    return switch (job.name()) {
+    return switch (job.rule().command().name()) {
       case "del", "unlink" ->
           job.keys().size() == 1
               ? Optional.of(store.client().delete(job.keys().get(0)).thenApply(Shortcuts::count))

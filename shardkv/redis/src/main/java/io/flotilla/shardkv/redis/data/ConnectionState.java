@@ -69,46 +69,58 @@ final class ConnectionState implements DataConnection {
         return;
       }
     }
+    Job.Caller caller = new Job.Caller(room, order, access);
     Optional<Rule> rule = CommandTable.ruleOf(command.name());
     if (rule.isEmpty()) {
-      executeWithoutRule(command, request, access, room, done);
+      executeWithoutRule(command, request, caller, done);
     } else if (multi.isPresent()) {
       done.accept(multi.get().add(rule.get(), request));
     } else {
-      submit(rule.get(), request, distinct(keys), access, room, done);
+      submit(rule.get(), request, distinct(keys), caller, done);
     }
   }
 
   private void executeWithoutRule(
-      Command command, Request request, Access access, ReplyRoom room, Consumer<Reply> done) {
+      Command command, Request request, Job.Caller caller, Consumer<Reply> done) {
     switch (command.name()) {
       case "multi" -> done.accept(begin());
-      case "exec" -> exec(request, access, room, done);
+      case "exec" -> exec(request, caller, done);
       case "discard" -> done.accept(isQueuing() ? forget() : Reply.error("DISCARD without MULTI"));
       case "unwatch" -> done.accept(isQueuing() ? queue(request, () -> Reply.OK) : forget());
-      case "watch" -> watch(distinct(command.keys(request)), room, done);
+      case "watch" -> watch(distinct(command.keys(request)), caller.memory(), done);
       default -> {
         if (isQueuing()) {
           spoil();
           done.accept(Multi.NOT_ALLOWED);
         } else {
-          addAlone(room, done, reply -> keyspace.execute(command, request, access, reply));
+          addAlone(
+              caller.memory(),
+              done,
+              reply -> keyspace.execute(command, request, caller.access(), reply));
         }
       }
     }
   }
 
   private void submit(
-      Rule rule,
-      Request request,
-      List<ByteString> keys,
-      Access access,
-      ReplyRoom room,
-      Consumer<Reply> done) {
+      Rule rule, Request request, List<ByteString> keys, Job.Caller caller, Consumer<Reply> done) {
     if (keys.size() > ManyKeys.ATOMIC_KEYS_MAX && ManyKeys.serves(rule.command())) {
-      addAlone(room, done, reply -> new ManyKeys(store, rule, request, room, reply).next());
+      addAlone(
+          caller.memory(),
+          done,
+          reply -> new ManyKeys(store, rule, request, caller.memory(), reply).next());
     } else if (keys.size() <= store.keysMax()) {
-      Job job = job(rule, request, keys, Optional.empty(), access, room, done);
+      long deadline = store.newDeadlineNanos();
+      Job job =
+          new Job(
+              rule,
+              request,
+              keys,
+              deadline,
+              /* mayOverlap= */ false,
+              Optional.empty(),
+              caller,
+              done);
       if (rule.function() instanceof Blocking command) {
         block(command, job);
       } else {
@@ -184,7 +196,7 @@ final class ConnectionState implements DataConnection {
     }
   }
 
-  private void exec(Request request, Access access, ReplyRoom room, Consumer<Reply> done) {
+  private void exec(Request request, Job.Caller caller, Consumer<Reply> done) {
     if (multi.isEmpty()) {
       done.accept(Reply.error("EXEC without MULTI"));
       return;
@@ -192,7 +204,7 @@ final class ConnectionState implements DataConnection {
     Multi commands = multi.get();
     WatchedKeys guards = watched;
     reset();
-    Optional<Reply> refusal = commands.refusal(access);
+    Optional<Reply> refusal = commands.refusal(caller.access());
     if (refusal.isPresent()) {
       done.accept(refusal.get());
       return;
@@ -207,28 +219,10 @@ final class ConnectionState implements DataConnection {
           done.accept(commands.complete(reply));
         };
     Optional<WatchedKeys> guarded = Optional.of(guards).filter(any -> !any.keys().isEmpty());
-    order.add(job(rule, request, keys, guarded, access, room, completed));
-  }
-
-  private Job job(
-      Rule rule,
-      Request request,
-      List<ByteString> keys,
-      Optional<WatchedKeys> guards,
-      Access access,
-      ReplyRoom room,
-      Consumer<Reply> done) {
-    return new Job(
-        rule,
-        request,
-        keys,
-        store.newDeadlineNanos(),
-        /* mayOverlap= */ false,
-        guards,
-        room,
-        order,
-        access,
-        done);
+    long deadline = store.newDeadlineNanos();
+    order.add(
+        new Job(
+            rule, request, keys, deadline, /* mayOverlap= */ false, guarded, caller, completed));
   }
 
   private Reply forget() {

@@ -122,7 +122,10 @@ final class Waiter implements BlockedCommand, Job.Retrier {
   }
 
   private boolean isWanted() {
-    return !isOver && released.isEmpty() && !job.memory().isClosed() && checkRights().isEmpty();
+    return !isOver
+        && released.isEmpty()
+        && !job.caller().memory().isClosed()
+        && checkRights().isEmpty();
   }
 
   @Override
@@ -170,13 +173,14 @@ final class Waiter implements BlockedCommand, Job.Retrier {
   private void beginToWait() {
     List<ByteString> keys = wait.keys().stream().distinct().toList();
     long bytes = keys.stream().mapToLong(key -> LINE_BYTES + key.size()).sum();
-    if (!job.memory().hasRoom(bytes)) {
+    if (!job.caller().memory().hasRoom(bytes)) {
       finish(Failures.of(CallerMemory.FULL));
       return;
     }
     heldBytes = bytes;
-    job.memory().add(bytes);
-    lines = keys.stream().map(key -> allLines.join(key, wait, job.access().number())).toList();
+    job.caller().memory().add(bytes);
+    lines =
+        keys.stream().map(key -> allLines.join(key, wait, job.caller().access().number())).toList();
     if (wait.timeoutMillis() > 0) {
       long millis = Math.min(wait.timeoutMillis(), TIMEOUT_MILLIS_MAX);
       timeout.ringBy(beganNanos + TimeUnit.MILLISECONDS.toNanos(millis));
@@ -214,7 +218,7 @@ final class Waiter implements BlockedCommand, Job.Retrier {
     pause.cancel();
     lines.forEach(line -> line.leave(ticket));
     if (heldBytes > 0) {
-      job.memory().add(-heldBytes);
+      job.caller().memory().add(-heldBytes);
     }
     leaveOrder.run();
     job.done().accept(reply);
@@ -227,7 +231,7 @@ final class Waiter implements BlockedCommand, Job.Retrier {
 
   /** The caller's quota was charged once, when the command arrived. */
   private Optional<RpcFailure> checkRights() {
-    return job.rule().command().check(request, job.access());
+    return job.rule().command().check(request, job.caller().access());
   }
 
   boolean isOver() {

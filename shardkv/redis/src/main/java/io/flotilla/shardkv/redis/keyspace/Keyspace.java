@@ -50,19 +50,12 @@ public final class Keyspace {
   private final Cursors cursors;
   private final Optional<Masters> masters;
   private final CallerMemory memory;
-  private final boolean mayFlushAll;
 
-  public Keyspace(
-      Store store,
-      Cursors cursors,
-      Optional<Masters> masters,
-      CallerMemory memory,
-      boolean mayFlushAll) {
+  public Keyspace(Store store, Cursors cursors, Optional<Masters> masters, CallerMemory memory) {
     this.store = store;
     this.cursors = cursors;
     this.masters = masters;
     this.memory = memory;
-    this.mayFlushAll = mayFlushAll;
   }
 
   public void execute(Command command, Request request, Access access, Consumer<Reply> done) {
@@ -158,7 +151,7 @@ public final class Keyspace {
   private void randomkey(int database, Consumer<Reply> done) {
     List<Integer> shards = new ArrayList<>(ownShards());
     for (int i = shards.size() - 1; i > 0; i--) {
-      Collections.swap(shards, i, store.random().nextInt(i + 1));
+      Collections.swap(shards, i, store.node().random().nextInt(i + 1));
     }
     List<KeyValue> rows = new ArrayList<>();
     walk(ScanRequest.newBuilder().setPrefix(Databases.prefix(database)).setLimit(CANDIDATES), done)
@@ -172,7 +165,7 @@ public final class Keyspace {
                         ? Reply.NIL
                         : Reply.of(
                             Databases.nameOf(
-                                rows.get(store.random().nextInt(rows.size())).getKey(),
+                                rows.get(store.node().random().nextInt(rows.size())).getKey(),
                                 database))));
   }
 
@@ -182,7 +175,7 @@ public final class Keyspace {
       throw CommandError.syntax();
     }
     // SAFETY redis-flushes-are-guarded: clearing a cache would delete the keys of all applications
-    if (prefix.isEmpty() && !mayFlushAll) {
+    if (prefix.isEmpty() && !store.node().options().mayFlushAll()) {
       throw CommandError.of(
           Refusal.FLUSH,
           "this would delete every key of the store, and redis.flush-all is false;"
@@ -197,9 +190,9 @@ public final class Keyspace {
   private void delete(ByteString prefix, long keys, Access access, Consumer<Reply> done) {
     RangeDelete delete =
         new RangeDelete(store.client(), store.loop().newFuture())
-            .withId(store.random().nextLong() | 1)
+            .withId(store.node().random().nextLong() | 1)
             .includingBusyKeys(keys)
-            .onBehalfOf(access.name(), true, store.level().getAsInt());
+            .onBehalfOf(access.name(), true, store.level());
     store.when(
         prefix.isEmpty() ? delete.startEverything() : delete.start(Range.prefix(prefix)),
         count -> done.accept(Reply.OK),
@@ -207,7 +200,7 @@ public final class Keyspace {
   }
 
   private ShardWalk walk(ScanRequest.Builder scan, Consumer<Reply> done) {
-    return new ShardWalk(store, shardCount(), scan, failure -> done.accept(Failures.of(failure)));
+    return new ShardWalk(store, scan, failure -> done.accept(Failures.of(failure)));
   }
 
   private List<Integer> ownShards() {
@@ -231,6 +224,6 @@ public final class Keyspace {
   }
 
   private int shardCount() {
-    return store.shardCount().getAsInt();
+    return store.node().shardCount().getAsInt();
   }
 }

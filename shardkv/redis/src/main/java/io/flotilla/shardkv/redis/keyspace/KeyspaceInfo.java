@@ -42,7 +42,6 @@ final class KeyspaceInfo {
     Store hasty = store.until(store.loop().nanoTime() + MONITORED_CALL_NANOS_MAX);
     new ShardWalk(
             hasty,
-            store.shardCount().getAsInt(),
             ShardWalk.counting(ByteString.EMPTY),
             failure -> done.accept(KeyCounts.unknown(OptionalLong.empty())))
         .count(
@@ -58,12 +57,8 @@ final class KeyspaceInfo {
   }
 
   private void scan(Store through, Consumer<FlotillaException> failed) {
-    KeyCounts counts = new KeyCounts(store.epochMillis().getAsLong());
-    new ShardWalk(
-            through,
-            store.shardCount().getAsInt(),
-            ScanRequest.newBuilder().setLimit(PAGE_KEYS),
-            failed)
+    KeyCounts counts = new KeyCounts(store.node().epochMillis().getAsLong());
+    new ShardWalk(through, ScanRequest.newBuilder().setLimit(PAGE_KEYS), failed)
         .start(
             shards,
             ByteString.EMPTY,

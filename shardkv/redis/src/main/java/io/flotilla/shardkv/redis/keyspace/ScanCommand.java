@@ -164,14 +164,13 @@ final class ScanCommand {
   private ShardWalk walk(int limit) {
     return new ShardWalk(
         store,
-        shardCount,
         ScanRequest.newBuilder().setPrefix(prefix()).setLimit(limit),
         failure -> done.accept(Failures.of(failure)));
   }
 
   private void answer() {
     if (nextCursor != 0 && share.isPresent()) {
-      nextCursor = cursors.issue(new Cursors.Part(share.get(), nextCursor), store.random());
+      nextCursor = cursors.issue(new Cursors.Part(share.get(), nextCursor), store.node().random());
     }
     store.when(
         Futures.all(found.stream().map(this::hasType).toList()),

@@ -40,10 +40,9 @@ final class ShardWalk {
   /**
    * @param scan the prefix and the limit of each page
    */
-  ShardWalk(
-      Store store, int shardCount, ScanRequest.Builder scan, Consumer<FlotillaException> failed) {
+  ShardWalk(Store store, ScanRequest.Builder scan, Consumer<FlotillaException> failed) {
     this.store = store;
-    this.shardCount = shardCount;
+    this.shardCount = store.node().shardCount().getAsInt();
     this.scan = scan.setValueBytes(0).build();
     this.failed = failed;
   }
@@ -147,7 +146,7 @@ final class ShardWalk {
                 FlotillaException.Code.UNAVAILABLE, "no group serves shard " + shards.element()));
         return;
       }
-      long pauseNanos = new Backoff(store.random()).nanosAfter(misses++);
+      long pauseNanos = new Backoff(store.node().random()).nanosAfter(misses++);
       store.when(
           store.client().exists(keyOf(shards.element())),
           any -> store.loop().schedule(pauseNanos, () -> next(1)),

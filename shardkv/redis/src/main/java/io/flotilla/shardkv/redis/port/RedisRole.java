@@ -18,6 +18,7 @@ import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.store.DiskRoom;
+import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.service.replica.NodeState;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -63,7 +64,7 @@ public final class RedisRole implements NodeRole {
   private final WallClock clock;
   private final Logins logins;
   private final Optional<HostPort> clusterAddress;
-  private final DataCommands.Options options;
+  private final Store.Options options;
   private final Host host;
   private final Consumer<String> log;
   private final Set<RedisConnection> open = new LinkedHashSet<>();
@@ -81,7 +82,7 @@ public final class RedisRole implements NodeRole {
       WallClock clock,
       Logins logins,
       Optional<HostPort> clusterAddress,
-      DataCommands.Options options,
+      Store.Options options,
       Host host,
       Consumer<String> log) {
     this.data = data;
@@ -173,14 +174,9 @@ public final class RedisRole implements NodeRole {
     EventLoop loop = seams.loop();
     Supplier<Optional<ShardMap>> map = nodeState::map;
     SiteRole role = new SiteRole(loop, nodeState, client);
-    return new PortContext(
-        loop,
-        seams.meter(),
-        logins,
-        new DataCommands(
-            loop,
-            client,
-            topology.isPresent() ? CLUSTER_DEADLINE : SINGLE_DEADLINE,
+    Duration timeout = topology.isPresent() ? CLUSTER_DEADLINE : SINGLE_DEADLINE;
+    Store.Node surroundings =
+        new Store.Node(
             () -> map.get().map(ShardMap::shardCount).orElse(0),
             nodeState::level,
             clock::millis,
@@ -188,7 +184,12 @@ public final class RedisRole implements NodeRole {
             nodeState.stats().hotKeys(),
             new DiskRoom(map, node.host().space()::isKnownToHaveRoom),
             missing::countInScript,
-            options),
+            options);
+    return new PortContext(
+        loop,
+        seams.meter(),
+        logins,
+        new DataCommands(new Store(loop, client, timeout, surroundings)),
         new ServerCommands(loop, clock, host, topology.isPresent(), traffic, role, map),
         role,
         new BlockedClients(loop, seams.meter(), traffic, role, channels),

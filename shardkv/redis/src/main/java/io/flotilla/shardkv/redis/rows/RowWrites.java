@@ -32,20 +32,16 @@ public record RowWrites(Rows rows) {
   /** One write for each key that the commands have changed, as the feature level allows it. */
   public List<Write> all(int level, PagePlan plan) {
     List<Write> writes = new ArrayList<>(rows.written().size());
-    rows.written()
-        .forEach(
-            (key, entry) ->
-                writes.add(
-                    entry
-                        .map(
-                            last ->
-                                write(key, plan.heads.getOrDefault(key, last.value()), last, level))
-                        .map(
-                            put ->
-                                entry.get().isCollection()
-                                    ? put.toBuilder().setCollection(true).build()
-                                    : put)
-                        .orElseGet(() -> Transaction.delete(key))));
+    for (Map.Entry<ByteString, Optional<Entry>> written : rows.written().entrySet()) {
+      ByteString key = written.getKey();
+      if (written.getValue().isEmpty()) {
+        writes.add(Transaction.delete(key));
+      } else {
+        Entry entry = written.getValue().get();
+        Write put = write(key, plan.heads.getOrDefault(key, entry.value()), entry, level);
+        writes.add(entry.isCollection() ? put.toBuilder().setCollection(true).build() : put);
+      }
+    }
     return writes;
   }
 

@@ -29,7 +29,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -69,7 +68,7 @@ public final class Rows {
     }
   }
 
-  private final Map<ByteString, GetResponse> stored;
+  private final NavigableMap<ByteString, GetResponse> stored;
   private final Map<ByteString, Long> times;
   private final long guessedMillis;
   private final Set<ByteString> lackingTime = new TreeSet<>(KeyOrder.UNSIGNED);
@@ -81,8 +80,7 @@ public final class Rows {
   private final OpenCollections collections;
 
   private final RandomGenerator random;
-  private Optional<ScriptAttempt> attempt = Optional.empty();
-  private Function<ByteString, GetResponse> standIn = key -> GetResponse.getDefaultInstance();
+  private final Optional<ScriptAttempt> attempt;
   private boolean lacksRows;
   private boolean needsSlowLane;
   private long work;
@@ -91,12 +89,15 @@ public final class Rows {
    * @param stored empty for a first run, which shows whether the commands need rows at all
    * @param times the time of the shards of those keys for which an earlier run has lacked it
    * @param guessedMillis lets a run go on without a time, so that it finds all that it lacks
+   * @param attempt present for jobs with scripts or with much work
    */
   public Rows(
-      Map<ByteString, GetResponse> stored,
+      NavigableMap<ByteString, GetResponse> stored,
       Map<ByteString, Long> times,
       long guessedMillis,
-      KnownPages known) {
+      KnownPages known,
+      Optional<ScriptAttempt> attempt) {
+    this.attempt = attempt;
     this.known = known;
     this.pages = new PageUse(known, this);
     this.collections = new OpenCollections(this, pages);
@@ -106,21 +107,8 @@ public final class Rows {
     this.guessedMillis = guessedMillis;
   }
 
-  /** The rows for jobs with scripts or with much work. */
-  public Rows(
-      NavigableMap<ByteString, GetResponse> stored,
-      Map<ByteString, Long> times,
-      long guessedMillis,
-      KnownPages known,
-      ScriptAttempt attempt) {
-    this(stored, times, guessedMillis, known);
-    this.attempt = Optional.of(attempt);
-    this.standIn = key -> mostAlike(stored, key);
-  }
-
   /** Keys with similar names have similar values, on which a script can usually go on. */
-  private static GetResponse mostAlike(
-      NavigableMap<ByteString, GetResponse> stored, ByteString key) {
+  private GetResponse mostAlike(ByteString key) {
     return Stream.of(stored.lowerEntry(key), stored.higherEntry(key))
         .filter(row -> row != null && !row.getValue().getCollection())
         .max(
@@ -258,7 +246,7 @@ public final class Rows {
     GetResponse row = stored.get(key);
     if (row == null) {
       lacksRows = true;
-      return standIn.apply(key);
+      return attempt.isPresent() ? mostAlike(key) : GetResponse.getDefaultInstance();
     }
     // SAFETY redis-reads-are-compared: another writer's change would be overwritten or missed
     versionsRead.put(key, row.getVersion());

@@ -41,18 +41,31 @@ public final class ScriptAttempt {
     }
   }
 
-  private final Programs programs;
+  /**
+   * What all attempts of a commit share.
+   *
+   * @param seed the same for each run, or a script that picks a random key would never find it read
+   * @param isShared whether the commit has several jobs
+   * @param sharedPrefixes where each of several jobs may use undeclared keys
+   * @param refusals the uses of earlier runs that the caller's rights do not allow
+   * @param listings the replies to KEYS and SCAN that earlier runs have asked for
+   */
+  public record Scope(
+      Programs programs,
+      int keysMax,
+      long seed,
+      boolean isShared,
+      List<ByteString> sharedPrefixes,
+      Map<Use, Reply> refusals,
+      Function<Request, Optional<Reply>> listings) {}
+
+  private final Scope scope;
   private final Lane lane;
-  private final int keysMax;
   private final SplittableRandom seeds;
-  private final boolean isShared;
-  private final List<ByteString> sharedPrefixes;
-  private final Map<Use, Reply> refusals;
   private final Set<Use> uses = new LinkedHashSet<>();
   private final Set<Use> guesses = new LinkedHashSet<>();
   private final int guessesMax;
   private final Set<String> missing = new LinkedHashSet<>();
-  private Function<Request, Optional<Reply>> listings = request -> Optional.empty();
   private Optional<Request> lackingListing = Optional.empty();
   private int repeats;
   private int ticks;
@@ -61,34 +74,18 @@ public final class ScriptAttempt {
   private boolean mustBeAlone;
   private boolean isExceeded;
 
-  /**
-   * @param seed the same for each run, or a script that picks a random key would never find it read
-   * @param isShared whether the commit has several jobs
-   * @param sharedPrefixes where each of several jobs may use undeclared keys
-   * @param refusals the uses of earlier runs that the caller's rights do not allow
-   */
-  public ScriptAttempt(
-      Programs programs,
-      Lane lane,
-      int keysMax,
-      int guessesMax,
-      long seed,
-      boolean isShared,
-      List<ByteString> sharedPrefixes,
-      Map<Use, Reply> refusals) {
-    this.programs = programs;
+  public ScriptAttempt(Scope scope, Lane lane, int guessesMax) {
+    this.scope = scope;
     this.lane = lane;
-    this.seeds = new SplittableRandom(seed);
-    this.keysMax = keysMax;
+    this.seeds = new SplittableRandom(scope.seed);
     this.guessesMax = guessesMax;
-    this.isShared = isShared;
-    this.sharedPrefixes = sharedPrefixes;
-    this.refusals = refusals;
   }
 
   /** Empty if the script must be compiled, which is too much work for the main loop. */
   public Optional<Program> program(ByteString source) {
-    return lane == Lane.INLINE ? programs.find(source) : Optional.of(programs.of(source));
+    return lane == Lane.INLINE
+        ? scope.programs.find(source)
+        : Optional.of(scope.programs.of(source));
   }
 
   boolean isSlow() {
@@ -96,7 +93,7 @@ public final class ScriptAttempt {
   }
 
   public int keysMax() {
-    return keysMax;
+    return scope.keysMax;
   }
 
   public int nextSeed() {
@@ -122,10 +119,10 @@ public final class ScriptAttempt {
 
   /** Notes the use of an undeclared key, or ends the script. */
   public void use(Use use) {
-    if (sharedPrefixes.stream().noneMatch(use.key()::startsWith)) {
+    if (scope.sharedPrefixes.stream().noneMatch(use.key()::startsWith)) {
       requireAlone();
     }
-    Reply refusal = refusals.get(use);
+    Reply refusal = scope.refusals.get(use);
     if (refusal != null) {
       throw CommandError.endingScript(refusal);
     }
@@ -150,16 +147,10 @@ public final class ScriptAttempt {
     return guesses;
   }
 
-  /** Gives it the listings that earlier runs have asked for. */
-  public ScriptAttempt knowing(Function<Request, Optional<Reply>> known) {
-    listings = known;
-    return this;
-  }
-
   /** The reply to KEYS or SCAN. If that is yet to be made, the script ends. */
   public Reply listing(Request request) {
     requireAlone();
-    Optional<Reply> known = listings.apply(request);
+    Optional<Reply> known = scope.listings.apply(request);
     if (known.isEmpty() && lackingListing.isEmpty()) {
       lackingListing = Optional.of(request);
     }
@@ -194,7 +185,7 @@ public final class ScriptAttempt {
 
   /** Ends the script if its job shares the commit. */
   public void requireAlone() {
-    if (isShared) {
+    if (scope.isShared) {
       mustBeAlone = true;
       throw needs("a commit of its own");
     }

@@ -159,7 +159,7 @@ final class Contention {
 
   /** Nodes of an earlier level take no forwarded jobs. */
   private boolean mayForward() {
-    return store.level().getAsInt() >= FeatureLevel.SIXTH;
+    return store.level() >= FeatureLevel.SIXTH;
   }
 
   private void prune() {

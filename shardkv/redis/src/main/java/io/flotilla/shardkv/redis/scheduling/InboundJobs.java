@@ -25,7 +25,7 @@ public final class InboundJobs {
   public static void start(Store store, KeyQueues queues, ForwardedRun run, InboundBatch batch) {
     List<Job> jobs =
         run.getJobsList().stream().flatMap(job -> decode(store, job, batch).stream()).toList();
-    if (jobs.size() < run.getJobsCount() || store.level().getAsInt() < FeatureLevel.SIXTH) {
+    if (jobs.size() < run.getJobsCount() || store.level() < FeatureLevel.SIXTH) {
       batch.giveBack();
     } else {
       jobs.forEach(queues::add);
@@ -52,9 +52,7 @@ public final class InboundJobs {
             store.newDeadlineNanos(),
             /* mayOverlap= */ false,
             /* guards= */ Optional.empty(),
-            batch.room(),
-            batch,
-            batch.access(),
+            new Job.Caller(batch.room(), batch, batch.access()),
             batch::answer));
   }
 

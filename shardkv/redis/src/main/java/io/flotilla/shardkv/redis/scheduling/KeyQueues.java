@@ -129,7 +129,7 @@ public final class KeyQueues {
     }
 
     void add(Job job) {
-      parked.getOrDefault(job.connection(), waiting).add(job);
+      parked.getOrDefault(job.caller().connection(), waiting).add(job);
       schedule();
     }
 
@@ -200,7 +200,10 @@ public final class KeyQueues {
     private void forward(Hosts.Host host) {
       Map<Object, List<Job>> batches = new LinkedHashMap<>();
       waiting.forEach(
-          job -> batches.computeIfAbsent(job.connection(), any -> new ArrayList<>(1)).add(job));
+          job ->
+              batches
+                  .computeIfAbsent(job.caller().connection(), any -> new ArrayList<>(1))
+                  .add(job));
       batches.forEach(
           (connection, jobs) -> {
             if (contention.covers(jobs.get(0).keys())
@@ -208,7 +211,7 @@ public final class KeyQueues {
               parked.put(connection, new ArrayDeque<>(1));
             }
           });
-      waiting.removeIf(job -> parked.containsKey(job.connection()));
+      waiting.removeIf(job -> parked.containsKey(job.caller().connection()));
     }
 
     private void cameBack(Object connection, List<Job> rest) {
@@ -268,11 +271,12 @@ public final class KeyQueues {
     public LongConsumer setAside(Job slow, List<Job> rest) {
       ended(rest, false);
       ArrayDeque<Job> own = new ArrayDeque<>();
-      parked.put(slow.connection(), own);
+      parked.put(slow.caller().connection(), own);
       // SAFETY redis-slow-scripts-keep-their-place: its connection's next ones would pass it
-      waiting.removeIf(job -> job.connection().equals(slow.connection()) && own.add(job));
+      waiting.removeIf(
+          job -> job.caller().connection().equals(slow.caller().connection()) && own.add(job));
       return deadlineNanos -> {
-        parked.remove(slow.connection());
+        parked.remove(slow.caller().connection());
         own.descendingIterator()
             .forEachRemaining(job -> waiting.addFirst(job.extendedTo(deadlineNanos)));
         schedule();

@@ -41,10 +41,10 @@ final class OutboundJobs implements OutboundBatch.Jobs {
    */
   static boolean send(
       Store store, Hosts.Host host, ByteString anchor, List<Job> jobs, Consumer<List<Job>> onEnd) {
-    Access access = jobs.get(0).access();
+    Access access = jobs.get(0).caller().access();
     if (jobs.stream().allMatch(Job::isRead)
         || access.overQuota().isPresent()
-        || !jobs.stream().allMatch(job -> job.access().equals(access) && mayLeave(job))) {
+        || !jobs.stream().allMatch(job -> job.caller().access().equals(access) && mayLeave(job))) {
       return false;
     }
     ForwardedRun run =
@@ -88,11 +88,11 @@ final class OutboundJobs implements OutboundBatch.Jobs {
   public boolean admit(List<Reply> replies, int charged) {
     Iterator<Job> jobs = open.iterator();
     for (Reply reply : replies) {
-      if (!jobs.hasNext() || !jobs.next().memory().admit(ReplyWriter.bytesMax(reply))) {
+      if (!jobs.hasNext() || !jobs.next().caller().memory().admit(ReplyWriter.bytesMax(reply))) {
         return false;
       }
     }
-    return charged == 0 || open.element().access().charge(charged).isEmpty();
+    return charged == 0 || open.element().caller().access().charge(charged).isEmpty();
   }
 
   @Override

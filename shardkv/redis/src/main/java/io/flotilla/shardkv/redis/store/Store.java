@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.rows.KnownPages;
 import io.flotilla.shardkv.redis.rows.PageCache;
 import io.flotilla.shardkv.redis.rows.WorkLimit;
@@ -25,44 +26,73 @@ import java.util.random.RandomGenerator;
  * The node's client, and what else the commands need from their surroundings.
  *
  * @param timeoutNanos the time for one command, with its waiting and all its calls
- * @param shardCount 0 while the node has no map
- * @param level the feature level that this node knows
- * @param onMissing learns the name of a command that a script has called in vain
  */
-public record Store(
-    EventLoop loop,
-    FlotillaClient client,
-    long timeoutNanos,
-    IntSupplier shardCount,
-    IntSupplier level,
-    LongSupplier epochMillis,
-    RandomGenerator random,
-    ScriptLanes lanes,
-    PageCache pages,
-    WorkLimit workLimit,
-    HotKeys hotKeys,
-    DiskRoom disks,
-    Consumer<String> onMissing) {
+public record Store(EventLoop loop, FlotillaClient client, long timeoutNanos, Node node) {
+  /**
+   * What the commands need from their node.
+   *
+   * @param shardCount 0 while the node has no map
+   * @param level the feature level that this node knows
+   * @param onMissing learns the name of a command that a script has called in vain
+   */
+  public record Node(
+      IntSupplier shardCount,
+      IntSupplier level,
+      LongSupplier epochMillis,
+      RandomGenerator random,
+      HotKeys hotKeys,
+      DiskRoom disks,
+      Consumer<String> onMissing,
+      Options options) {}
+
+  /**
+   * What the node has chosen for its commands.
+   *
+   * @param isOrdered whether a connection's commands on different keys keep their order too
+   * @param mayFlushAll whether a flush may delete the whole store
+   * @param pages serves both faces of the port. Only tests choose its size of pages.
+   */
+  public record Options(
+      boolean isOrdered,
+      boolean mayFlushAll,
+      ScriptLanes lanes,
+      PageCache pages,
+      WorkLimit workLimit) {
+    public Options(boolean isOrdered, boolean mayFlushAll, ScriptLanes lanes) {
+      this(isOrdered, mayFlushAll, lanes, new PageCache(PagedMap.PAGE_BYTES), WorkLimit.USUAL);
+    }
+  }
+
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
 
   /** It leaves room for the guards of staged pages in {@link TransactionLimits#NODE_KEYS_MAX}. */
   private static final int SCRIPT_KEYS_MAX = 8_000;
 
+  /** The client runs on {@code loop}, and has the rights of the node. */
+  public Store(EventLoop loop, FlotillaClient client, Duration timeout, Node node) {
+    this(loop, client.withDeadline(timeout), timeout.toNanos(), node);
+  }
+
+  public int level() {
+    return node.level().getAsInt();
+  }
+
   /** The most keys of a transaction. A leader would refuse more only after some were locked. */
   public int keysMax() {
-    return level.getAsInt() >= FeatureLevel.FIFTH
+    return level() >= FeatureLevel.FIFTH
         ? TransactionLimits.KEYS_MAX
         : TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
   }
 
   /** The most keys that the scripts of a commit may reach. */
   public int scriptKeysMax() {
-    return level.getAsInt() >= FeatureLevel.SIXTH ? SCRIPT_KEYS_MAX : keysMax();
+    return level() >= FeatureLevel.SIXTH ? SCRIPT_KEYS_MAX : keysMax();
   }
 
   public KnownPages newAttempt() {
-    return new KnownPages(pages, workLimit, level.getAsInt(), random.nextLong());
+    return new KnownPages(
+        node.options().pages(), node.options().workLimit(), level(), node.random().nextLong());
   }
 
   public long newDeadlineNanos() {
@@ -90,20 +120,7 @@ public record Store(
   }
 
   private Store with(FlotillaClient variant) {
-    return new Store(
-        loop,
-        variant,
-        timeoutNanos,
-        shardCount,
-        level,
-        epochMillis,
-        random,
-        lanes,
-        pages,
-        workLimit,
-        hotKeys,
-        disks,
-        onMissing);
+    return new Store(loop, variant, timeoutNanos, node);
   }
 
   /** Executes one native operation. */

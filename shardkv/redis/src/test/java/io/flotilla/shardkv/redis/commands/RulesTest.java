@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.Glob;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -18,6 +19,9 @@ import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.v1.GetResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -130,11 +134,14 @@ class RulesTest {
 
   private static Rows rows(
       Map<ByteString, GetResponse> stored, Map<ByteString, Long> times, long guessedMillis) {
+    NavigableMap<ByteString, GetResponse> sorted = new TreeMap<>(KeyOrder.UNSIGNED);
+    sorted.putAll(stored);
     return new Rows(
-        stored,
+        sorted,
         times,
         guessedMillis,
-        new KnownPages(new PageCache(64), WorkLimit.USUAL, FeatureLevel.LATEST, 1));
+        new KnownPages(new PageCache(64), WorkLimit.USUAL, FeatureLevel.LATEST, 1),
+        Optional.empty());
   }
 
   private static Reply run(String commands, Rows rows) {

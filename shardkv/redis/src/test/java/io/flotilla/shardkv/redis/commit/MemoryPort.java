@@ -139,12 +139,13 @@ public final class MemoryPort {
     NavigableMap<ByteString, GetResponse> read = new TreeMap<>(KeyOrder.UNSIGNED);
     Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
     rule.command().keys(request).forEach(key -> read.put(key, row(key)));
+    ScriptAttempt.Scope scope =
+        new ScriptAttempt.Scope(
+            programs, 1_024, known.seed, false, List.of(), Map.of(), any -> Optional.empty());
     while (true) {
       assertThat(++runs).as("runs of %s", request.keyword(0)).isLessThan(2_000);
-      ScriptAttempt attempt =
-          new ScriptAttempt(
-              programs, ScriptLanes.Lane.SLOW, 1_024, 8, known.seed, false, List.of(), Map.of());
-      Rows rows = new Rows(read, times, NOW, known, attempt);
+      ScriptAttempt attempt = new ScriptAttempt(scope, ScriptLanes.Lane.SLOW, 8);
+      Rows rows = new Rows(read, times, NOW, known, Optional.of(attempt));
       Reply reply = rule.apply(request, rows);
       if (rows.lacksRows()) {
         Stream.concat(attempt.uses().stream(), attempt.guesses().stream())
