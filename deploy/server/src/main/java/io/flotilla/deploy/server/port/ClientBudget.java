@@ -5,17 +5,15 @@ import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.port.PortLimits;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.deploy.server.metrics.SystemMetrics;
+import io.flotilla.shardkv.redis.port.Warnings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Sizes the client port's budget by this process, sweeps it, and reports on it. */
 public final class ClientBudget {
-  private static final long QUIET_NANOS = 60_000_000_000L;
 
   public final PortBudget shared;
-  private long nextWarningNanos;
 
   /** The {@code nodes} of the process get equal parts of its heap and its open files. */
   ClientBudget(int nodes) {
@@ -41,16 +39,10 @@ public final class ClientBudget {
         "Memory held for the calls of clients, above 16 KiB a connection.",
         shared::heldBytes);
     loop.every(PortBudget.SWEEP_NANOS, shared::sweep);
-    nextWarningNanos = loop.nanoTime();
-    loop.every(PortBudget.SWEEP_NANOS, () -> warnIfFull(loop.nanoTime(), warn));
-  }
-
-  private void warnIfFull(long nowNanos, Consumer<String> warn) {
-    Optional<String> shortage = shared.shortage();
-    if (shortage.isPresent() && nowNanos - nextWarningNanos >= 0) {
-      nextWarningNanos = nowNanos + QUIET_NANOS;
-      warn.accept(shortage.get());
-    }
+    Warnings warnings = new Warnings(loop::nanoTime, warn);
+    loop.every(
+        PortBudget.SWEEP_NANOS,
+        () -> shared.shortage().ifPresent(line -> warnings.warn("full", line)));
   }
 
   private static long openFilesMax() {
